@@ -10,6 +10,7 @@ import type { StoredState } from "../../../src/engine/testing/engine.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
+import { withoutUnsetLoginSettings } from "../engines/unset-login-settings.ts";
 
 const password = "sudo-Secret-4711";
 const engines = [
@@ -208,7 +209,10 @@ circuit "web" {
  * Returns the attributes of each instance in a state file, keyed by address, without the values that vary between runs.
  */
 function parseInstances(text: string): unknown {
-  const { resources } = JSON.parse(text.replace(/"[0-9a-f]{16}"/g, '"revision"')) as StoredState;
+  const { resources } = JSON.parse(
+    text.replace(/"[0-9a-f]{16}"/g, '"revision"'),
+    withoutUnsetLoginSettings,
+  ) as StoredState;
   return Object.fromEntries(
     resources.flatMap(({ module, type, name, instances }) =>
       instances.map(({ index_key, attributes }) => [

@@ -2,12 +2,14 @@
  * @module A multi-phase scenario on two hosts that can run with any engine. It records the plan, the hosts and the
  * state after each phase.
  */
+
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
+import { withoutUnsetLoginSettings } from "./unset-login-settings.ts";
 
 export interface LabFixture {
   readonly lab: Lab;
@@ -189,12 +191,6 @@ interface StateJson {
     readonly instances: readonly { readonly sensitive_attributes?: readonly unknown[] }[];
   }[];
 }
-
-/** Drops the null settings of an `ssh` block. The embedded engine omits them, and every engine reads that as null. */
-const withoutUnsetLoginSettings = (key: string, value: unknown): unknown =>
-  key === "ssh" && typeof value === "object" && value !== null
-    ? Object.fromEntries(Object.entries(value).filter(([, setting]) => setting !== null))
-    : value;
 
 /** Reads the state in a directory, omitting the serial and lineage and masking all revisions. */
 export function readState(directory: string): unknown {
