@@ -12,6 +12,7 @@ import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 import { type ScenarioPhase, type ShortScenario, shortScenarios } from "./short-scenarios.ts";
+import { withoutUnsetLoginSettings } from "./unset-login-settings.ts";
 
 describeLab("conn3x -engine, short scenarios", () => {
   const lab = labHosts(3);
@@ -73,7 +74,7 @@ ${steps}}
               async (host) => (await host.exec(`${snapshotScript}; ${story.snapshotScript ?? ":"}`)).stdout,
             ),
           ),
-          state: readNormalizedState(directory),
+          state: readNormalizedState(directory, options.length === 0 ? [] : (scene.down ?? [])),
         });
       }
       return records;
@@ -114,18 +115,24 @@ interface StateJson {
   readonly outputs: unknown;
   readonly resources: readonly {
     readonly instances: readonly {
+      readonly index_key?: string;
       readonly sensitive_attributes?: readonly unknown[];
       readonly private?: string;
     }[];
   }[];
 }
 
-/** Reads the state and masks its random values. */
-function readNormalizedState(directory: string): unknown {
+/**
+ * Reads the state and masks its random values.
+ *
+ * @param unreadHosts The hosts that an external engine failed to refresh. Their instances may record that the stored
+ * login failed. The embedded engine has no such record, because it refreshes with the configured login.
+ */
+function readNormalizedState(directory: string, unreadHosts: readonly string[]): unknown {
   const path = join(directory, "terraform.tfstate");
   if (!existsSync(path)) return undefined;
   const text = maskRevisions(readFileSync(path, "utf8"));
-  const { outputs, resources } = JSON.parse(text) as StateJson;
+  const { outputs, resources } = JSON.parse(text, withoutUnsetLoginSettings) as StateJson;
   return {
     outputs,
     resources: resources.map(({ instances, ...resource }) => ({
@@ -135,7 +142,10 @@ function readNormalizedState(directory: string): unknown {
         // Hashes of secrets are salted.
         private: Buffer.from(kept ?? "", "base64")
           .toString()
-          .replace(/"scrypt:[^"]*"/g, '"scrypt"'),
+          .replace(/"scrypt:[^"]*"/g, '"scrypt"')
+          .replace(',"unread":true', (record) =>
+            unreadHosts.includes(instance.index_key ?? "") ? "" : record,
+          ),
         // The engines write this set in different orders.
         sensitive_attributes: paths.map((path) => JSON.stringify(path)).sort(),
       })),
