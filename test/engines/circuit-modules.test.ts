@@ -14,6 +14,8 @@ beforeAll(async () => {
 }, 120_000);
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "conn3x-circuit-modules-"));
+  // A plan hides the content of files below a private directory.
+  chmodSync(root, 0o755);
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
