@@ -198,7 +198,13 @@ describeLab("another engine runs after a killed apply", { tags: ["exhaustive"] }
           provider: { directory: provider },
         });
         // Skip locking, because the killed run may have left a stale lock file.
-        const applied = await workspace.apply("-lock=false");
+        let applied = await workspace.apply("-lock=false");
+        if (applied.status !== 0) {
+          // The journal has unsaved changes. The error advises a plan, which saves them.
+          expect(applied.stderr).toContain("State is missing the changes of an interrupted run");
+          await rounds.done("plan");
+          applied = await workspace.apply();
+        }
         expect(applied.status, applied.stdout + applied.stderr).toBe(0);
         const next = await rounds.run("apply", "-auto-approve");
         if (next.status !== 0) {
