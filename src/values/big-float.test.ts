@@ -97,11 +97,19 @@ describe("BigFloat", () => {
         fc.bigInt({ min: -(2n ** 200n), max: 2n ** 200n }),
         fc.bigInt({ min: -(2n ** 200n), max: 2n ** 200n }),
         (a, b) => {
+          // Unlike a bigint, zero has a sign: `tofu console` prints "-0" for `tostring(0 * -1)`.
+          const isNegativeZero = a * b === 0n && (a < 0n || b < 0n);
           expect(BigFloat.of(a).add(BigFloat.of(b)).toBigInt()).toBe(a + b);
-          expect(BigFloat.of(a).mul(BigFloat.of(b)).toString()).toBe((a * b).toString());
+          expect(BigFloat.of(a).mul(BigFloat.of(b)).toString()).toBe(isNegativeZero ? "-0" : `${a * b}`);
           expect(BigFloat.of(a).compare(BigFloat.of(b))).toBe(a < b ? -1 : a > b ? 1 : 0);
         },
       ),
+      {
+        examples: [
+          [0n, -1n],
+          [-1n, 0n],
+        ],
+      },
     );
   });
 
