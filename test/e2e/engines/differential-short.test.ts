@@ -4,15 +4,15 @@
  *
  * @module-tag exhaustive
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
+import { maskRevisions, readComparableState } from "./comparable-state.ts";
 import { type ScenarioPhase, type ShortScenario, shortScenarios } from "./short-scenarios.ts";
-import { withoutUnsetLoginSettings } from "./unset-login-settings.ts";
 
 describeLab("conn3x -engine, short scenarios", () => {
   const lab = labHosts(3);
@@ -66,6 +66,7 @@ ${steps}}
         const command = scene.command ?? ["apply", "-auto-approve", "-format=resources", "-expand"];
         const { status, output } = await conn3x(directory, ...command, ...options);
         await Promise.all(down.map((host) => host.mend()));
+        const unreadHosts = options.length === 0 ? [] : (scene.down ?? []);
         records.push({
           status,
           shown: scene.outputDiffers ? [] : normalizeOutput(output),
@@ -74,7 +75,9 @@ ${steps}}
               async (host) => (await host.exec(`${snapshotScript}; ${story.snapshotScript ?? ":"}`)).stdout,
             ),
           ),
-          state: readNormalizedState(directory, options.length === 0 ? [] : (scene.down ?? [])),
+          state: readComparableState(directory, (encoded = "", host = "") =>
+            normalizePrivateData(encoded, unreadHosts.includes(host)),
+          ),
         });
       }
       return records;
@@ -95,14 +98,13 @@ ${steps}}
   });
 });
 
-const maskRevisions = (output: string): string => output.replace(/"[0-9a-f]{16}"/g, '"REVISION"').trim();
-
 /**
  * Splits the output into sorted paragraphs and drops progress lines, whose timing differs between engines. Sorting is
  * necessary because external engines do not report the order of steps that are no longer configured.
  */
 const normalizeOutput = (output: string): readonly string[] =>
   maskRevisions(output)
+    .trim()
     .replace(
       /^(?:Reading the hosts\.\.\.|\S+(?: \/ \S+)*(?: on \S+)?(?: \(old object\))?: (?:[\w ]+\.\.\.|.* after [\d.]+m?s.*|Not applied: .*))$/gm,
       "",
@@ -111,44 +113,15 @@ const normalizeOutput = (output: string): readonly string[] =>
     .map((paragraph) => paragraph.trim())
     .sort();
 
-interface StateJson {
-  readonly outputs: unknown;
-  readonly resources: readonly {
-    readonly instances: readonly {
-      readonly index_key?: string;
-      readonly sensitive_attributes?: readonly unknown[];
-      readonly private?: string;
-    }[];
-  }[];
-}
-
 /**
- * Reads the state and masks its random values.
+ * Decodes an instance's private data and masks the hashes of secrets, which are salted.
  *
- * @param unreadHosts The hosts that an external engine failed to refresh. Their instances may record that the stored
+ * @param mayBeUnread Whether an external engine failed to refresh the instance. The data may then record that the stored
  * login failed. The embedded engine has no such record, because it refreshes with the configured login.
  */
-function readNormalizedState(directory: string, unreadHosts: readonly string[]): unknown {
-  const path = join(directory, "terraform.tfstate");
-  if (!existsSync(path)) return undefined;
-  const text = maskRevisions(readFileSync(path, "utf8"));
-  const { outputs, resources } = JSON.parse(text, withoutUnsetLoginSettings) as StateJson;
-  return {
-    outputs,
-    resources: resources.map(({ instances, ...resource }) => ({
-      ...resource,
-      instances: instances.map(({ sensitive_attributes: paths = [], private: kept, ...instance }) => ({
-        ...instance,
-        // Hashes of secrets are salted.
-        private: Buffer.from(kept ?? "", "base64")
-          .toString()
-          .replace(/"scrypt:[^"]*"/g, '"scrypt"')
-          .replace(',"unread":true', (record) =>
-            unreadHosts.includes(instance.index_key ?? "") ? "" : record,
-          ),
-        // The engines write this set in different orders.
-        sensitive_attributes: paths.map((path) => JSON.stringify(path)).sort(),
-      })),
-    })),
-  };
+function normalizePrivateData(encoded: string, mayBeUnread: boolean): string {
+  const text = Buffer.from(encoded, "base64")
+    .toString()
+    .replace(/"scrypt:[^"]*"/g, '"scrypt"');
+  return mayBeUnread ? text.replace(',"unread":true', "") : text;
 }

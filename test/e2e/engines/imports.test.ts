@@ -10,7 +10,7 @@ import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
-import { readState } from "./long-scenario.ts";
+import { readComparableState } from "./comparable-state.ts";
 
 const program = bundledProgram();
 
@@ -62,7 +62,7 @@ import {
 }
 `;
   const run = (...args: readonly string[]) => program.run(directory, args);
-  const stored = () => readState(directory);
+  const stored = () => readComparableState(directory);
 
   beforeEach(async () => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-imports-"));

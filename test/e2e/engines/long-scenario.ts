@@ -3,13 +3,13 @@
  * state after each phase.
  */
 
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
-import { withoutUnsetLoginSettings } from "./unset-login-settings.ts";
+import { maskRevisions, readComparableState } from "./comparable-state.ts";
 
 export interface LabFixture {
   readonly lab: Lab;
@@ -132,7 +132,7 @@ export async function runScenario(
       ...extractPlan(destroyed.output),
       applyStatus: destroyed.status,
       hosts: await Promise.all(stage.hosts.map(snapshotHost)),
-      state: readState(directory),
+      state: readComparableState(directory),
     });
     return records;
   } finally {
@@ -153,7 +153,7 @@ async function runPhase(
     ...extractPlan(output),
     applyStatus: planOnly ? undefined : status,
     hosts: planOnly ? [] : await Promise.all(stage.hosts.map(snapshotHost)),
-    state: readState(directory),
+    state: readComparableState(directory),
   };
 }
 
@@ -167,50 +167,15 @@ export function extractPlan(output: string): {
 } {
   const start = output.search(/^(?:Conn3x will perform the following|No changes)/m);
   if (start === -1) return { planStatus: 1, plan: [] };
-  const [text = ""] = withoutRevisions(output.slice(start)).split(
-    /\n+(?=\S.*: [\w ]+\.\.\.\n|Apply |Destroy )/,
-  );
+  const [text = ""] = maskRevisions(output.slice(start)).split(/\n+(?=\S.*: [\w ]+\.\.\.\n|Apply |Destroy )/);
   return { planStatus: text.startsWith("No changes") ? 0 : 2, plan: text.trim().split("\n") };
 }
-
-const withoutRevisions = (text: string): string => text.replace(/"[0-9a-f]{16}"/g, '"REVISION"');
 
 /** Returns a snapshot of the managed files and the number of times that the service started and stopped. */
 async function snapshotHost(host: LabHost): Promise<string> {
   const files = "find /etc/lab-web /srv/site /srv/site.record /srv/note 2>/dev/null | sort";
   const each = 'while read -r f; do stat -c "%n %a %U %F" "$f"; test -d "$f" || cat "$f"; done';
   return host.must(`${files} | ${each}; cut -d' ' -f1 /run/lab-web/log 2>/dev/null | sort | uniq -c`);
-}
-
-interface StateJson {
-  readonly outputs: unknown;
-  readonly resources: readonly {
-    readonly module?: string;
-    readonly type: string;
-    readonly name: string;
-    readonly instances: readonly { readonly sensitive_attributes?: readonly unknown[] }[];
-  }[];
-}
-
-/** Reads the state in a directory, omitting the serial and lineage and masking all revisions. */
-export function readState(directory: string): unknown {
-  const path = join(directory, "terraform.tfstate");
-  if (!existsSync(path)) return undefined;
-  const { outputs, resources } = JSON.parse(
-    withoutRevisions(readFileSync(path, "utf8")),
-    withoutUnsetLoginSettings,
-  ) as StateJson;
-  return {
-    outputs,
-    resources: resources.map(({ instances, ...resource }) => ({
-      ...resource,
-      instances: instances.map(({ sensitive_attributes: paths = [], ...instance }) => ({
-        ...instance,
-        // The engines write this set in different orders.
-        sensitive_attributes: paths.map((path) => JSON.stringify(path)).sort(),
-      })),
-    })),
-  };
 }
 
 interface Machine {

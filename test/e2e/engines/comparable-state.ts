@@ -1,0 +1,47 @@
+/** @module Reads a state file in a form that can be compared between runs and engines. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { withoutUnsetLoginSettings } from "./unset-login-settings.ts";
+
+interface StateJson {
+  readonly outputs: unknown;
+  readonly resources: readonly {
+    readonly instances: readonly {
+      readonly index_key?: string;
+      readonly sensitive_attributes?: readonly unknown[];
+      readonly private?: string;
+    }[];
+  }[];
+}
+
+/** Replaces each quoted revision in a state file or in the CLI's output with a constant. */
+export const maskRevisions = (text: string): string => text.replace(/"[0-9a-f]{16}"/g, '"REVISION"');
+
+/**
+ * Reads the state in a directory, omitting the serial and lineage and masking all revisions.
+ *
+ * @param normalizePrivate Receives an instance's base64-encoded private data and its instance key, and returns the
+ * value to compare. By default, the private data is compared unchanged.
+ * @returns The outputs and resources, or undefined if there is no state file.
+ */
+export function readComparableState(
+  directory: string,
+  normalizePrivate: (encoded?: string, key?: string) => string | undefined = (encoded) => encoded,
+): unknown {
+  const path = join(directory, "terraform.tfstate");
+  if (!existsSync(path)) return undefined;
+  const text = maskRevisions(readFileSync(path, "utf8"));
+  const { outputs, resources } = JSON.parse(text, withoutUnsetLoginSettings) as StateJson;
+  return {
+    outputs,
+    resources: resources.map(({ instances, ...resource }) => ({
+      ...resource,
+      instances: instances.map(({ sensitive_attributes: paths = [], ...instance }) => ({
+        ...instance,
+        private: normalizePrivate(instance.private, instance.index_key),
+        // The engines write this set in different orders.
+        sensitive_attributes: paths.map((path) => JSON.stringify(path)).sort(),
+      })),
+    })),
+  };
+}
