@@ -33,6 +33,9 @@ export const hostsLocalName = (circuit: string): string => `conn3x_${circuit}_ho
 /** Returns the name of the generated local value that holds the hosts and logins that a circuit passes to modules. */
 export const moduleHostsLocalName = (circuit: string): string => `conn3x_${circuit}__module_hosts`;
 
+/** Returns the name of the generated local value that holds the logins of all hosts that `run_on` can name. */
+export const delegationHostsLocalName = (circuit: string): string => `conn3x_${circuit}__run_on_hosts`;
+
 /** Returns the name of the generated local value that lists the host names of a circuit in rollout order. */
 export const orderedHostsLocalName = (circuit: string): string => `conn3x_${circuit}__ordered_hosts`;
 

@@ -62,6 +62,7 @@ export { collectBodyExpressions } from "./lower/expressions.ts";
 export { rewriteBody, rewriteExpression, visitExpression } from "./lower/rewrite-expression.ts";
 export { runOnceInstancesRoot, instancesOnHostRoot } from "./lower/step-instances.ts";
 export {
+  delegationHostsLocalName,
   hostsLocalName,
   inheritedHostsLocalName,
   isHostsLocalName,

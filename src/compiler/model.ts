@@ -212,6 +212,8 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
    * with SSH settings.
    */
   readonly runOn?: Expression | undefined;
+  /** Set if {@link runOn} is looked up among the hosts of all circuits, instead of only the circuit's own hosts. */
+  readonly mayLeaveCircuit?: true;
   readonly retries?: RetrySettings | undefined;
   /**
    * The `ignore_errors` expression, which decides whether later steps run after this step fails. The default is false.

@@ -3,11 +3,11 @@
  * changes back to the caller.
  */
 
-import { jumpHostSecrets, jumpHostSettingNames } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { inheritedHostsLocalName } from "../generated-names.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
+import { inheritedHosts } from "../hosts/inherited-login.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { NamedExpression, OutputBlock, VariableBlock } from "../model.ts";
 import { callVariable, changesOutput, hostNameVariable, whenVariable } from "./module-interface-names.ts";
@@ -109,11 +109,6 @@ export function buildCalledCircuitHosts(
       value: build.index(build.path("local", inheritedHostsLocalName), build.path("name")),
       ...(choices.length > 1 && { condition: isChosen }),
     }),
-    areInherited: true,
-    settings: new Set(),
-    nonNull: new Set(),
-    secrets: [],
-    jumpHostSettings: new Set(jumpHostSettingNames.filter((name) => !jumpHostSecrets.includes(name))),
-    names: undefined,
+    ...inheritedHosts,
   };
 }

@@ -42,6 +42,16 @@ export const dependsOnProvider = (expression: Expression, locals: LocalValues): 
     );
   });
 
+/** Checks whether an expression uses a Conn3x resource or a circuit's module, directly or through local values. */
+export const dependsOnCircuitMember = (expression: Expression, locals: LocalValues): boolean =>
+  someSubexpression(expression, locals, (node, bound) => {
+    if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return false;
+    const root = node.object.name;
+    return (
+      !bound.has(root) && (root.startsWith("conn3x_") || (root === "module" && node.name.includes("__")))
+    );
+  });
+
 /** Checks whether any part of an expression, or of a local value that it refers to, satisfies a condition. */
 function someSubexpression(
   expression: Expression,

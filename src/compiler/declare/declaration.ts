@@ -104,6 +104,12 @@ interface StepOrHandlerDeclaration {
   readonly settings: Block | undefined;
   readonly allowances: AnalyzerAnnotations["allowances"];
   readonly ssh: SshDeclaration | undefined;
+  /**
+   * The `run_on` argument, which delegates the work to another host. It is a host name or an object with SSH settings.
+   */
+  readonly runOn: Expression | undefined;
+  /** The attributes that the value of `run_on` may have, if its type is known at compile time. */
+  readonly runOnAttributes?: ReadonlySet<string> | undefined;
 }
 
 export interface StepDeclaration extends StepOrHandlerDeclaration {
@@ -111,12 +117,6 @@ export interface StepDeclaration extends StepOrHandlerDeclaration {
   readonly when: Attribute | undefined;
   /** Whether the step runs only on the first host, like Ansible's `run_once`. */
   readonly runOnce: boolean;
-  /**
-   * The `run_on` argument, which delegates the step to another host. It is a host name or an object with SSH settings.
-   */
-  readonly runOn: Expression | undefined;
-  /** The attributes that the value of `run_on` may have, if its type is known at compile time. */
-  readonly runOnAttributes?: ReadonlySet<string> | undefined;
   readonly drift: Block | undefined;
   readonly retries: RetrySettings | undefined;
   readonly ignoreErrors: Expression | undefined;

@@ -42,6 +42,7 @@ export function declareHandler(
     ...declareKind(block, "handler", others, kinds, report),
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes.get("ssh"), logins, "a handler", report),
+    runOn: undefined,
   };
 }
 

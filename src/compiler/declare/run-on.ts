@@ -1,6 +1,6 @@
 /**
- * @module Resolves `run_on`, the equivalent of Ansible's `delegate_to`. Its value is either a host name from the
- * `hosts` map or an object with connection settings.
+ * @module Resolves `run_on`, the equivalent of Ansible's `delegate_to`. Its value is either a host name or an
+ * object with connection settings.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -11,7 +11,7 @@ import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { buildAllHosts } from "../calls/module-interface-names.ts";
 import { describeLiteral } from "../check/literal-values.ts";
 import { readHostObject } from "../hosts/host-definition.ts";
-import type { NormalisedHosts } from "../hosts/hosts.ts";
+import type { HostSettingsSummary } from "../hosts/hosts.ts";
 import {
   isKnownString,
   isNeverNull,
@@ -30,19 +30,27 @@ import type { CircuitNameScope } from "../lower/scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import { findJumpHostSettings } from "./bastions.ts";
 
+export interface RunOnOptions {
+  /** The attributes that the value may have, if its type is known at compile time. */
+  readonly attributes?: ReadonlySet<string> | undefined;
+  /** The map in which names are looked up. The default is the circuit's own hosts. */
+  readonly lookup?: Expression;
+  /** The names of hosts in other circuits, to suggest for a misspelt name. */
+  readonly otherNames?: readonly string[];
+}
+
 /**
  * Returns the host that `run_on` delegates a step to. Reports an error if the value is invalid.
- *
- * @param attributes the attributes that the value may have, if its type is known at compile time
  */
 export function resolveRunOn(
   runOn: Expression,
-  hosts: NormalisedHosts,
+  hosts: HostSettingsSummary,
   scope: CircuitNameScope,
   report: DiagnosticCallback,
-  attributes?: ReadonlySet<string>,
+  options: RunOnOptions = {},
 ): SshTargetHost {
-  if (runOn.kind === "parentheses") return resolveRunOn(runOn.inner, hosts, scope, report, attributes);
+  if (runOn.kind === "parentheses") return resolveRunOn(runOn.inner, hosts, scope, report, options);
+  const { attributes, lookup, otherNames = [] } = options;
   const outside: SshTargetHost = {
     ...externalHostTarget(hosts, scope.host),
     address: (build) => build.broken(),
@@ -56,7 +64,7 @@ export function resolveRunOn(
       errorDiagnostic(
         "invalid-run-on",
         `"run_on" cannot be ${kind}`,
-        'The value must be the name of a host in the circuit, or an object such as { address = "10.0.1.9" }. Omit run_on to run the step directly on each host.',
+        'The value must be the name of a host, or an object such as { address = "10.0.1.9" }. Omit run_on to run the step directly on each host.',
         { range: runOn },
       ),
     );
@@ -68,14 +76,14 @@ export function resolveRunOn(
       errorDiagnostic(
         "unknown-host",
         `Unknown host ${quoted(text)}`,
-        `Circuit "${scope.circuit.name}" has no host with this name. ${suggestOrListChoices(text, hosts.names)} For a host outside the circuit, use an object such as { address = "10.0.1.9" }.`,
+        `No circuit has a host with this name. ${suggestOrListChoices(text, [...new Set([...hosts.names, ...otherNames])])} For a host outside the circuits, use an object such as { address = "10.0.1.9" }.`,
         { range: runOn },
       ),
     );
     return outside;
   }
   const resolved = resolveExpression(runOn, scope, report);
-  const all = (build: SyntaxNodeBuilder) => buildAllHosts(scope.circuit, build);
+  const all = (build: SyntaxNodeBuilder) => lookup ?? buildAllHosts(scope.circuit, build);
   if (isKnownString(runOn)) return circuitHostTarget(hosts, (build) => build.index(all(build), resolved));
   // The value may be a host name, an object with an address, or null for the current host. The compiler cannot tell
   // which, so the generated expression handles all three.

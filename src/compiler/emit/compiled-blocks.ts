@@ -5,6 +5,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { isGeneratedName } from "../calls/module-interface-names.ts";
 import {
+  delegationHostsLocalName,
   hostsLocalName,
   inheritedHostsLocalName,
   moduleHostsLocalName,
@@ -50,7 +51,7 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
   const circuit = configuration.circuits.find((one) => one.range === block.header);
   if (circuit === undefined) return [];
   const hosts = configuration.locals.get(hostsLocalName(circuit.name))!;
-  const forCalls = [moduleHostsLocalName, orderedHostsLocalName].flatMap(
+  const forCalls = [moduleHostsLocalName, orderedHostsLocalName, delegationHostsLocalName].flatMap(
     (getName) => configuration.locals.get(getName(circuit.name)) ?? [],
   );
   const isFirstCalled = circuit === configuration.circuits.find(({ isCalled }) => isCalled);

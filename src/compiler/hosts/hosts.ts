@@ -49,6 +49,9 @@ export interface NormalisedHosts {
   readonly names: readonly string[] | undefined;
 }
 
+/** The details of a map of hosts that are known at compile time. */
+export type HostSettingsSummary = Omit<NormalisedHosts, "expression">;
+
 /**
  * Rewrites a `hosts` expression so that every host is an object with the same attributes, and reports invalid hosts.
  */

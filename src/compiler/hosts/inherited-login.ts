@@ -3,10 +3,26 @@
  * on as one object, and names only the settings that it overrides.
  */
 import { isDeepStrictEqual } from "node:util";
-import { isJumpPathSetting, jumpPathSettings } from "../../host/login/index.ts";
+import {
+  isJumpPathSetting,
+  jumpHostSecrets,
+  jumpHostSettingNames,
+  jumpPathSettings,
+} from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
+import type { HostSettingsSummary } from "./hosts.ts";
 import type { SshSettingCandidate } from "./ssh-proxy-settings.ts";
+
+/** Describes hosts that each carry a complete login in their `ssh` attribute. */
+export const inheritedHosts: HostSettingsSummary = {
+  areInherited: true,
+  settings: new Set(),
+  nonNull: new Set(),
+  secrets: [],
+  jumpHostSettings: new Set(jumpHostSettingNames.filter((name) => !jumpHostSecrets.includes(name))),
+  names: undefined,
+};
 
 /** Builds the value of one setting in a caller's login, which contains only the settings that the caller uses. */
 export const buildInheritedSetting = (

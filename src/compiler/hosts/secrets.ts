@@ -73,6 +73,8 @@ export interface SshSecretsContext {
   readonly hosts: NormalisedHosts;
   readonly locals: LocalValues;
   readonly isModule: boolean;
+  /** Checks whether a step or handler takes its whole login, including the secrets, from the host that `run_on` names. */
+  readonly usesTargetLogin?: (member: StepOrHandler) => boolean;
   readonly report: DiagnosticCallback;
 }
 
@@ -97,7 +99,9 @@ export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
     (hostsMayHaveSecrets(context) || (mayHaveSecrets(circuit.ssh) && hasPerHostSecrets(circuit.ssh)));
   const members = [...circuit.steps, ...circuit.handlers].filter(
     (member) =>
-      byHost && (mayHaveSecrets(member.ssh) || needsRunOnEntry(member, inCircuit || inHosts, context)),
+      byHost &&
+      !context.usesTargetLogin?.(member) &&
+      (mayHaveSecrets(member.ssh) || needsRunOnEntry(member, inCircuit || inHosts, context)),
   );
   const own = new Set<StepOrHandler>(members);
   // The provider needs the key to recognise a removed or replaced host. Without an entry, it would report that secrets are missing.
@@ -188,7 +192,7 @@ function needsRunOnEntry(
  * Checks whether SSH settings may contain a secret such as a password. Returns true for an object whose attributes are
  * not known at compile time.
  */
-const mayHaveSecrets = (ssh: SshDeclaration | undefined): boolean =>
+export const mayHaveSecrets = (ssh: SshDeclaration | undefined): boolean =>
   ssh?.form === "object"
     ? [...secretSettings, "bastion"].some((name) => ssh.attributes?.has(name) ?? true)
     : findSecretExpressions(ssh).length > 0 ||

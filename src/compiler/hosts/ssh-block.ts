@@ -21,7 +21,7 @@ import type { SshDeclaration } from "../declare/declaration.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import { type CircuitNameScope, createCircuitScope } from "../lower/scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
-import type { NormalisedHosts } from "./hosts.ts";
+import type { HostSettingsSummary } from "./hosts.ts";
 import { buildInheritedSetting, mergeInheritedLogin } from "./inherited-login.ts";
 import { isNeverNull, isNullLiteral } from "./literal-expressions.ts";
 import {
@@ -252,7 +252,7 @@ function getDeclaredSetting(
  * @param host builds the expression for the host object
  */
 export const circuitHostTarget = (
-  hosts: NormalisedHosts,
+  hosts: HostSettingsSummary,
   host: (build: SyntaxNodeBuilder) => Expression,
 ): SshTargetHost => ({
   address: (build) =>
@@ -275,7 +275,7 @@ export const circuitHostTarget = (
  * @param host builds the expression for the host that the step is delegated from
  */
 export const externalHostTarget = (
-  hosts: NormalisedHosts,
+  hosts: HostSettingsSummary,
   host: (build: SyntaxNodeBuilder) => Expression,
 ): SshTargetHost => ({
   address: (build) => build.nullValue(),
@@ -289,7 +289,7 @@ export const externalHostTarget = (
  * @param login builds the expression for the caller's login
  */
 export const inheritLogin = (
-  { areInherited, jumpHostSettings }: NormalisedHosts,
+  { areInherited, jumpHostSettings }: HostSettingsSummary,
   login: (build: SyntaxNodeBuilder) => Expression,
 ): Pick<SshTargetHost, "inheritedLogin" | "inheritedSetting"> =>
   areInherited

@@ -25,6 +25,7 @@ import {
 } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
 import { type CurrentHostSettings, describeCurrentHosts } from "../hosts/current-hosts.ts";
+import { findDelegationHosts } from "../hosts/delegation-hosts.ts";
 import { checkHostsScope, type NormalisedHosts, normaliseHosts } from "../hosts/hosts.ts";
 import { inferShape, type VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { planSecrets } from "../hosts/secrets.ts";
@@ -39,6 +40,7 @@ import {
 } from "./dependencies.ts";
 import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "./execution-order.ts";
 import { declareFacts, lowerFacts } from "./facts.ts";
+import { usesTargetLogin } from "./member-login.ts";
 import { lowerMoves } from "./moved-blocks.ts";
 import { createHostScope } from "./scope.ts";
 import { lowerHandler, lowerStep, type StepCompileContext } from "./step-or-handler.ts";
@@ -48,7 +50,7 @@ export interface CircuitCompileResult {
   readonly circuit: Circuit;
   /** The generated local value that holds the normalised `hosts` argument of the `circuit` block. */
   readonly hosts: NamedExpression;
-  /** The generated local values that the module calls of the `circuit` block share. */
+  /** The generated local values that the module calls and `run_on` arguments of the `circuit` block share. */
   readonly callLocals: readonly NamedExpression[];
   readonly resources: readonly Resource[];
   readonly calls: readonly ModuleCall[];
@@ -84,7 +86,16 @@ export function lowerCircuit(
     ? buildCalledCircuitHosts(circuit, circuits.values())
     : lowerOwnHosts(expression, values, report);
   const facts = declareFacts(circuit, kinds);
-  const secrets = planSecrets({ circuit, hosts, locals: values.locals, isModule, report });
+  const listCircuits = () => [...circuits.values()].map((other) => withLoginShapes(other, values));
+  const delegation = findDelegationHosts({ circuit, hosts }, listCircuits, values, isModule);
+  const secrets = planSecrets({
+    circuit,
+    hosts,
+    locals: values.locals,
+    isModule,
+    usesTargetLogin: (member) => usesTargetLogin(member, delegation),
+    report,
+  });
   const otherCircuits = () =>
     [...circuits.values()]
       .filter(({ name }) => name !== declared.name)
@@ -94,6 +105,7 @@ export function lowerCircuit(
     hosts,
     facts: facts.meaning,
     secrets,
+    delegation,
     otherCircuits,
     report,
   };
@@ -137,7 +149,7 @@ export function lowerCircuit(
       ...getAnnotations(circuit),
     },
     hosts: { name: hostsLocalName(circuit.name), expression: hosts.expression, range: expression },
-    callLocals: buildCallLocals(context),
+    callLocals: [...buildCallLocals(context), ...delegation.buildLocals(secrets)],
     logins: secrets.entries,
     current: describeCurrentHosts({ circuit, hosts, locals: values.locals, isModule }),
     resources,

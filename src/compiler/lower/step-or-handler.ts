@@ -14,17 +14,17 @@ import {
   type StepOrModuleCall,
 } from "../declare/declaration.ts";
 import { checkDrift } from "../declare/drift.ts";
-import { resolveRunOn } from "../declare/run-on.ts";
 import { hostsLocalName, resourceName } from "../generated-names.ts";
+import type { DelegationHosts } from "../hosts/delegation-hosts.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { literalKeys } from "../hosts/literal-expressions.ts";
 import type { CircuitSshSecrets } from "../hosts/secrets.ts";
-import { buildLogin, circuitHostTarget, type SshTargetHost } from "../hosts/ssh-block.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildLaterEdits } from "./later-edits.ts";
 import { buildManagedPaths, type CircuitWithHostFacts } from "./managed-paths.ts";
+import { buildMemberLogin } from "./member-login.ts";
 import { buildPackageRemovals } from "./package-removals.ts";
 import { resolveBody, resolveExpression } from "./resolve-references.ts";
 import {
@@ -42,6 +42,7 @@ export interface StepCompileContext {
   readonly hosts: NormalisedHosts;
   readonly facts: CircuitNameScope["facts"];
   readonly secrets: CircuitSshSecrets;
+  readonly delegation: DelegationHosts;
   /**
    * Returns the other `circuit` blocks in the module. They are searched for managed paths that `purge` and `recurse`
    * must skip.
@@ -87,7 +88,7 @@ export function lowerStep(
 ): Resource | undefined {
   const { kind, settings } = step;
   if (kind === undefined || settings === undefined) return undefined;
-  const { circuit, hosts, report } = context;
+  const { circuit, report } = context;
   const setting = createScopeBase(context, `step "${step.name}"`, position);
   const scope = step.forEach === undefined ? createHostScope(setting) : createHostKeyScope(setting);
   const written = withOnRemove(settings.body, step, kind, report);
@@ -102,10 +103,6 @@ export function lowerStep(
     step.lifecycle,
     kind.schema,
   );
-  const host =
-    step.runOn === undefined
-      ? circuitHostTarget(hosts, scope.host)
-      : resolveRunOn(step.runOn, hosts, scope, report, step.runOnAttributes);
   const resolved = resolveBody(
     withStepSettings(body, buildStepCondition(step, circuit), drift),
     scope,
@@ -122,6 +119,7 @@ export function lowerStep(
       literalKeys: step.forEach && literalKeys(step.forEach),
       runOnce: step.runOnce,
       runOn: resolveOptional(step.runOn),
+      ...(step.runOn && context.delegation.needsLookup(step.runOn, step.ssh) && { mayLeaveCircuit: true }),
       retries: step.retries && {
         attempts: resolveOptional(step.retries.attempts),
         interval: resolveOptional(step.retries.interval),
@@ -130,7 +128,7 @@ export function lowerStep(
       ...(step.tags.length === 0 ? {} : { tags: step.tags }),
     }),
     forEach: buildForEach(step, setting, context),
-    body: withLogin(withCrossStepArguments(withEdits, step, scope, context), step, host, scope, context),
+    body: withLogin(withCrossStepArguments(withEdits, step, scope, context), step, scope, context),
     dependsOn: position.dependsOn,
     lifecycle: step.lifecycle === undefined ? undefined : resolveBody(step.lifecycle.body, scope, report),
   };
@@ -202,7 +200,7 @@ export function lowerHandler(
 ): Resource | undefined {
   const { kind, settings } = handler;
   if (kind === undefined || settings === undefined) return undefined;
-  const { circuit, hosts, report } = context;
+  const { circuit, report } = context;
   const scope = createHostScope(createScopeBase(context, `handler "${handler.name}"`, position));
   const advice = { ...misplacedAdvice, triggers: "A handler is triggered by the steps that notify it." };
   const setting = { blockName: kind.name, block: settings, misplacedAdvice: advice };
@@ -219,7 +217,7 @@ export function lowerHandler(
   return {
     ...buildResourceIdentity(circuit, handler, kind, { role: "handler", ownKeys: false }),
     forEach: build.path("local", hostsLocalName(circuit.name)),
-    body: withLogin(body, handler, circuitHostTarget(hosts, scope.host), scope, context),
+    body: withLogin(body, handler, scope, context),
     dependsOn: position.dependsOn,
     lifecycle: undefined,
   };
@@ -312,14 +310,10 @@ function withAttribute(body: HclBody, attribute: Attribute): HclBody {
 function withLogin(
   body: HclBody,
   member: StepDeclaration | HandlerDeclaration,
-  host: SshTargetHost,
   scope: CircuitNameScope,
-  { circuit, secrets, report }: StepCompileContext,
+  context: StepCompileContext,
 ): HclBody {
-  const origin = member.ssh?.range ?? circuit.ssh?.range ?? member.nameRange;
-  const sources = { member: member.ssh, host, circuit: circuit.ssh };
-  const entry = secrets.entry(member, sources, scope, buildAt(origin));
-  const login = buildLogin(sources, entry, scope, origin, report);
+  const login = buildMemberLogin(member, scope, context);
   return login.kind === "block" ? { ...body, items: [...body.items, login] } : withAttribute(body, login);
 }
 

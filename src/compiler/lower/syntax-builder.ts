@@ -63,6 +63,8 @@ export interface ForExpressionParts {
   readonly collection: Expression;
   readonly value: Expression;
   readonly condition?: Expression;
+  /** Whether values with the same key are collected in a list, as with `key => value...`. */
+  readonly grouped?: boolean;
 }
 
 /** Creates a builder whose nodes all have the source range of `origin`. */
@@ -154,7 +156,7 @@ const forExpression = (
   key,
   value: parts.value,
   condition: parts.condition,
-  grouped: false,
+  grouped: parts.grouped ?? false,
   ...at,
 });
 

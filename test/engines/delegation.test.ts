@@ -1,0 +1,95 @@
+/** Tests `run_on` with hosts of another circuit. Each host is an SSH server that accepts only its own password. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { bundleProgram, type Program } from "../support/program.ts";
+import { findEngines, withTitles } from "./engine.ts";
+import { providerWorkspaces } from "./provider-workspaces.ts";
+import type { Workspace } from "./workspace.ts";
+
+let program: Program;
+let web: DemoHost;
+let balancer: DemoHost;
+beforeAll(async () => {
+  program = await bundleProgram();
+}, 120_000);
+beforeEach(async () => {
+  web = await startDemoHost({ password: "web-secret" });
+  balancer = await startDemoHost({ password: "balancer-secret" });
+});
+afterEach(() => Promise.all([web.close(), balancer.close()]));
+const open = providerWorkspaces();
+
+const login = (password: string, more = "") =>
+  `ssh {\nuser = host.vars.user\npassword = "${password}"\nagent = false\nhost_key_checking = "off"\n${more}\n}`;
+
+const hosts = (names: readonly string[], { port, user }: DemoHost) =>
+  `{ for name in ${JSON.stringify(names)} : name => { address = "127.0.0.1", port = ${port}, vars = { user = "${user}", lb = "lb1" } } }`;
+
+const configuration = (webHosts: readonly string[], runOn: string, baseSettings = "") => `
+circuit "base" {
+  hosts = ${hosts(["lb1"], balancer)}
+  ${login("balancer-secret", baseSettings)}
+}
+circuit "balancer" {
+  hosts = ${hosts(["lb1"], balancer)}
+  ${login("balancer-secret")}
+}
+circuit "web" {
+  hosts = ${hosts(webHosts, web)}
+  ${login("web-secret")}
+  step "member" {
+    run_on = ${runOn}
+    file {
+      path    = "${balancer.root}/\${host.name}"
+      content = "x"
+    }
+  }
+}`;
+
+const conn3x = ({ directory }: Workspace, ...args: readonly string[]) =>
+  program.run(args, { cwd: directory, env: { TF_CLI_CONFIG_FILE: "/dev/null" } });
+
+describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
+  const exhaustive = { tags: ["exhaustive"] };
+  async function apply(workspace: Workspace, runner: "embedded" | "driven" | "plain", text: string) {
+    workspace.write("main.circuit.hcl", text);
+    if (runner === "plain") await conn3x(workspace, "compile");
+    const option = runner === "driven" ? [`-engine=${engine.program}`] : [];
+    const { status, stdout, stderr } = await (runner === "plain"
+      ? workspace.run(["apply", "-auto-approve", "-no-color"])
+      : conn3x(workspace, "apply", "-auto-approve", ...option));
+    expect(status, stdout + stderr).toBe(0);
+  }
+
+  test.each([
+    ["embedded", '"lb1"'],
+    ["plain", '"lb1"'],
+    ["embedded", "host.vars.lb"],
+    ["plain", "host.vars.lb"],
+    ["driven", '"balancer/lb1"'],
+  ] as const)(
+    "%s: logs in with the other circuit's secret for run_on = %s",
+    exhaustive,
+    async (runner, runOn) => {
+      const workspace = open(engine, {});
+      const listMembers = () => ["web1", "web2"].filter((name) => existsSync(join(balancer.root, name)));
+      await apply(workspace, runner, configuration(["web1", "web2"], runOn));
+      expect(listMembers()).toEqual(["web1", "web2"]);
+      expect(readFileSync(join(workspace.directory, "terraform.tfstate"), "utf8")).not.toContain("-secret");
+      await apply(workspace, runner, configuration(["web1"], runOn));
+      expect(listMembers()).toEqual(["web1"]);
+    },
+  );
+
+  test("requires the circuit's name if other circuits define the host differently", async () => {
+    const workspace = open(engine, { "main.circuit.hcl": configuration(["web1"], '"lb1"', "become = true") });
+    const { status, stderr } = await conn3x(workspace, "plan");
+    expect(status).toBe(1);
+    expect(stderr).toContain('Ambiguous host "lb1"');
+    expect(stderr.replace(/\s+/g, " ")).toContain('"balancer/lb1" or "base/lb1"');
+    await apply(workspace, "driven", configuration(["web1"], '"balancer/lb1"', "become = true"));
+    expect(existsSync(join(balancer.root, "web1"))).toBe(true);
+  });
+});
