@@ -36,6 +36,9 @@ import type {
   SkippedDeclarations,
 } from "./model.ts";
 import { overrideCompiledBlocks } from "./overrides/override-compiled-blocks.ts";
+import { removeConflictingLocals } from "./per-host/circuit-locals.ts";
+import type { ModuleHostValues } from "./per-host/host-values.ts";
+import { specialiseCall } from "./per-host/specialise-module.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
 import { findGaps } from "./source/syntax-error-ranges.ts";
 
@@ -51,6 +54,8 @@ export interface CompileOptions {
   readonly modules?: ReadonlyMap<string, Configuration>;
   /** Whether the directory is a child module, which cannot configure the provider. */
   readonly isModule?: boolean;
+  /** The values that differ between hosts, if the directory is compiled for a caller with per-host arguments. */
+  readonly hostValues?: ModuleHostValues;
 }
 
 /** Returns the first backend block. A second block is reported as an error, as in OpenTofu. */
@@ -101,7 +106,14 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     calls: circuits.flatMap((lowered) => lowered.calls),
   };
   const overridden = overrideCompiledBlocks(members, parsed.merged.unmatched, found, context);
-  const declared = mergeDeclarations(found, circuits, overridden, files, report);
+  const calls = overridden.calls.map((call) =>
+    specialiseCall(call, {
+      ...context,
+      directory: options.directory,
+      compile: (copy, own) => compileSources(copy, { ...own, kinds: options.kinds, isModule: true }),
+    }),
+  );
+  const declared = mergeDeclarations(found, circuits, { ...overridden, calls }, files, report);
   const reported = new Set(diagnostics.map(positionKey));
   const reportNew: DiagnosticCallback = (problem) => {
     if (!reported.has(positionKey(problem))) report(problem);
@@ -154,7 +166,7 @@ function mergeDeclarations(
   const calls = [...members.calls, ...found.modules];
   const allLocals = [
     ...generated.locals,
-    ...circuits.flatMap((lowered) => [lowered.hosts, ...lowered.callLocals]),
+    ...circuits.flatMap((lowered) => [lowered.hosts, ...lowered.callLocals, ...lowered.ownLocals]),
     ...found.locals,
   ];
   const locals = indexByName(allLocals, (local) => local.name, "local value", report);
@@ -224,18 +236,21 @@ const breakLocalCycle = (local: NamedExpression, { members }: DependencyCycles):
 
 function compileCircuits(
   { circuits: declared, variables, locals, skipped }: DirectoryDeclarations,
-  { kinds, isModule = false }: CompileOptions,
+  { kinds, isModule = false, hostValues }: CompileOptions,
   reportAll: DiagnosticCallback,
 ): readonly CircuitCompileResult[] {
   const report = skipped.blocks.size === 0 ? reportAll : suppressUnknownCircuits(reportAll);
-  const unique = removeDuplicateNames(declared, "circuit", report);
+  const unique = removeDuplicateNames(declared, "circuit", report).map((circuit) => ({
+    ...removeConflictingLocals(circuit, locals, report),
+    hostValues,
+  }));
   const circuits = removeCircuitCycles(new Map(unique.map((circuit) => [circuit.name, circuit])), report);
-  const values = {
+  const getValues = (own: readonly NamedExpression[]) => ({
     variables: new Map(variables.map((variable) => [variable.name, variable])),
-    locals: new Map(locals.map(({ name, expression }) => [name, expression])),
-  };
+    locals: new Map([...locals, ...own].map(({ name, expression }) => [name, expression])),
+  });
   return [...circuits.values()].map((circuit) =>
-    lowerCircuit(circuit, { kinds, values, isModule, circuits }, report),
+    lowerCircuit(circuit, { kinds, values: getValues(circuit.locals), isModule, circuits }, report),
   );
 }
 

@@ -39,6 +39,18 @@ export const delegationHostsLocalName = (circuit: string): string => `conn3x_${c
 /** Returns the name of the generated local value that lists the host names of a circuit in rollout order. */
 export const orderedHostsLocalName = (circuit: string): string => `conn3x_${circuit}__ordered_hosts`;
 
+/** Returns the name of the generated local value that holds a local value of a circuit. */
+export const circuitLocalName = (circuit: string, local: string, isPerHost: boolean): string =>
+  `conn3x_${circuit}__${local}_${isPerHost ? "by_host" : "shared"}`;
+
+/** Splits a result of {@link circuitLocalName} into its parts. Returns undefined for other names. */
+export function splitCircuitLocalName(
+  name: string,
+): { readonly circuit: string; readonly local: string; readonly isPerHost: boolean } | undefined {
+  const [, circuit, local, suffix] = /^conn3x_(.+?)__(.+)_(by_host|shared)$/.exec(name) ?? [];
+  return circuit && local ? { circuit, local, isPerHost: suffix === "by_host" } : undefined;
+}
+
 /** The name of the generated local value that holds all hosts passed to a module by the calling circuit. */
 export const inheritedHostsLocalName = "conn3x_hosts";
 

@@ -52,7 +52,13 @@ export {
 
 // Helpers that the engine needs to evaluate the model.
 export { parseAddress } from "./address.ts";
-export { failedWhenPlaceholder, isGeneratedName, whenVariable } from "./calls/module-interface-names.ts";
+export { hostEntryAttribute } from "./per-host/host-values.ts";
+export {
+  failedWhenPlaceholder,
+  hostNameVariable,
+  isGeneratedName,
+  whenVariable,
+} from "./calls/module-interface-names.ts";
 export { mayBeSkippedDeclaration } from "./check/references.ts";
 export { readDynamicBlock, getEffectiveBlockType } from "./declare/dynamic-block.ts";
 export { formatFileAndLine } from "./declare/labels.ts";

@@ -35,6 +35,11 @@ export interface Configuration {
    * because OpenTofu merges the override files itself. Absent if no override file changes them.
    */
   readonly beforeOverrides?: CompiledMembers;
+  /**
+   * The module as written, if this configuration is the copy for a call with per-host arguments. The `sources` of a
+   * copy hold rewritten syntax trees, in which the override files are already merged.
+   */
+  readonly original?: Configuration;
   /** All `moved` blocks, including the ones that were compiled from inside `circuit` blocks. */
   readonly moved: readonly MovedBlock[];
   readonly removed: readonly RemovedBlock[];
@@ -106,6 +111,8 @@ export interface Circuit extends AnalyzerAnnotations {
    * used.
    */
   readonly facts: string | undefined;
+  /** The compiled names of the circuit's own local values. */
+  readonly locals?: readonly string[];
   /** The `moved` blocks declared inside this `circuit` block. They also appear in {@link Configuration.moved}. */
   readonly moved: readonly MovedBlock[];
   readonly rollout: Rollout | undefined;
@@ -265,6 +272,8 @@ export interface ModuleCallOrigin extends Pick<AnalyzerAnnotations, "allowances"
   /** Whether the module call sets `run_once`, so that it runs only on the first host. */
   readonly runOnce: boolean;
   readonly tags: readonly string[];
+  /** The names of the arguments that differ between hosts. Their values are compiled to maps by host name. */
+  readonly hostArguments: readonly string[];
   /** The source location of each SSH setting that the module inherits from its caller, keyed by setting name. */
   readonly login: ReadonlyMap<string, SourceRange>;
   /** The `source`, `version` and `providers` arguments as written. */
@@ -327,6 +336,8 @@ export interface CustomCondition {
 export interface NamedExpression {
   readonly name: string;
   readonly expression: Expression;
+  /** Whether the value is a generated map by host name, whose entries can be evaluated separately. */
+  readonly isPerHost?: boolean;
   readonly range: SourceRange;
 }
 
@@ -341,6 +352,12 @@ export interface VariableBlock {
   readonly ephemeral: boolean;
   readonly nullable: boolean;
   readonly validations: readonly CustomCondition[];
+  /**
+   * The rules to check for each host, grouped by the variable that declares them. They find the host's name in
+   * `conn3x_name`. Present only if the caller sets the variable per host, in which case the type and the default apply
+   * to each host's value.
+   */
+  readonly hostValidations?: readonly Pick<VariableBlock, "name" | "validations">[];
   readonly range: SourceRange;
 }
 

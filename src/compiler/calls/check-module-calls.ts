@@ -12,7 +12,7 @@ import type { Attribute } from "../../lang/hcl/syntax-tree.ts";
 import { formatFileAndLine } from "../declare/labels.ts";
 import { readLiteralString } from "../declare/literal-arguments.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
-import type { Circuit, Configuration, ModuleCall } from "../model.ts";
+import type { Configuration, ModuleCall } from "../model.ts";
 import { collectConfigurations } from "../source/collect-configurations.ts";
 
 /**
@@ -173,15 +173,16 @@ export function warnAboutUncalledCircuits(
     configuration === undefined ? [] : collectConfigurations(configuration),
   );
   const directories = [root, ...new Set(childModules)];
-  const used = new Set<Circuit>();
+  // A circuit is identified by its source range, which the per-host copies of a module share.
+  const used = new Set<SourceRange>();
   for (const { configuration, member } of directories.flatMap(({ modules }) => [...modules.values()])) {
     // If a call fails to select one of the module's `circuit` blocks, an error has already been reported. Treat them
     // all as used to avoid extra warnings.
     for (const circuit of configuration?.circuits ?? [])
-      if ((member?.called ?? circuit.name) === circuit.name) used.add(circuit);
+      if ((member?.called ?? circuit.name) === circuit.name) used.add(circuit.range);
   }
   for (const circuit of directories.flatMap(({ circuits }) => circuits)) {
-    if (!circuit.isCalled || used.has(circuit)) continue;
+    if (!circuit.isCalled || used.has(circuit.range)) continue;
     const advice = root.circuits.includes(circuit)
       ? 'Add hosts, such as hosts = { web1 = "10.0.1.5" }, or call this directory from a module block in another circuit.'
       : `To run the circuit, set circuit = "${circuit.name}" in the module block.`;

@@ -12,13 +12,17 @@ import {
   resourceName,
 } from "../generated-names.ts";
 import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../hosts/ssh-block.ts";
-import { buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
+import { buildFirstHost, buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import { type CircuitNameScope, generatedHostVariable } from "../lower/scope.ts";
 import type { StepCompileContext } from "../lower/step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { ModuleCall, NamedExpression } from "../model.ts";
-import { createCallScope, resolveForAllHosts } from "./module-call-scope.ts";
+import { listHostArguments } from "../per-host/analyse-module.ts";
+import { buildHostMap } from "../per-host/host-map.ts";
+import { hostEntryAttribute } from "../per-host/host-values.ts";
+import { buildRunCondition } from "../per-host/run-condition.ts";
+import { createCallScope, resolveModuleArgument } from "./module-call-scope.ts";
 import {
   buildAllHosts,
   callVariable,
@@ -43,13 +47,23 @@ export function lowerCall(
   const scope = createCallScope(declared, circuit, facts);
   const login = circuit.ssh?.form === "block" ? circuit.ssh.settings : new Map();
   const resolve = (expression: Expression, argument: string) =>
-    resolveForAllHosts(expression, argument, declared, circuit, report);
+    resolveModuleArgument(expression, argument, declared, { circuit, facts, report });
+  const hostArguments = listHostArguments(declared, circuit);
+  const lowerInput = (variable: string, written: Expression): Expression => {
+    const value = resolve(written, variable);
+    if (!hostArguments.includes(variable)) return value;
+    const build = buildAt(written);
+    const hosts = runOnce
+      ? buildFirstHost(circuit, build)
+      : build.path("local", hostsLocalName(circuit.name));
+    return buildHostMap(hosts, build.object({ [hostEntryAttribute]: value }), circuit);
+  };
   return {
     ...call,
     name: resourceName(circuit.name, name),
     forEach: forEach && resolve(forEach, "for_each"),
     inputs: new Map([
-      ...[...call.inputs].map(([variable, value]) => [variable, resolve(value, variable)] as const),
+      ...[...call.inputs].map(([variable, value]) => [variable, lowerInput(variable, value)] as const),
       [whenVariable, buildWhenValue(declared, scope, context)],
       [callVariable, buildCallValue(declared, circuit)],
     ]),
@@ -61,6 +75,7 @@ export function lowerCall(
       runOnce,
       tags,
       allowances,
+      hostArguments,
       login,
       engineArguments,
       when: declared.when?.expression,
@@ -157,7 +172,11 @@ function buildWhenValue(
   const value = mayNeedResources(condition, circuit.isCalled)
     ? build.dualForm(condition, build.call("try", condition, failed))
     : condition;
-  return buildMapByHost(build.path("local", hostsLocalName(circuit.name)), value, build);
+  const all = buildMapByHost(build.path("local", hostsLocalName(circuit.name)), value, build);
+  const isInRun = buildRunCondition([...call.call.inputs.values()], scope, build);
+  return isInRun === undefined || all.kind !== "for"
+    ? all
+    : build.dualForm(all, { ...all, condition: isInRun });
 }
 
 const mayNeedResources = (condition: Expression, isCalled: boolean): boolean =>

@@ -1,21 +1,21 @@
 /**
- * @module Resolves names in a `module` block inside a circuit. The `when` argument is evaluated for each host, whereas
- * the input variables and `for_each` are evaluated once for all hosts.
+ * @module Resolves names in a `module` block inside a circuit. The `when` argument and the input variables can be
+ * evaluated for each host, whereas `for_each` is evaluated once for all hosts.
  */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, ModuleCallDeclaration } from "../declare/declaration.ts";
-import { resourceName } from "../generated-names.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import { rewriteExpression } from "../lower/rewrite-expression.ts";
 import { type CircuitNameScope, findMembersBefore, generatedHostVariable } from "../lower/scope.ts";
+import type { StepCompileContext } from "../lower/step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
+import { findHostDependencies } from "../per-host/host-dependencies.ts";
 import { hostNameVariable } from "./module-interface-names.ts";
 
 /**
- * Creates the scope that resolves names such as `host` and `each` in a module call's `when` argument. That argument is
+ * Creates the scope that resolves names such as `host` and `each` in a module call's arguments. Per-host arguments are
  * evaluated once per host, in a generated `for` expression.
  */
 export function createCallScope(
@@ -41,31 +41,28 @@ export function createCallScope(
 }
 
 /**
- * Resolves a module argument that has the same value for all hosts, and reports any reference to a per-host value.
+ * Resolves an input variable or the `for_each` of a module call. An input that differs between hosts refers to the
+ * variables of a generated `for` expression. Such a value in `for_each` is an error.
  *
  * @param argument the name of the input variable, or `for_each`
  */
-export function resolveForAllHosts(
+export function resolveModuleArgument(
   expression: Expression,
   argument: string,
   call: ModuleCallDeclaration,
-  circuit: CircuitDeclaration,
-  report: DiagnosticCallback,
+  { circuit, facts, report }: Pick<StepCompileContext, "circuit" | "facts" | "report">,
 ): Expression {
-  const scope = createCallScope(call, circuit, (build) => build.broken());
   const hasEach = call.forEach !== undefined && argument !== "for_each";
   const checked = rewriteExpression(expression, (node, bound) => {
     const root = node.kind === "attributeAccess" ? node.object : node;
-    if (root.kind !== "variable" || bound.has(root.name)) return undefined;
-    const problem =
-      root.name === "each" && !hasEach
-        ? eachUnavailableError(node)
-        : checkPerHostReference(root.name, node, argument, scope);
-    if (problem === undefined) return undefined;
-    report(problem);
+    if (hasEach || root.kind !== "variable" || root.name !== "each" || bound.has("each")) return undefined;
+    report(eachUnavailableError(node));
     return buildAt(node).broken();
   });
-  return resolveExpression(checked, scope, report);
+  if (argument !== "for_each" || !findHostDependencies(checked, circuit).isPerHost)
+    return resolveExpression(checked, createCallScope(call, circuit, facts), report);
+  report(perHostForEachError(expression, circuit));
+  return buildAt(expression).broken();
 }
 
 const eachUnavailableError = (range: Expression): Diagnostic =>
@@ -78,30 +75,15 @@ const eachUnavailableError = (range: Expression): Diagnostic =>
     },
   );
 
-function checkPerHostReference(
-  root: string,
-  node: Expression,
-  argument: string,
-  { circuit, steps }: CircuitNameScope,
-): Diagnostic | undefined {
-  const problem = (reference: string, advice: string) =>
-    errorDiagnostic(
-      "reference-not-allowed",
-      `"${reference}" cannot be used in ${argument === "for_each" ? "the for_each" : "a variable"} of a module`,
-      `A single module call covers all hosts of the circuit, so this value cannot differ between hosts. ${argument === "for_each" ? 'List the keys for all hosts in for_each, and filter them with "when", which can refer to both host and each.' : advice}`,
-      { range: node },
-    );
-  const lookupExample = `var.${argument}[host.name]`;
-  if (root === "host")
-    return problem(
-      "host",
-      `Use the "host" object in the module's steps instead, or pass a map keyed by host name and use ${lookupExample} in the module.`,
-    );
-  const step = root === "step" && node.kind === "attributeAccess" ? steps.get(node.name) : undefined;
-  if (step?.kind === undefined || step.runOnce) return undefined;
-  const resource = `${step.kind.type}.${resourceName(circuit.name, step.name)}`;
-  return problem(
-    `step.${step.name}`,
-    `Pass a map keyed by host name, such as { for name, one in ${resource} : name => one.revision }, and use ${lookupExample} in the module.`,
+function perHostForEachError(range: Expression, { hostValues }: CircuitDeclaration): Diagnostic {
+  const cause =
+    hostValues === undefined
+      ? ""
+      : ` The calling circuit sets these variables per host: ${[...hostValues.variables].join(", ")}.`;
+  return errorDiagnostic(
+    "reference-not-allowed",
+    "Per-host value cannot be used in the for_each of a module",
+    `Each instance of a module covers all hosts of the circuit, so for_each cannot differ between hosts.${cause} List the keys for all hosts in for_each, and filter them with "when", which can refer to both host and each.`,
+    { range },
   );
 }

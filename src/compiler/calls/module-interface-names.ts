@@ -28,7 +28,8 @@ export const callVariable = "conn3x_call";
 
 /**
  * The name of the generated variable that passes a module call's `when` result to the module. It maps each host name to
- * the result, or to null if the call does not set `when`.
+ * the result, or to null if the call does not set `when`. It omits a host that `-target` excludes, if the per-host
+ * arguments need facts or steps that do not exist for that host.
  *
  * The hosts are passed in a separate variable to avoid a dependency cycle: `when` may use facts and earlier steps,
  * which in turn need the hosts' connection settings.

@@ -8,7 +8,7 @@ import type { CircuitDeclaration, ModuleCallDeclaration, StepDeclaration } from 
 import { resourceName } from "../generated-names.ts";
 import { buildInstancesOnHost } from "../lower/step-instances.ts";
 import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
-import { resolveForAllHosts } from "./module-call-scope.ts";
+import { resolveModuleArgument } from "./module-call-scope.ts";
 import { changesOutput } from "./module-interface-names.ts";
 
 /**
@@ -60,7 +60,11 @@ export function buildCallChanges(
     return { revisions: of(module, "revisions"), applied: of(module, "applied") };
   // Iterate over the `for_each` value, because a reference to the whole module would depend on its outputs for every
   // host. Errors in `for_each` are ignored here, since they are reported when the call itself is compiled.
-  const collection = resolveForAllHosts(call.forEach, "for_each", call, circuit, () => undefined);
+  const collection = resolveModuleArgument(call.forEach, "for_each", call, {
+    circuit,
+    facts: () => build.broken(),
+    report: () => undefined,
+  });
   const each = (part: keyof ModuleTriggerExpressions) =>
     build.forTuple({
       keyName: "key",

@@ -13,7 +13,7 @@ import type { AttributeAccess, Expression, VariableExpression } from "../../lang
 import { invalidExpressionRoot } from "../../lang/hcl/syntax-tree.ts";
 import { typeAddress } from "../../values/address.ts";
 import { isGeneratedName } from "../calls/module-interface-names.ts";
-import { isHostsLocalName } from "../generated-names.ts";
+import { isHostsLocalName, splitCircuitLocalName } from "../generated-names.ts";
 import { collectIteratorNames, collectResourceExpressions } from "../lower/expressions.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { Configuration, SkippedDeclarations } from "../model.ts";
@@ -183,7 +183,7 @@ function checkReference(
   resources: ReadonlyMap<string, DeclaredNameSet>,
 ): Diagnostic | undefined {
   if (root === "var") return checkAccessDeclared(node, "variable", variables);
-  if (root === "local") return checkAccessDeclared(node, "local value", locals);
+  if (root === "local") return checkLocalDeclared(node, locals);
   if (root === "module") return checkModuleDeclared(node.name, modules, node);
   if (root === "data") {
     const type = `data.${(node.object as AttributeAccess).name}`;
@@ -195,6 +195,22 @@ function checkReference(
   return names === undefined
     ? undeclaredTypeError(node, root, [...resources.keys()])
     : checkAccessDeclared(node, root, names);
+}
+
+/** Returns an error if `local.NAME` is undeclared, or is declared only in a circuit. */
+function checkLocalDeclared(
+  node: AttributeAccess,
+  locals: DeclaredObjects["locals"],
+): Diagnostic | undefined {
+  if (locals.has(node.name)) return undefined;
+  const owner = [...locals.keys()].map(splitCircuitLocalName).find((one) => one?.local === node.name);
+  if (owner === undefined) return checkAccessDeclared(node, "local value", locals);
+  return errorDiagnostic(
+    "undeclared-reference",
+    `Local value "${node.name}" belongs to circuit "${owner.circuit}"`,
+    "Only the steps, handlers, modules, local values and ssh settings of that circuit can use it. To use it here, move it to a top-level locals block.",
+    { range: node },
+  );
 }
 
 /**
@@ -249,7 +265,10 @@ function checkNameDeclared(
 ): Diagnostic | undefined {
   if (names.has(name)) return undefined;
   const all = [...names.keys()].filter((one) => !isGeneratedName(one));
-  const written = category === "local value" ? all.filter((one) => !isHostsLocalName(one)) : all;
+  const written =
+    category === "local value"
+      ? all.filter((one) => !isHostsLocalName(one)).map((one) => splitCircuitLocalName(one)?.local ?? one)
+      : all;
   return errorDiagnostic(
     "undeclared-reference",
     `Undeclared ${category} ${quoted(name)}`,

@@ -15,6 +15,7 @@ import type { CircuitDeclaration, KindRegistry } from "./declaration.ts";
 import { declareHandler } from "./handler.ts";
 import { declareFleet, fleetAttributes } from "./host-execution-settings.ts";
 import { readNameLabel, removeDuplicateNames } from "./labels.ts";
+import { declareLocals } from "./locals-and-outputs.ts";
 import { readReferenceList } from "./reference-list.ts";
 import { declareSsh } from "./ssh.ts";
 import { declareStep } from "./step.ts";
@@ -23,7 +24,7 @@ const rules: BlockBodySchema = {
   where: "a circuit",
   attributes: ["hosts", "ssh", "depends_on", "allow_findings", ...fleetAttributes],
   nullable: ["ssh", "depends_on", "allow_findings", ...fleetAttributes],
-  blocks: ["ssh", "step", "module", "handler", "rollout", "moved"],
+  blocks: ["ssh", "step", "module", "handler", "rollout", "moved", "locals"],
   advice: (name) => playKeywordAdvice.get(name),
 };
 
@@ -63,6 +64,7 @@ export function declareCircuit(
     dependsOn: dependsOn === undefined ? [] : readReferenceList(dependsOn, report),
     fleet: declareFleet(content, report),
     moves: ofType("moved").flatMap((moved) => declareCircuitMove(moved, report) ?? []),
+    locals: ofType("locals").flatMap((locals) => declareLocals(locals, report)),
     steps: removeDuplicateNames(steps, "step", report),
     calls: removeDuplicateNames(calls, "module", report),
     handlers: removeDuplicateNames(handlers, "handler", report),

@@ -2,7 +2,8 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import type { AnalyzerAnnotations, Circuit, ModuleCall, RetrySettings } from "../model.ts";
+import type { AnalyzerAnnotations, Circuit, ModuleCall, NamedExpression, RetrySettings } from "../model.ts";
+import type { ModuleHostValues } from "../per-host/host-values.ts";
 
 /** The subset of a resource type's definition that the compiler needs. */
 export type ResourceTypeDeclaration = Pick<Kind, "role" | "name" | "type" | "schema">;
@@ -28,6 +29,10 @@ export interface CircuitDeclaration {
   readonly fleet: HostExecutionSettings;
   readonly allowances: AnalyzerAnnotations["allowances"];
   readonly moves: readonly CircuitMovedBlock[];
+  /** The values in the circuit's own `locals` blocks. */
+  readonly locals: readonly NamedExpression[];
+  /** The values of the enclosing module that differ between hosts, if its caller passes per-host arguments. */
+  readonly hostValues?: ModuleHostValues | undefined;
   /** The steps, in execution order. */
   readonly steps: readonly StepDeclaration[];
   /** The nested `module` blocks, in source order. Modules and steps run in the order in which they are written. */

@@ -14,6 +14,7 @@ import {
 import type { Circuit, Configuration, ParsedFile } from "../model.ts";
 import { getSourceType } from "../source/configuration-files.ts";
 import { rewriteConcealedReferences } from "./concealed-references.ts";
+import { relocateBlock } from "./relocate-block.ts";
 import { localsBlock, moduleBlock, movedBlock, resourceBlock, valueBlock } from "./resource-block.ts";
 
 /** A block that the compiler generates. */
@@ -25,15 +26,17 @@ export interface CompiledBlock {
 
 /**
  * Returns the `*.circuit.hcl` files of a configuration and their JSON equivalents. Only these need compiling, because
- * OpenTofu reads the other files directly.
+ * OpenTofu reads the other files directly. The per-host copy of a module has its own directory, so it needs all files.
  */
 export const listCircuitFiles = (configuration: Configuration): readonly ParsedFile[] =>
-  configuration.sources.filter((source) => getSourceType(source.file.name) === "circuit");
+  configuration.sources.filter(
+    (source) => configuration.original !== undefined || getSourceType(source.file.name) === "circuit",
+  );
 
 /** Returns the name of the generated file for a source file, such as `main.circuit.tf` for `main.circuit.hcl`. */
 export const getOutputName = (source: ParsedFile, format: "hcl" | "json"): string =>
   basename(source.file.name).replace(
-    /\.circuit\.hcl(\.json)?$/,
+    /\.circuit\.hcl(\.json)?$|$/,
     format === "hcl" ? ".circuit.tf" : ".circuit.tf.json",
   );
 
@@ -54,14 +57,20 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
   const forCalls = [moduleHostsLocalName, orderedHostsLocalName, delegationHostsLocalName].flatMap(
     (getName) => configuration.locals.get(getName(circuit.name)) ?? [],
   );
+  const [firstLocal, ...otherLocals] = (circuit.locals ?? []).map((name) => configuration.locals.get(name)!);
   const isFirstCalled = circuit === configuration.circuits.find(({ isCalled }) => isCalled);
   return [
     ...(isFirstCalled ? buildInterfaceBlocks(configuration) : []),
     localsBlock(hosts, ...forCalls),
+    ...(firstLocal === undefined ? [] : [localsBlock(firstLocal, ...otherLocals)]),
     ...buildMemberBlocks(circuit, configuration),
     ...circuit.moved.filter((moved) => moved.hosts === undefined).map(movedBlock),
-  ].map((compiled) => ({ block: rewriteConcealedReferences(compiled), origin: formatOrigin(compiled) }));
+  ].map((compiled) => ({ block: prepareBlock(compiled, configuration), origin: formatOrigin(compiled) }));
 }
+
+/** Applies the rewrites that a block needs before it is written to the directory of `configuration`. */
+export const prepareBlock = (block: Block, configuration: Configuration): Block =>
+  relocateBlock(rewriteConcealedReferences(block), configuration);
 
 /** Returns the generated `variable`, `output` and `locals` blocks that let a module run on its caller's hosts. */
 const buildInterfaceBlocks = ({ variables, outputs, locals }: Configuration): readonly Block[] => [

@@ -10,8 +10,14 @@ import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withHeader } from "../outputs/generated-file-header.ts";
 import { isJsonSource } from "../source/configuration-files.ts";
-import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
-import { rewriteConcealedReferences, rewriteConcealedReferencesInText } from "./concealed-references.ts";
+import {
+  getOutputName,
+  listCircuitFiles,
+  listCompiledBlocks,
+  needsCompiling,
+  prepareBlock,
+} from "./compiled-blocks.ts";
+import { rewriteConcealedReferencesInText } from "./concealed-references.ts";
 import type { EmitOptions } from "./emit-options.ts";
 import { getGeneratedProviderSource, getOverrideSource } from "./override-file.ts";
 import { wrapInBody } from "./resource-block.ts";
@@ -60,9 +66,10 @@ function emitFile(
   { sourceDirectory }: EmitOptions,
 ): string {
   const name = basename(source.file.name);
-  const text = isJsonSource(name)
-    ? printJsonSource(source, configuration)
-    : replaceCircuits(source, configuration);
+  const text =
+    isJsonSource(name) || configuration.original !== undefined
+      ? printSyntaxTree(source, configuration)
+      : replaceCircuits(source, configuration);
   const check = sourceDirectory === undefined ? "" : printSourceCheck(source.file, sourceDirectory);
   return withHeader(name, formatText(text + check));
 }
@@ -83,14 +90,17 @@ function replaceCircuits(source: ParsedFile, configuration: Configuration): stri
   return written + text.slice(from);
 }
 
-/** Prints a JSON source file as HCL, with each `circuit` block replaced by the OpenTofu blocks that it compiles to. */
-const printJsonSource = (source: ParsedFile, configuration: Configuration): string =>
+/**
+ * Prints a JSON source file or a rewritten file as HCL, with each `circuit` block replaced by the OpenTofu blocks that
+ * it compiles to.
+ */
+const printSyntaxTree = (source: ParsedFile, configuration: Configuration): string =>
   `${source.body.items
     .filter((item) => item.kind === "block")
     .map((block) =>
       needsCompiling(block)
-        ? emitCircuit(block, configuration, [])
-        : printBody(wrapInBody(rewriteConcealedReferences(block))).trimEnd(),
+        ? emitCircuit(block, configuration, source.comments)
+        : printBody(wrapInBody(prepareBlock(block, configuration))).trimEnd(),
     )
     .join("\n\n")}\n`;
 

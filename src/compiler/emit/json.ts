@@ -2,8 +2,13 @@
 import { basename } from "node:path";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withJsonHeader } from "../outputs/generated-file-header.ts";
-import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
-import { rewriteConcealedReferences } from "./concealed-references.ts";
+import {
+  getOutputName,
+  listCircuitFiles,
+  listCompiledBlocks,
+  needsCompiling,
+  prepareBlock,
+} from "./compiled-blocks.ts";
 import type { EmitOptions } from "./emit-options.ts";
 import { BlockTree, blockToJson } from "./json-body.ts";
 import { expressionToJson } from "./json-expression.ts";
@@ -49,7 +54,7 @@ function emitFile(
     if (item.kind !== "block") continue;
     const blocks = needsCompiling(item)
       ? listCompiledBlocks(item, configuration)
-      : [{ block: rewriteConcealedReferences(item), origin: undefined }];
+      : [{ block: prepareBlock(item, configuration), origin: undefined }];
     for (const { block, origin } of blocks) {
       tree.add([block.type, ...block.labels.map((label) => label.value)], blockToJson(block, origin));
     }

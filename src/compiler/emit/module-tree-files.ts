@@ -36,8 +36,9 @@ export function emitTree(
   return collectConfigurations(configuration).map((one) => {
     const directory = relative(configuration.directory, one.directory);
     // The sources of a ready-made module are part of the Conn3x installation, which OpenTofu cannot locate.
-    const hasSources = one.files.every(({ name }) => relative(one.directory, dirname(name)) === "");
-    const sourceDirectory = hasSources ? relative(join(outputRoot, directory), one.directory) : undefined;
+    const written = (one.original ?? one).directory;
+    const hasSources = one.files.every(({ name }) => relative(written, dirname(name)) === "");
+    const sourceDirectory = hasSources ? relative(join(outputRoot, directory), written) : undefined;
     return { directory, outputs: emit(one, { providerSource, sourceDirectory }) };
   });
 }

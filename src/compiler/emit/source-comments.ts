@@ -6,13 +6,15 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Comment } from "../../lang/hcl/parse/parse.ts";
 import type { Attribute, Block, Expression, ObjectItem } from "../../lang/hcl/syntax-tree.ts";
+import { splitCircuitLocalName } from "../generated-names.ts";
 import { rewriteExpression, visitExpression } from "../lower/rewrite-expression.ts";
 
 /** Identifies an element of the source, and the generated elements that have its source range. */
 type Anchor = string;
 
 const blockAnchor = ({ start }: SourceRange): Anchor => `block ${start}`;
-const attributeAnchor = ({ name, expression }: Attribute): Anchor => `attribute ${name} ${expression.start}`;
+const attributeAnchor = ({ name, expression }: Attribute): Anchor =>
+  `attribute ${splitCircuitLocalName(name)?.local ?? name} ${expression.start}`;
 const itemAnchor = ({ key }: ObjectItem): Anchor => `item ${key.start} ${key.end}`;
 
 /**

@@ -104,6 +104,7 @@ const circuitBlocks = new Map([
   ["handler", 1],
   ["rollout", 0],
   ["moved", 0],
+  ["locals", 0],
 ]);
 
 /**

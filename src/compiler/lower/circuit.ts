@@ -31,6 +31,7 @@ import { inferShape, type VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { planSecrets } from "../hosts/secrets.ts";
 import { checkCircuitLogin } from "../hosts/ssh-block.ts";
 import type { Circuit, CompiledStepOrHandler, ModuleCall, NamedExpression, Resource } from "../model.ts";
+import { lowerCircuitLocals } from "../per-host/circuit-locals.ts";
 import { mayHaveSkippedMember, mayHaveSkippedMembers } from "../source/syntax-error-ranges.ts";
 import {
   type CircuitDeclarationsByName,
@@ -52,6 +53,8 @@ export interface CircuitCompileResult {
   readonly hosts: NamedExpression;
   /** The generated local values that the module calls and `run_on` arguments of the `circuit` block share. */
   readonly callLocals: readonly NamedExpression[];
+  /** The compiled form of the values in the circuit's `locals` blocks. */
+  readonly ownLocals: readonly NamedExpression[];
   readonly resources: readonly Resource[];
   readonly calls: readonly ModuleCall[];
   /** The SSH secrets to add to the provider's `circuit_logins` setting. Each expression evaluates to a map. */
@@ -96,6 +99,7 @@ export function lowerCircuit(
     usesTargetLogin: (member) => usesTargetLogin(member, delegation),
     report,
   });
+  const ownLocals = lowerCircuitLocals(circuit, facts.meaning, report);
   const otherCircuits = () =>
     [...circuits.values()]
       .filter(({ name }) => name !== declared.name)
@@ -144,12 +148,14 @@ export function lowerCircuit(
       steps: inRole("step"),
       handlers: inRole("handler"),
       facts: factsResource?.address,
+      locals: ownLocals.map(({ name }) => name),
       moved: lowerMoves(moves, circuit, resources, calls),
       ...circuit.fleet,
       ...getAnnotations(circuit),
     },
     hosts: { name: hostsLocalName(circuit.name), expression: hosts.expression, range: expression },
     callLocals: [...buildCallLocals(context), ...delegation.buildLocals(secrets)],
+    ownLocals,
     logins: secrets.entries,
     current: describeCurrentHosts({ circuit, hosts, locals: values.locals, isModule }),
     resources,

@@ -7,6 +7,7 @@ import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts
 import { hostsLocalName, resourceName, factsType as type } from "../generated-names.ts";
 import { buildLogin, circuitHostTarget } from "../hosts/ssh-block.ts";
 import type { Resource } from "../model.ts";
+import { findHostDependencies } from "../per-host/host-dependencies.ts";
 import { collectBodyExpressions } from "./expressions.ts";
 import { visitExpression } from "./rewrite-expression.ts";
 import { type CircuitNameScope, createHostScope } from "./scope.ts";
@@ -53,9 +54,11 @@ export function lowerFacts(
   const sources = { member: undefined, host: circuitHostTarget(hosts, scope.host), circuit: circuit.ssh };
   const entry = secrets.entry(undefined, sources, scope, build);
   const login = buildLogin(sources, entry, scope, circuit.ssh?.range ?? range, () => undefined);
-  const decidesInstances = [...circuit.steps, ...circuit.calls].some(
-    ({ forEach }) => forEach && findFactsReference(forEach),
-  );
+  // A module may use any of its arguments in the `for_each` of a step.
+  const decidesInstances = [
+    ...[...circuit.steps, ...circuit.calls].flatMap(({ forEach }) => forEach ?? []),
+    ...circuit.calls.flatMap(({ call }) => [...call.inputs.values()]),
+  ].some((expression) => findHostDependencies(expression, circuit).usesFacts);
   const settings = decidesInstances ? [build.attribute("known_in_plan", build.keyword(true))] : [];
   return {
     type,
@@ -71,14 +74,19 @@ export function lowerFacts(
   };
 }
 
-function findFirstFactsReference({ steps, calls, handlers }: CircuitDeclaration): SourceRange | undefined {
+function findFirstFactsReference({
+  steps,
+  calls,
+  handlers,
+  locals,
+}: CircuitDeclaration): SourceRange | undefined {
   for (const { block } of [...steps, ...calls, ...handlers]) {
     for (const expression of collectBodyExpressions(block.body)) {
       const found = findFactsReference(expression);
       if (found !== undefined) return found;
     }
   }
-  return undefined;
+  return locals.map(({ expression }) => findFactsReference(expression)).find((found) => found !== undefined);
 }
 
 function findFactsReference(expression: Expression): SourceRange | undefined {

@@ -12,6 +12,7 @@ import { checkStepKey } from "../check/step-keys.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { resourceName } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
+import { resolveNamedValues } from "../per-host/resolve-named-values.ts";
 import { mayHaveSkippedMember } from "../source/syntax-error-ranges.ts";
 import { type ExpressionReplacer, rewriteBody, rewriteExpression } from "./rewrite-expression.ts";
 import type { CircuitNameScope, OutOfScopeNameError } from "./scope.ts";
@@ -29,7 +30,8 @@ export const resolveExpression = (
   expression: Expression,
   scope: CircuitNameScope,
   report: DiagnosticCallback,
-): Expression => rewriteExpression(expression, createResolver(scope, report));
+): Expression =>
+  resolveNamedValues(rewriteExpression(expression, createResolver(scope, report)), scope, report);
 
 export const resolveBody = (body: HclBody, scope: CircuitNameScope, report: DiagnosticCallback): HclBody =>
   rewriteBody(body, (expression) => resolveExpression(expression, scope, report));

@@ -20,6 +20,7 @@ import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { literalKeys } from "../hosts/literal-expressions.ts";
 import type { CircuitSshSecrets } from "../hosts/secrets.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
+import { buildRunCondition } from "../per-host/run-condition.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildLaterEdits } from "./later-edits.ts";
@@ -176,7 +177,9 @@ function buildForEach(
     ? buildFirstHost(circuit, build)
     : build.path("local", hostsLocalName(circuit.name));
   if (step.forEach === undefined) return hosts;
-  return buildHostKeyPairs(hosts, resolveExpression(step.forEach, createForEachScope(setting), report));
+  const scope = createForEachScope(setting);
+  const own = resolveExpression(step.forEach, scope, report);
+  return buildHostKeyPairs(hosts, own, buildRunCondition([step.forEach], scope, buildAt(step.forEach)));
 }
 
 /** Copies the step's `when` argument and `drift` block into the body of the generated resource. */
@@ -260,7 +263,11 @@ function buildResourceIdentity(
 }
 
 /** Builds a map from `HOST/KEY` to `{ host, key, value }` for each host and each key of the step's `for_each`. */
-function buildHostKeyPairs(hosts: Expression, own: Expression): Expression {
+function buildHostKeyPairs(
+  hosts: Expression,
+  own: Expression,
+  condition: Expression | undefined,
+): Expression {
   const build = buildAt(own);
   const perHost = build.forObject({
     keyName: "key",
@@ -269,7 +276,10 @@ function buildHostKeyPairs(hosts: Expression, own: Expression): Expression {
     key: build.template(build.path("host", "name"), "/", build.path("key")),
     value: build.object({ host: build.path("host"), key: build.path("key"), value: build.path("value") }),
   });
-  return build.spread("merge", build.forTuple({ valueName: "host", collection: hosts, value: perHost }));
+  return build.spread(
+    "merge",
+    build.forTuple({ valueName: "host", collection: hosts, value: perHost, ...(condition && { condition }) }),
+  );
 }
 
 /**

@@ -105,6 +105,14 @@ function overrideCall(
   override: Block,
   { modules, report }: DeclarationContext,
 ): ModuleCall {
+  const hostArguments = call.member?.hostArguments ?? [];
+  const fixed = hostArguments.length === 0 ? [] : ["source", ...hostArguments];
+  const conflict = override.body.items.find((item) => fixed.includes(getItemName(item)));
+  if (conflict !== undefined) {
+    const detail = `The module is compiled for arguments that differ between hosts, so an override file cannot set "${getItemName(conflict)}". Change the module block in the circuit instead.`;
+    reportUnsupportedOverride(detail, conflict, report);
+    return call;
+  }
   const build = buildAt(call.range);
   const inputs = [...call.inputs].map(([name, value]) => build.attribute(name, value));
   const source = call.source === undefined ? [] : [build.attribute("source", build.string(call.source))];

@@ -34,6 +34,9 @@ export const isLocalSource = (source: string): boolean => /^\.\.?\//.test(toComp
 
 const prefix = "conn3x//";
 
+/** The subdirectory that receives the compiled files of ready-made modules and of the per-host copies of modules. */
+export const generatedModulesDirectory = "conn3x_circuits";
+
 /**
  * Extracts the name from the source of a module that ships with Conn3x, such as `nginx` from `conn3x//nginx`. Returns
  * undefined for any other source.
@@ -47,7 +50,7 @@ export const readyMadeName = (source: string): string | undefined =>
  */
 export function toCompiledSource(source: string): string {
   const name = readyMadeName(source);
-  return name === undefined ? source : `./conn3x_circuits/${name}`;
+  return name === undefined ? source : `./${generatedModulesDirectory}/${name}`;
 }
 
 /**

@@ -5,8 +5,8 @@
 import type { Construct } from "constructs";
 import { type CommonCircuitBlockOptions, ConfigBlockConstruct, type Dependency } from "./block-construct.ts";
 import { recordCallSite } from "./call-site.ts";
-import { expr } from "./expression.ts";
-import type { Input, Inputs } from "./input-types.ts";
+import { expr, reference } from "./expression.ts";
+import type { Input, Inputs, Reference } from "./input-types.ts";
 import type { Definition } from "./kind.ts";
 import type { Facts, Ssh } from "./kinds.generated.ts";
 import {
@@ -29,6 +29,8 @@ export interface CircuitProps extends CommonCircuitBlockOptions {
   hosts?: Input<Record<string, string | Host>>;
   /** The default SSH connection settings for every host in `hosts`. */
   ssh?: Input<Ssh>;
+  /** The circuit's local values, which can differ between hosts. Use {@link Circuit.local} to add and read one. */
+  locals?: Readonly<Record<string, unknown>>;
   /** The resources, modules and other `Circuit` constructs that must be applied first. */
   depends_on?: readonly Dependency[];
   /**
@@ -78,6 +80,15 @@ export class Circuit extends ConfigBlockConstruct {
   constructor(scope: Construct, id: string, { name, ...options }: CircuitProps = {}) {
     super(scope, id, "circuit", name);
     this.options = options;
+  }
+
+  /**
+   * Adds a local value that the steps, handlers and modules of this circuit can use, and returns a reference to it. The
+   * value can refer to `host`, to facts and to steps.
+   */
+  local<T>(name: string, value: Input<T>): Reference<T> {
+    this.options.locals = { ...this.options.locals, [name]: value };
+    return reference<T>(() => `local.${name}`);
   }
 
   /** Adds a step, similar to an Ansible task, and returns it. Steps run in the order in which they are added. */

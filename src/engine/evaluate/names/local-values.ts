@@ -1,21 +1,35 @@
 /** @module Resolves references to local values. */
 import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
+import type { PathStep } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
+import { resolveHostMap } from "../hosts/resolve-host-map.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { RecordedResourceReference } from "../resources/resource-values.ts";
 import { evaluateInModule, type NamedValueResolver } from "./named-values.ts";
 import { undeclaredReferenceError } from "./reference-errors.ts";
 import { cachedReferences, qualifiedValueName } from "./reference-index.ts";
 
-/** Resolves `local.NAME` in a module, and records the resources that the value depends on in `accesses`. */
+/**
+ * Resolves `local.NAME` in a module, and records the resources that the value depends on in `accesses`.
+ *
+ * @param step the index or attribute after the name, which selects the host of a per-host value
+ */
 export function resolveLocal(
   resolver: NamedValueResolver,
   name: string,
+  step: PathStep | undefined,
   module: ModuleInstance,
   accesses: RecordedResourceReference[] | undefined,
 ): ReferenceResolution {
   const { locals } = module.configuration;
   if (!locals.has(name)) return undeclaredReferenceError("local value", name, locals.keys());
+  const { expression, isPerHost } = locals.get(name)!;
+  if (isPerHost) {
+    const map = { name: qualifiedValueName(module, "local", name), expression, module, self: {} };
+    return resolveHostMap(resolver, map, step, accesses, (onHost, value, own) =>
+      evaluateInModule(onHost, value, module, {}, own),
+    );
+  }
   if (!isLocalCached(resolver, name, module))
     for (const needed of uncachedDependencies(resolver, name, module))
       evaluateLocal(resolver, needed, module);
@@ -61,10 +75,14 @@ function uncachedDependencies(
   return order;
 }
 
-/** Returns the names of the local values that a local value refers to directly. */
+/** Returns the names of the local values that a local value refers to directly, except for per-host values. */
 const referencedLocals = (name: string, locals: ModuleInstance["configuration"]["locals"]): string[] =>
   cachedReferences(locals.get(name)!.expression).flatMap(({ root, steps: [step] }) =>
-    root === "local" && step !== undefined && "attribute" in step && locals.has(step.attribute)
+    root === "local" &&
+    step !== undefined &&
+    "attribute" in step &&
+    locals.has(step.attribute) &&
+    !locals.get(step.attribute)!.isPerHost
       ? [step.attribute]
       : [],
   );

@@ -26,11 +26,13 @@ export interface NamedValueResolver {
    * @param accesses receives the resources that the value depends on, even on a cache hit
    * @param find computes the value. It is passed an array for recording resource reads, and the cache that will store
    *   the result.
+   * @param key the key in the cache, if `find` computes only a part of the named value
    */
   named(
     name: string,
     accesses: RecordedResourceReference[] | undefined,
     find: (accesses: RecordedResourceReference[], cache: Map<string, CachedExpressionValue>) => Value,
+    key?: string,
   ): Value;
   /** Checks whether a local, variable or output is already cached. */
   isFound(name: string): boolean;
@@ -47,9 +49,9 @@ export function createValueResolver(
   return {
     ...rest,
     evalContext,
-    named(name, accesses, find) {
+    named(name, accesses, find, key = name) {
       const cache = evalContext.isFixed(name) ? evalContext.fixed : phaseCache;
-      let found = cache.get(name);
+      let found = cache.get(key);
       if (
         found === undefined ||
         (found.version !== undefined && found.version !== sumVersions(found.accesses))
@@ -59,7 +61,7 @@ export function createValueResolver(
         found = { value, accesses: uniqueAccesses(own) };
         if (own.length > 0 && !isWhollyKnown(value))
           found = { ...found, version: sumVersions(found.accesses) };
-        cache.set(name, found);
+        cache.set(key, found);
       }
       for (const access of found.accesses) accesses?.push(access);
       return found.value;

@@ -190,10 +190,12 @@ function* listValueDeclarations(module: ModuleInstance): Iterable<NamedValueDecl
       dependsOn: [],
       range: expression,
     };
-  for (const { name, range, validations } of configuration.variables.values())
+  for (const { name, range, validations, hostValidations = [] } of configuration.variables.values())
     yield {
       name: validationNodeName(qualifiedValueName(module, "var", name)),
-      expressions: validations.flatMap(({ condition, message }) => [condition, message]),
+      expressions: [...validations, ...hostValidations.flatMap((one) => one.validations)].flatMap(
+        ({ condition, message }) => [condition, message],
+      ),
       scopeModule: module,
       dependsOn: [],
       range,

@@ -70,7 +70,7 @@ export function createScopeFactory(
         if (isResource) return resolveResource(resources, `${root}.${name}`, steps, module, accesses);
         if (root === "var") return resolveVariable(resolver, name, steps[1], module, accesses);
         if (root === "data") return resolveData(resources, name, steps, module, accesses);
-        if (root === "local") return resolveLocal(resolver, name, module, accesses);
+        if (root === "local") return resolveLocal(resolver, name, steps[1], module, accesses);
         if (root === "module") return resolveModule(resolver, steps, name, module, accesses);
         return resolveBuiltinName(root, name, self, module, evalContext.workspace);
       },

@@ -231,7 +231,7 @@ function convertInput(
  * @param location the origin of a value that was set outside the configuration, such as `-var`
  */
 export function checkVariable(
-  { name, validations }: VariableBlock,
+  { name, validations }: Pick<VariableBlock, "name" | "validations">,
   scope: Scope,
   problems: DiagnosticCollector,
   location?: string,

@@ -1,0 +1,45 @@
+/**
+ * @module Adjusts the paths in the blocks that call a module's per-host copy or belong to one. The copy is compiled
+ * into another directory than the original, but must find the same files and modules.
+ */
+import { relative } from "node:path";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { rewriteBody, rewriteExpression } from "../lower/rewrite-expression.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
+import type { Configuration } from "../model.ts";
+import { readNamedReference } from "../per-host/host-values.ts";
+
+/** Returns a block with the `source` and `path.module` that it needs in the directory of `configuration`. */
+export function relocateBlock(block: Block, configuration: Configuration): Block {
+  const { original, directory } = configuration;
+  const moved = block.type === "module" ? relocateSource(block, configuration) : block;
+  if (original === undefined) return moved;
+  const path = relative(directory, original.directory);
+  return { ...moved, body: rewriteBody(moved.body, (expression) => relocateModulePath(expression, path)) };
+}
+
+function relocateSource(block: Block, { original, directory, modules }: Configuration): Block {
+  const called = modules.get(block.labels[0]!.value)?.configuration;
+  if (called === undefined || (original ?? called.original) === undefined) return block;
+  const path = relative(directory, called.directory);
+  const source = path.startsWith("../") ? path : `./${path}`;
+  const items = block.body.items.map((item) =>
+    item.kind === "attribute" && item.name === "source"
+      ? { ...item, expression: buildAt(item.expression).string(source) }
+      : item,
+  );
+  return { ...block, body: { ...block.body, items } };
+}
+
+/**
+ * Replaces `path.module` with the directory of the original. `dirname` removes the `..` segments, so the result is the
+ * same string as in the original, and settings that contain it do not change.
+ */
+const relocateModulePath = (expression: Expression, path: string): Expression =>
+  rewriteExpression(expression, (node, bound) => {
+    const { root, name } = readNamedReference(node, bound) ?? {};
+    const build = buildAt(node);
+    return root === "path" && name === "module"
+      ? build.call("dirname", build.template(node, `/${path}/`))
+      : undefined;
+  });
