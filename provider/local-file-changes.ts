@@ -12,11 +12,13 @@ import { decodeMsgpack, encodeMsgpack } from "../src/values/msgpack/msgpack.ts";
 import { at } from "../src/values/path.ts";
 import { type BlockSchema, schemaType } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
+import { createPinnedValueRestorer } from "./pinned-values.ts";
 import { indexSavedChanges, type SavedChangeIndex } from "./saved-change-index.ts";
 import { readSavedChanges, type SavedChange, type SavedChangeLookup } from "./saved-plan-changes.ts";
 
 /**
- * Wraps a provider so that it reports the cause if a plan call contradicts the plan that is being applied.
+ * Wraps a provider so that it reports the cause if a plan call contradicts the plan that is being applied. The
+ * `pinned` attributes keep their values from that plan.
  *
  * @param findPlanFile returns the path of that plan, or undefined if there is none. It is called at most once.
  */
@@ -25,26 +27,33 @@ export function withLocalFileChecks(
   findPlanFile: () => Promise<string | undefined>,
 ): Provider {
   let reading: Promise<SavedChangeLookup | undefined> | undefined;
-  const byType = new Map<string, ChangedAttributeFinder>();
+  const byType = new Map<
+    string,
+    { readonly restorePinned: (planned: Value) => Value; readonly findChanged: ChangedAttributeFinder }
+  >();
   return {
     ...provider,
     async planResource(request) {
-      const response = await provider.planResource(request);
-      if (isNull(request.config) || hasErrors(response.diagnostics)) return response;
+      const fresh = await provider.planResource(request);
+      if (isNull(request.config) || hasErrors(fresh.diagnostics)) return fresh;
       reading ??= findPlanFile().then((path) => (path === undefined ? undefined : readSavedChanges(path)));
       const lookUp = await reading;
-      if (lookUp === undefined) return response;
+      if (lookUp === undefined) return fresh;
 
       const schema = provider.schema.resources.get(request.type)!;
       const type = schemaType(schema);
-      if (!byType.has(request.type))
-        byType.set(
-          request.type,
-          createChangedAttributeFinder(lookUp(request.type, type), Object.keys(schema.attributes)),
-        );
+      if (!byType.has(request.type)) {
+        const changes = lookUp(request.type, type);
+        byType.set(request.type, {
+          restorePinned: createPinnedValueRestorer(changes, schema),
+          findChanged: createChangedAttributeFinder(changes, Object.keys(schema.attributes)),
+        });
+      }
+      const { restorePinned, findChanged } = byType.get(request.type)!;
+      const response = { ...fresh, planned: restorePinned(fresh.planned) };
       // Compare the value that the engine will receive, in which the keys of maps are normalized.
       const final = decodeMsgpack(encodeMsgpack(response.planned, type), type);
-      const error = explainChanges(request, schema, byType.get(request.type)!(request.prior, final));
+      const error = explainChanges(request, schema, findChanged(request.prior, final));
       return error === undefined ? response : { ...response, diagnostics: [...response.diagnostics, error] };
     },
   };

@@ -1,6 +1,7 @@
 /**
  * @module Reads the planned objects from a plan file of OpenTofu or Terraform. The format is internal to the engines, so
- * the result may only be used to improve a message. A file that is encrypted or has another format yields no objects.
+ * the result may only be used to improve a message, or to repeat a value that the engine then verifies.
+ * A file that is encrypted or has another format yields no objects.
  * Source: `internal/plans/internal/planproto/planfile.proto` in OpenTofu 1.12.
  */
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";

@@ -26,6 +26,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import { pinnedAttributes } from "../../values/schema/attribute-flags.ts";
 import { isNull, isUnknown, nullValue, Unknown, type Value } from "../../values/value.ts";
 import {
   getPlannedRemovals,
@@ -197,12 +198,16 @@ export async function checkPlan(
           : undefined,
       ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
       ...(isNew ? describeExistingObject(kind, config, object, found, planned) : {}),
-      ...(creating && kind.predict !== undefined
+      ...((creating || lacksPinnedValue(kind, object)) && kind.predict !== undefined
         ? {
             planned: withPredictedValues(
               kind,
               planned,
-              context.plannedChanges.predicted(host, instance, kind.predict(found, object)),
+              context.plannedChanges.predicted(
+                host,
+                creating ? instance : `${instance} ${JSON.stringify(stored?.revision)}`,
+                kind.predict(found, object, run.provided),
+              ),
             ),
           }
         : {}),
@@ -305,6 +310,9 @@ const readNeed = (
 /** Checks whether a resource type has any attribute that can be read back from the host. */
 const readsHost = (kind: AnyStepImplementation): boolean =>
   Object.values(kind.schema.attributes).some(({ observed }) => observed);
+
+const lacksPinnedValue = ({ schema }: AnyStepImplementation, object: PlainObject): boolean =>
+  pinnedAttributes(schema).some((name) => object[name] instanceof Unknown);
 
 /**
  * Fills in unknown attributes of a planned resource with values predicted from the host's current state. Attributes

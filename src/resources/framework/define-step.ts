@@ -269,8 +269,8 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       }),
     predict:
       predict &&
-      ((found, object) =>
-        withoutUndefined(predict({ ...requests.plan(object), facts: factsIfPresent(found) }))),
+      ((found, object, provided) =>
+        withoutUndefined(predict({ ...requests.plan(object), facts: factsIfPresent(found), provided }))),
   };
 }
 

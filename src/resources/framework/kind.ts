@@ -324,7 +324,11 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * Returns the computed attributes of a new resource that can already be determined during planning from the host's
    * current state.
    */
-  readonly predict?: (found: ReadResult<F>, object: PlainObject) => PlainObject;
+  readonly predict?: (
+    found: ReadResult<F>,
+    object: PlainObject,
+    provided?: PlanContext["provided"],
+  ) => PlainObject;
   /**
    * The settings that `operate` receives with the host's current value when their drift is ignored. Ignored settings
    * are normally passed as null, so list a setting here if null would be invalid or would select a default.

@@ -391,11 +391,15 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    */
   readonly editedFiles?: (request: ObjectRequest<S> & { readonly facts: F }) => EditedFiles;
   /**
-   * Returns the computed attributes of a new object that can already be determined from the facts.
+   * Returns the computed attributes of a new object that can already be determined from the facts. It is also called
+   * for an update in which a `pinned` attribute is unknown.
    *
    * @param request.facts undefined if the object is absent or unreadable
+   * @param request.provided see {@link PlanContext.provided}
    */
-  readonly predict?: (request: PlanRequest<S> & { readonly facts: F | undefined }) => ReturnedValues<S, N>;
+  readonly predict?: (
+    request: PlanRequest<S> & { readonly facts: F | undefined; readonly provided?: PlanContext["provided"] },
+  ) => ReturnedValues<S, N>;
 }
 
 /** The input of {@link StepDefinition.apply}. */

@@ -81,3 +81,7 @@ export const subtreeSuffix = "/**";
 
 /** Separates the path of a symbolic link from its configured target in an entry of the `managed` list. */
 export const linkTargetSeparator = "/./->";
+
+/** Returns the names of the attributes that record a choice of the plan. See `AttributeOptions.pinned`. */
+export const pinnedAttributes = (schema: BlockSchema): readonly string[] =>
+  Object.entries(schema.attributes).flatMap(([name, { pinned }]) => (pinned ? [name] : []));

@@ -60,6 +60,12 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly volatile?: boolean;
   /**
+   * Whether this computed attribute records a choice of the plan that the apply must follow, such as package versions.
+   * The kind's `predict` hook then also runs for an update. If OpenTofu plans again during the apply, the first value
+   * is kept.
+   */
+  readonly pinned?: boolean;
+  /**
    * Whether this computed attribute only records which object was found on the host. If a refresh reads a different
    * value, it updates the state without reporting drift.
    */

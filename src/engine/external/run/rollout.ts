@@ -7,8 +7,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
+import { kinds } from "../../../resources/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { unmarkDeep } from "../../../values/marks.ts";
+import { getPath, isWhollyKnown } from "../../../values/nested-values.ts";
+import { at } from "../../../values/path.ts";
+import { pinnedAttributes } from "../../../values/schema/attribute-flags.ts";
 import { displayName } from "../../../values/step-name.ts";
+import { valuesEqual } from "../../../values/value-equality.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/host-schedule.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
@@ -174,6 +180,18 @@ export async function pauseBefore({ pause }: RolloutStage, signal: AbortSignal |
     await delay(pause, undefined, { ...(signal === undefined ? {} : { signal }) }).catch(() => undefined);
 }
 
+/** Returns the name of a `pinned` attribute, such as the versions of an upgrade, that differs from its approved value. */
+function findChangedPinnedAttribute(
+  approved: PlannedChange,
+  { type, after }: PlannedChange,
+): string | undefined {
+  const schema = kinds.get(type)?.schema;
+  return (schema === undefined ? [] : pinnedAttributes(schema)).find((name) => {
+    const [shown, now] = [approved.after, after].map((object) => getPath(unmarkDeep(object).value, at(name)));
+    return shown !== undefined && now !== undefined && isWhollyKnown(shown) && !valuesEqual(shown, now);
+  });
+}
+
 /**
  * Returns an error if a batch's plan contains an action that the user did not approve, or retries a change that has
  * already failed.
@@ -183,7 +201,7 @@ export function checkAgainstApprovedPlan(
   approved: Plan,
   failed: ReadonlySet<string>,
 ): Diagnostic | undefined {
-  const actions = new Map(approved.changes.map(({ address, decision }) => [address, decision.action]));
+  const approvedChanges = new Map(approved.changes.map((change) => [change.address, change]));
   for (const change of batch.changes) {
     const { address, decision } = change;
     if (decision.action === "none") continue;
@@ -194,11 +212,18 @@ export function checkAgainstApprovedPlan(
         `${displayName(change)} failed in an earlier batch, and the next batch depends on it, so continuing would retry the failed change. Fix the failure, then apply again.`,
         instanceLocation(change),
       );
-    if (actions.get(address) === decision.action) continue;
+    const shown = approvedChanges.get(address);
+    const isSameAction = shown?.decision.action === decision.action;
+    const attribute = isSameAction ? findChangedPinnedAttribute(shown, change) : undefined;
+    if (isSameAction && attribute === undefined) continue;
+    const problem =
+      attribute === undefined
+        ? `would now be ${actionParticiples[decision.action]}, but the approved plan did not include this action`
+        : `would now have other ${attribute} than in the approved plan`;
     return errorDiagnostic(
       "rollout-plan-changed",
       "Plan changed during the rollout",
-      `${displayName(change)} would now be ${actionParticiples[decision.action]}, but the approved plan did not include this action. The hosts in this batch and in later batches were not changed. Create a new plan and apply it.`,
+      `${displayName(change)} ${problem}. The hosts in this batch and in later batches were not changed. Create a new plan and apply it.`,
       instanceLocation(change),
     );
   }
