@@ -14,7 +14,7 @@ export const rebootSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to reboot only if the host reports that a reboot is required. Conn3x checks `/run/reboot-required` on Debian and runs `needs-restarting` on RPM-based hosts. Defaults to `false`.",
+      "Whether to reboot only if the host reports that a reboot is required. Conn3x checks `/run/reboot-required`, `/run/reboot-needed` and `needs-restarting -r`, and whether a newer kernel than the running one is installed. Defaults to `false`.",
   }),
   timeout: number({
     optional: true,

@@ -1,0 +1,29 @@
+# Detects whether a host must reboot to finish an upgrade.
+
+# c3x_needs_reboot
+# Succeeds if a reboot is required. Debian's packages create reboot-required, and zypper creates reboot-needed.
+c3x_needs_reboot() {
+  if [ -e /run/reboot-required ] || [ -e /var/run/reboot-required ] || [ -e /run/reboot-needed ]; then return 0; fi
+  if command -v needs-restarting >/dev/null 2>&1 && ! needs-restarting -r >/dev/null 2>&1; then return 0; fi
+  c3x_has_newer_kernel "$(uname -r)" /boot /lib/modules
+}
+
+# c3x_has_newer_kernel RELEASE BOOT MODULES
+# Succeeds if the directory BOOT has a kernel that supersedes the running RELEASE. If the running kernel is still
+# installed, other flavours, such as "cloud-amd64" next to "amd64", do not count.
+c3x_has_newer_kernel() {
+  for c3x_image in "$2"/vmlinuz-*; do
+    [ -e "$c3x_image" ] || continue
+    c3x_release=${c3x_image##*/vmlinuz-}
+    case $c3x_release in
+      "$1") ;;
+      [0-9]*)
+        [ ! -e "$2/vmlinuz-$1" ] ||
+          [ "$(printf %s "$c3x_release" | tr -cd '[:alpha:]')" = "$(printf %s "$1" | tr -cd '[:alpha:]')" ] || continue
+        [ "$(printf '%s\n' "$1" "$c3x_release" | sort -V 2>/dev/null | tail -n 1)" != "$c3x_release" ] || return 0 ;;
+      # Alpine and Arch Linux replace the image, whose name has no version, and delete the old modules.
+      *) [ ! -d "$3" ] || [ -d "$3/$1" ] || return 0 ;;
+    esac
+  done
+  return 1
+}
