@@ -31,6 +31,7 @@ import { limitsKind } from "./edits/limits/limits.ts";
 import { lineKind } from "./edits/line/line.ts";
 import { linkKind } from "./files/link/link.ts";
 import { packageKind } from "./software/package/package.ts";
+import { packageUpgradeKind } from "./software/package_upgrade/package-upgrade.ts";
 import { repositoryKind } from "./software/repository/repository.ts";
 import { debconfKind } from "./software/debconf/debconf.ts";
 import { alternativesKind } from "./software/alternatives/alternatives.ts";
@@ -113,6 +114,7 @@ const registered = new Map<string, Kind>(
     limitsKind,
     // Software
     packageKind,
+    packageUpgradeKind,
     repositoryKind,
     debconfKind,
     alternativesKind,

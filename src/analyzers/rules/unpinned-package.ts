@@ -15,7 +15,7 @@ export const unpinnedPackage: BuiltInRule = {
   severity: "error",
   help:
     "Without a `version`, hosts that are set up at different times may install different versions of a package. The rule checks only the packages that are listed in the " +
-    '`analyzer` block: `pinned_packages = ["nginx", "postgresql-*"]`. A trailing `*` matches any suffix.',
+    '`analyzer` block: `pinned_packages = ["nginx", "postgresql-*"]`. A trailing `*` matches any suffix. A step with `state = "latest"` counts as unpinned. The rule does not check `package_upgrade` steps, which skip the packages that their own circuit pins. Set `hold = true` to protect a version from all other upgrades.',
   settings: { pinned_packages: optional(listOf(nonEmptyString)) },
   example: {
     wrong: exampleStep("nginx", "package", { name: '"nginx"' }),
@@ -37,7 +37,7 @@ export const unpinnedPackage: BuiltInRule = {
     );
     const advice =
       setting === "name"
-        ? 'Set "version".'
+        ? `Set "version"${getStringSetting(resource, "state") === "latest" ? ', and remove state = "latest"' : ""}.`
         : 'Use a separate step with "name" and "version" for each package.';
     if (unpinned.length > 0)
       yield {

@@ -31,7 +31,14 @@ export function getKindPagePath(kind: KindReference): string {
 }
 
 /** The settings of a resource that the compiler fills in, and therefore rejects in the block of a kind. */
-export const compilerSettings = ["when", "managed", "removed_earlier", "removed_later", "later_edits"];
+export const compilerSettings = [
+  "when",
+  "managed",
+  "removed_earlier",
+  "removed_later",
+  "pinned_by_steps",
+  "later_edits",
+];
 
 /** Splits a kind's schema into the part that its block accepts and the settings that only its resource has. */
 export function splitSettings(kind: KindReference): Record<"block" | "resourceOnly", ResourceSchema> {

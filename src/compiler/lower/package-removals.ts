@@ -1,6 +1,7 @@
 /**
  * @module Builds the lists of packages that the other steps of a circuit remove. A step may remove such a package as a
- * side effect, and must not install a package that depends on it.
+ * side effect, and must not install a package that depends on it. It also builds the list of packages that the
+ * other steps pin, which an upgrade must leave alone.
  * The lists are built at compile time because the provider receives only one step at a time. A step is left out if it
  * refers to values that are not available to the step that receives the list.
  */
@@ -42,6 +43,34 @@ export function buildPackageRemovals(
   });
 }
 
+/**
+ * Builds the `pinned_by_steps` argument of an upgrade, which lists the packages for which other steps set `version` or
+ * `hold`. It is omitted if the resource type lacks it, or if no such step exists.
+ */
+export function buildPackagePins(
+  step: StepDeclaration,
+  scope: CircuitNameScope,
+  { steps }: CircuitDeclaration,
+): readonly Attribute[] {
+  if (step.kind?.schema.attributes.pinned_by_steps === undefined || step.settings === undefined) return [];
+  const build = buildAt(step.settings);
+  const lists = steps
+    .filter((other) => hasRemovalLists(other) && other.runOn === undefined)
+    .flatMap((other) => {
+      const [version, hold] = [findArgument(other, "version"), findArgument(other, "hold")];
+      const isSet = (value: Expression) =>
+        build.not(build.parentheses(build.equal(build.parentheses(value), build.nullValue())));
+      const isTrue = (value: Expression) => build.call("coalesce", value, build.keyword(false));
+      return [
+        version && buildNames(other, scope, build, (resolve) => [isSet(resolve(version))]),
+        hold && buildNames(other, scope, build, (resolve) => [isTrue(resolve(hold))]),
+      ].filter((list) => list !== undefined);
+    });
+  return lists.length === 0
+    ? []
+    : [build.attribute("pinned_by_steps", build.call("flatten", build.tuple(lists)))];
+}
+
 const hasRemovalLists = ({ kind }: StepDeclaration): boolean =>
   kind?.schema.attributes.removed_later !== undefined;
 
@@ -61,6 +90,24 @@ function buildRemovedNames(
   if (state === undefined) return undefined;
   const text = literalString(state);
   if (text !== undefined && !removedStates.includes(text)) return undefined;
+  const states = build.tuple(removedStates.map((word) => build.string(String(word))));
+  return buildNames(other, scope, build, (resolve) =>
+    text === undefined
+      ? [build.call("contains", states, build.call("coalesce", resolve(state), build.string("present")))]
+      : [],
+  );
+}
+
+/**
+ * Builds the list of a package step's names, which is empty unless the step's `when` and the given conditions hold.
+ * Returns undefined if the step refers to values that are not available in `scope`.
+ */
+function buildNames(
+  other: StepDeclaration,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  buildConditions: (resolve: (expression: Expression) => Expression) => readonly Expression[],
+): Expression | undefined {
   const [name, names] = [findArgument(other, "name"), findArgument(other, "names")];
   const list = names ?? (name && build.tuple([name]));
   if (list === undefined) return undefined;
@@ -71,33 +118,23 @@ function buildRemovedNames(
     resolveExpression(expression, { ...scope, where: `step "${other.name}"`, each }, (problem) =>
       problems.push(problem),
     );
-  const stateConditions =
-    text === undefined
-      ? [
-          build.call(
-            "contains",
-            build.tuple(removedStates.map((word) => build.string(String(word)))),
-            build.call("coalesce", resolve(state), build.string("present")),
-          ),
-        ]
-      : [];
   const conditions = [
-    ...stateConditions,
+    ...buildConditions(resolve),
     ...(other.when === undefined ? [] : [resolve(other.when.expression)]),
   ];
-  const removed = conditions.reduce(
+  const selected = conditions.reduce(
     (collection, condition) =>
       build.forTuple({ valueName: nameVariable, collection, value: build.path(nameVariable), condition }),
     resolve(list),
   );
   const all =
     forEach === undefined
-      ? removed
+      ? selected
       : build.forTuple({
           keyName: keyVariable,
           valueName: valueVariable,
           collection: resolve(forEach),
-          value: removed,
+          value: selected,
         });
   return problems.length === 0 ? all : undefined;
 }

@@ -26,7 +26,7 @@ import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildLaterEdits } from "./later-edits.ts";
 import { buildManagedPaths, type CircuitWithHostFacts } from "./managed-paths.ts";
 import { buildMemberLogin } from "./member-login.ts";
-import { buildPackageRemovals } from "./package-removals.ts";
+import { buildPackagePins, buildPackageRemovals } from "./package-removals.ts";
 import { resolveBody, resolveExpression } from "./resolve-references.ts";
 import {
   type CircuitNameScope,
@@ -73,6 +73,8 @@ const misplacedAdvice = {
     "Remove this setting. Conn3x sets it automatically to the list of packages that earlier steps uninstall.",
   removed_later:
     "Remove this setting. Conn3x sets it automatically to the list of packages that later steps uninstall.",
+  pinned_by_steps:
+    'Use "exclude" instead. Conn3x sets this setting automatically to the list of packages that other steps pin.',
   later_edits:
     "Remove this setting. Conn3x sets it automatically to the later steps that edit the files of this step.",
   id: "Conn3x computes this attribute. Remove it.",
@@ -153,7 +155,7 @@ function buildStepCondition(
 
 /**
  * Adds the arguments that are derived from other steps: either `managed` (the paths that `purge` and `recurse` must
- * skip), or `removed_earlier` and `removed_later` (the packages that other steps remove).
+ * skip), `removed_earlier` and `removed_later` (the packages that other steps remove), or `pinned_by_steps`.
  */
 function withCrossStepArguments(
   body: HclBody,
@@ -162,7 +164,10 @@ function withCrossStepArguments(
   context: StepCompileContext,
 ): HclBody {
   const managed = buildManagedPaths(step, scope, context);
-  const found = managed === undefined ? buildPackageRemovals(step, scope, context.circuit) : [managed];
+  const found =
+    managed === undefined
+      ? [buildPackageRemovals, buildPackagePins].flatMap((build) => build(step, scope, context.circuit))
+      : [managed];
   return found.reduce((result, attribute) => withAttribute(result, attribute), body);
 }
 

@@ -14,6 +14,8 @@ export const contract: KindContract = {
     [{ version: "" }, "version"],
     [{ name: null, names: ["a", "b"], version: "1" }, "version"],
     [{ state: "x" }, "state"],
+    [{ state: "latest", version: "1" }, "version"],
+    [{ state: "latest", hold: true }, "hold"],
     [{ cache_valid_time: -1 }, "cache_valid_time"],
     [{ allow_removal: ["a b"] }, "allow_removal"],
     [{ lock_timeout: -1 }, "lock_timeout"],

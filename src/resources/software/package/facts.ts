@@ -32,12 +32,15 @@ import { pacman } from "./pacman/pacman.ts";
 import { findRequiredChange } from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";
 import { type PackageDryRunResult, parseSimulation, querySimulation } from "./transaction.ts";
+import type { UpgradeFacts } from "./upgrade/upgrade-query.ts";
 import { zypper } from "./zypper/zypper.ts";
 
 export interface PackageFacts extends InstalledPackageSnapshot {
   readonly manager: PackageManager;
   /** The result of a dry run of the pending installation or removal. It is unset if there was no dry run. */
   readonly simulation?: PackageDryRunResult;
+  /** The result of the query for upgrades. It is unset if there was no such query. */
+  readonly upgrade?: UpgradeFacts;
 }
 
 export const managers: readonly PackageManager[] = [
@@ -53,7 +56,7 @@ export const managers: readonly PackageManager[] = [
  * Returns a script that detects the host's package manager, prints its name, and runs the script for that package
  * manager.
  */
-const withManager = (scripts: ReadonlyMap<string, Script>): Script => script`${detectPackageManager}
+export const withManager = (scripts: ReadonlyMap<string, Script>): Script => script`${detectPackageManager}
 c3x_manager
 ${buildCaseStatement(raw("$c3x_manager"), scripts)}`;
 
@@ -90,7 +93,12 @@ const uniqueNames = (subjects: readonly (readonly string[])[]): readonly string[
   ...new Set(subjects.flat()),
 ];
 
-function unknownManager(word: string): ReadResult<PackageFacts> {
+/**
+ * Returns the result for a host without a supported package manager.
+ *
+ * @throws ResponseError if the host printed no name
+ */
+export function unknownManager(word: string): ReadResult<never> {
   if (word === "") throw new ResponseError("the host did not report its package manager");
   const why =
     word === "none"

@@ -11,8 +11,10 @@ import type {
   Stored,
 } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
+import { upgradeToLatest } from "./latest.ts";
 import type { LockWaitOptions, PackageChange } from "./package-manager.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
+import { getListsAge, getLockOptions, packageOperation } from "./package-operation.ts";
 import {
   describeExternalHolds,
   findExternalHolds,
@@ -22,15 +24,6 @@ import {
 import type { PackageSettings } from "./schema.ts";
 import { listAllowedRemovals } from "./side-effects.ts";
 import { buildTransactionScript, withPackageManager } from "./transaction.ts";
-
-/** The defaults of `cache_valid_time` and `lock_timeout`, in seconds. */
-const defaults = { age: 3600, lockTimeout: 300 };
-
-/**
- * The timeout for one package operation, in seconds. It keeps a run from hanging if a package's install script waits
- * for input.
- */
-const operationTimeout = 3600;
 
 const noRemovals: PlannedRemovals = { named: new Set() };
 
@@ -63,9 +56,10 @@ export function changePackages(
   removals: PlannedRemovals = noRemovals,
 ): readonly Operation[] {
   const { manager } = facts;
-  const lockOptions: LockWaitOptions = { lockTimeout: desired.lock_timeout ?? defaults.lockTimeout };
+  const lockOptions = getLockOptions(desired);
   const tool = (purpose: string, body: Script) =>
-    operation(purpose, withPackageManager(manager, lockOptions, body));
+    packageOperation(purpose, withPackageManager(manager, lockOptions, body));
+  const upgrade = upgradeToLatest(desired, facts, prior, removals);
   const change = findRequiredChange(desired, facts);
   const held = change === undefined ? [] : findExternalHolds(desired, change, facts, prior);
   if (held.length > 0)
@@ -76,7 +70,8 @@ export function changePackages(
     ...(release.length > 0
       ? [tool(`release the hold on ${release.join(", ")}`, manager.unhold(release))]
       : []),
-    ...(change === undefined ? [] : [runTransaction(desired, facts, change, removals, lockOptions)]),
+    ...(upgrade ??
+      (change === undefined ? [] : [runTransaction(desired, facts, change, removals, lockOptions)])),
     ...(keep.length > 0
       ? [tool(`mark ${keep.join(", ")} as manually installed`, manager.markManual(keep))]
       : []),
@@ -101,15 +96,14 @@ function runTransaction(
   lockOptions: LockWaitOptions,
 ): Operation {
   const names = change.packages.map(({ name }) => name).join(", ");
-  const listsAge = desired.update_cache === false ? undefined : (desired.cache_valid_time ?? defaults.age);
   const script = buildTransactionScript(
     manager,
     change,
-    { removable: listAllowedRemovals(desired, removals), listsAge },
+    { removable: listAllowedRemovals(desired, removals), listsAge: getListsAge(desired) },
     lockOptions,
   );
   return {
-    ...operation(`${change.verb === "install" ? "install" : "remove"} ${names}`, script),
+    ...packageOperation(`${change.verb === "install" ? "install" : "remove"} ${names}`, script),
     ...(change.verb === "install" ? { warns: "Package list update reported problems" } : {}),
   };
 }
@@ -139,17 +133,15 @@ function planHolds(
   };
 }
 
-const operation = (purpose: string, script: Script) => ({
-  do: "script" as const,
-  script,
-  purpose,
-  dedicatedChannel: true,
-  timeout: operationTimeout,
-  work: "packages",
-});
-
 /** The settings to apply when a step is destroyed and its packages must be uninstalled. */
-export const deletedSettings = { state: "absent", version: null, hold: null, automatic: null } as const;
+export const deletedSettings = {
+  state: "absent",
+  version: null,
+  hold: null,
+  automatic: null,
+  package_changes: null,
+  pending_changes: null,
+} as const;
 
 export const deletePackages = ({
   prior,

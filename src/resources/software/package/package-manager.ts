@@ -170,6 +170,47 @@ export interface PackageManager {
    * them are removed.
    */
   readonly markManual: (names: readonly string[]) => Script;
+  readonly upgrades: PackageUpgradeScripts;
+}
+
+/** The installed packages that an upgrade covers. */
+export type UpgradeScope =
+  | { readonly names: readonly string[]; readonly overridesHold: boolean }
+  /** All packages that are not held and match no pattern in `exclude`. */
+  | { readonly securityOnly: boolean; readonly exclude: readonly string[] };
+
+/**
+ * The scripts that list and install upgrades. They can use the same functions as {@link PackageTransactionScripts}. The
+ * scripts that list upgrades can also use the temporary directory `$c3x_tmp`, and must not write anywhere else.
+ */
+export interface PackageUpgradeScripts {
+  /** Whether the repositories of this package manager identify security updates. */
+  readonly supportsSecurityOnly: boolean;
+  /** A script that runs before the others, for example to redirect logs and caches to `$c3x_tmp`. */
+  readonly prepare?: Script;
+  /**
+   * A script that downloads the current package lists to `$c3x_tmp`, and makes later commands use them. It fails if a
+   * list could not be downloaded.
+   */
+  readonly fetchTemporaryLists: Script;
+  /**
+   * Returns a script that prints the upgrade in the format of {@link PackageTransactionScripts.simulate}, including the
+   * old versions. It prints `no-security-source` if it detects that the host has no repository for security updates.
+   * The script can call `c3x_is_excluded NAME`.
+   */
+  readonly simulate: (scope: UpgradeScope) => Script;
+  /**
+   * Returns the scripts that install a planned upgrade. Default: {@link PackageManager.transaction} with exact versions.
+   *
+   * @param upgraded the installed packages that change
+   * @param requested the missing packages that the step names
+   */
+  readonly transaction?: (
+    upgraded: readonly string[],
+    requested: readonly string[],
+  ) => PackageTransactionScripts;
+  /** Returns a script that marks packages as automatically installed, which a request for an exact version undoes. */
+  readonly markAutomatic?: (names: readonly string[]) => Script;
 }
 
 /** The scripts that check whether packages can be installed while others are absent. Their arguments are shell words. */

@@ -29,6 +29,7 @@ import {
 } from "../../framework/index.ts";
 import { checkAbsentDependencies } from "./dependency-conflicts.ts";
 import { type PackageFacts, packageDetailsQuery, packageFacts } from "./facts.ts";
+import { checkLatest, planLatest, predictLatest, warnAboutLatest, withLatestVersions } from "./latest.ts";
 import { findPackageLockout } from "./lockout.ts";
 import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operations.ts";
 import { getNameSetting, getPackageNames, isRemoval } from "./package-names.ts";
@@ -48,11 +49,13 @@ import {
 } from "./side-effects.ts";
 import { listPackagesToInstall, observePackages } from "./status-to-attributes.ts";
 import { packageBatch } from "./step-batch.ts";
+import { describePendingChanges, describeUpgradeDrift, listPlanDetails } from "./upgrade/upgrade-display.ts";
+import { listAvailableChanges, listPendingChanges } from "./upgrade/upgrade-query.ts";
 
 export const packageKind = defineStep({
   name: "package",
   description:
-    "Installs or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. A plan simulates each change and lists the other packages that it would install, change or remove. Conn3x removes a package only if a step requests its removal or lists it in `allow_removal`. Support for apt is tested on real hosts. Support for the other package managers is tested only against their documented output.",
+    "Installs, upgrades or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. A plan simulates each change and lists the other packages that it would install, change or remove. Conn3x removes a package only if a step requests its removal or lists it in `allow_removal`. Support for apt is tested on real hosts. Support for the other package managers is tested only against their documented output.",
   example: `step "tools" {
   for_each = toset(["curl", "git"])
   package {
@@ -72,10 +75,15 @@ export const packageKind = defineStep({
   },
   read: {
     query: packageFacts,
-    followUp: packageDetailsQuery,
+    followUp: withLatestVersions(packageDetailsQuery),
     isPresent: ({ facts }) => [...facts.packages.values()].some(({ state }) => state !== "absent"),
-    values: ({ settings, facts }) => observePackages(settings, facts),
+    values: ({ settings, facts }) => ({
+      ...observePackages(settings, facts),
+      pending_changes: settings.state === "latest" ? listPendingChanges(settings, facts.upgrade) : null,
+    }),
+    warnings: ({ settings, facts }) => warnAboutLatest(settings, facts),
     differences: {
+      pending_changes: ({ found }) => describePendingChanges(found.pending_changes),
       automatic: ({ found }) =>
         found.automatic === true
           ? [
@@ -109,15 +117,26 @@ export const packageKind = defineStep({
   },
   plan: {
     modify: planComputedValues,
-    check: checkChange,
+    check: (request) => [...(checkChange(request) ?? []), ...checkLatest(request)],
+    predict: predictLatest,
+    // The list of changes of an upgrade already includes the other packages.
     sideEffects: ({ planned, facts, removals }) =>
-      listSideEffects(findMatchingSimulation(planned, facts), listRemovablePatterns(planned, removals.named)),
+      planned.state === "latest"
+        ? undefined
+        : listSideEffects(
+            findMatchingSimulation(planned, facts),
+            listRemovablePatterns(planned, removals.named),
+          ),
   },
   apply: ({ desired, facts, prior, removals }) => changePackages(desired, facts, prior, removals),
   delete: deletePackages,
   removal: { keepsByDefault: true, asSettings: ({ prior }) => (isRemoval(prior) ? {} : deletedSettings) },
   import: nameImport,
-  display: { hidden: ["removed_earlier"] },
+  display: {
+    hidden: ["removed_earlier"],
+    details: listPlanDetails,
+    drift: ({ settings }) => describeUpgradeDrift(settings),
+  },
   execution: { batch: packageBatch },
 });
 
@@ -126,12 +145,16 @@ export const packageKind = defineStep({
  * `version` and `hold` as "known after apply", unless they are configured.
  */
 function planComputedValues({ diff }: ModifyRequest<PackageSettings>): void {
+  const isUpgrade = planLatest(diff);
   if (!diff.isIgnored("state")) {
     const state = diff.get("state");
     if (state instanceof Unknown) diff.setNewComputed("automatic");
     else diff.setNew("automatic", isRemoval({ state }) ? null : false);
   }
-  if (!(["name", "names", "state", "version"] as const).some((name) => diff.hasEffectiveChange(name))) return;
+  const isEdited = (["name", "names", "state", "version"] as const).some((name) =>
+    diff.hasEffectiveChange(name),
+  );
+  if (!isEdited && !isUpgrade) return;
   for (const name of ["version", "hold"] as const) if (diff.config(name) === null) diff.setNewComputed(name);
 }
 
@@ -160,6 +183,17 @@ function validatePackage({ config }: ValidateRequest<PackageSettings>): Problems
         {
           attribute: at("version"),
         },
+      ),
+    ];
+  }
+  if (state === "latest" && (hasVersion || config.hold === true)) {
+    const setting = hasVersion ? "version" : "hold";
+    return [
+      errorDiagnostic(
+        "latest-package-pinned",
+        "Cannot pin a package that follows the latest version",
+        `A package with state = "latest" cannot ${hasVersion ? "have a version" : "be held"}. Remove ${setting}, or set state = "present".`,
+        { attribute: at(setting) },
       ),
     ];
   }
@@ -214,7 +248,7 @@ function checkChange({
   const diagnostic = hasOtherHostChanges ? warningDiagnostic : errorDiagnostic;
   const simulation = findMatchingSimulation(planned, facts);
   const named = isRemoval(planned) ? change.packages.map(({ name }) => name) : [];
-  const removed = [...named, ...listRemovedPackages(simulation)];
+  const removed = planned.state === "latest" ? [] : [...named, ...listRemovedPackages(simulation)];
   return [
     ...findPackageLockout(removed, getNameSetting(planned), context),
     ...(held.length === 0
@@ -228,7 +262,7 @@ function checkChange({
     ...unknown,
     ...(mayBeSkipped ? [] : checkAbsentDependencies(planned, simulation)),
     // If a package does not exist, the dry run cannot succeed, so skip checking its effects on other packages.
-    ...(unknown.length > 0
+    ...(unknown.length > 0 || listAvailableChanges(facts.upgrade) !== undefined
       ? []
       : checkSideEffects(planned, simulation, plannedRemovals, hasOtherHostChanges)),
   ];

@@ -3,13 +3,13 @@ import {
   bool,
   type DeclaredAttribute,
   isSameSet,
-  number,
   oneOf,
   onRemoveKeepByDefault,
   type Show,
   string,
   stringList,
 } from "../../framework/index.ts";
+import { checkPatterns, managerOptions, upgradeAttributes } from "./shared-settings.ts";
 
 /**
  * Validates a package name. It accepts the characters that Debian, RPM, Alpine and Arch allow, and an optional
@@ -33,32 +33,22 @@ function checkPackageName(name: string, show: Show): string | undefined {
 export const matchesVersion = (wanted: string, version: string): boolean =>
   wanted.endsWith("*") ? version.startsWith(wanted.slice(0, -1)) : wanted === version;
 
-const checkSeconds = (value: number): string | undefined =>
-  value >= 0 && Number.isInteger(value) ? undefined : "must be a whole number of seconds, 0 or more";
-
-const checkPatterns = (names: readonly string[], show: Show): string | undefined => {
-  const bad = names.find((name) => !/^[A-Za-z0-9*?][A-Za-z0-9+._:*?-]*$/.test(name));
-  return bad === undefined
-    ? undefined
-    : `must contain package names or patterns with the wildcards * and ?${show(`, not "${bad}"`)}`;
-};
-
 /**
  * The values of the `state` setting. `broken` cannot be configured. It is reported for an unfinished installation,
  * which therefore always counts as drift.
  */
-export type PackageInstallState = "present" | "absent" | "purged" | "broken";
+export type PackageInstallState = "present" | "latest" | "absent" | "purged" | "broken";
 
 const state: DeclaredAttribute<
   PackageInstallState,
   { default: "present"; observed: true; inheritsHostValue: true }
-> = oneOf(["present", "absent", "purged"], {
+> = oneOf(["present", "latest", "absent", "purged"], {
   default: "present",
   optional: true,
   observed: true,
   inheritsHostValue: true,
   description:
-    "The desired state of the packages. `present` (the default) installs them, `absent` removes them, and `purged` also removes their configuration files. With dnf, yum and zypper, `purged` is the same as `absent`.",
+    "The desired state of the packages. `present` (the default) installs them, `latest` also upgrades them to the versions that the plan lists, `absent` removes them, and `purged` also removes their configuration files. With dnf, yum and zypper, `purged` is the same as `absent`.",
 });
 
 export type PackageSettings = typeof packageSettings;
@@ -139,25 +129,7 @@ export const packageSettings = {
     // Never show a diff for this attribute. It only permits removals, so changing it alone does not affect the host.
     equivalent: () => true,
   }),
-  update_cache: bool({
-    optional: true,
-    hostEffect: false,
-    description:
-      "Whether to update the host's package lists before an installation. The lists are updated if they are older than `cache_valid_time`, or if the package sources have changed since the last complete update. If a package is not found or cannot be downloaded, the step also updates the lists and retries once. Defaults to `true`.",
-  }),
-  cache_valid_time: number({
-    optional: true,
-    hostEffect: false,
-    description:
-      "The number of seconds for which the package lists are considered current after an update. An update that downloaded only some of the lists does not count. Defaults to 3600.",
-    check: checkSeconds,
-  }),
-  lock_timeout: number({
-    optional: true,
-    hostEffect: false,
-    description:
-      "The number of seconds to wait for another process, such as unattended-upgrades, to release the package manager's lock. Defaults to 300.",
-    check: checkSeconds,
-  }),
+  ...managerOptions,
+  ...upgradeAttributes,
   on_remove: onRemoveKeepByDefault("the packages are uninstalled"),
 };

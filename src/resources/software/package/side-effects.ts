@@ -71,6 +71,7 @@ export function listInvolvedPackages(
   planned: Planned<PackageSettings>,
   facts: PackageFacts,
 ): readonly string[] | undefined {
+  if (planned.state === "latest") return undefined;
   const providers = [...facts.packages.values()].flatMap((one) => one.providers);
   if (findRequiredChange(planned, facts) === undefined) return providers;
   const simulation = findMatchingSimulation(planned, facts);

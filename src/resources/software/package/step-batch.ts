@@ -2,7 +2,7 @@
 import type { BatchHooks, Config, Stored } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
 import { changePackages } from "./operations.ts";
-import { getPackageNames, isRemoval } from "./package-names.ts";
+import { getPackageNames } from "./package-names.ts";
 import type { PackageSettings } from "./schema.ts";
 
 export const packageBatch: BatchHooks<PackageSettings, PackageFacts> = {
@@ -27,7 +27,10 @@ export const packageBatch: BatchHooks<PackageSettings, PackageFacts> = {
 };
 
 const onlyInstalls = (config: Config<PackageSettings>): boolean =>
-  !isRemoval(config) && typeof config.version !== "string" && config.hold !== true && !config.allow_removal;
+  config.state === "present" &&
+  typeof config.version !== "string" &&
+  config.hold !== true &&
+  !config.allow_removal;
 
 /**
  * Guesses from the package names whether a step adds a repository, as `epel-release` or `pgdg-redhat-repo` do. Later

@@ -11,6 +11,7 @@ import type {
   InstallCommandWithoutDryRun,
   LockWaitOptions,
   PackageChange,
+  PackageListUpdater,
   PackageManager,
 } from "./package-manager.ts";
 import { requireRootScript, tryWithLock } from "./retry-while-locked.ts";
@@ -41,10 +42,14 @@ export type PackageDryRunResult = {
  * The exit status of `side-effects.sh` if an installation or removal would affect other packages without permission.
  * Updating the package lists would not help, so this failure is not retried.
  */
-const refusalStatus = 86;
+export const refusalStatus = 86;
 
 /** Converts a package name or wildcard pattern to a shell `case` pattern. Unsafe characters are replaced with `?`. */
 const toCasePattern = (name: string): string => name.replace(/[^A-Za-z0-9+._:*?-]/g, "?");
+
+/** Returns a shell `case` pattern that matches any of the package names or wildcard patterns. */
+export const toCasePatterns = (names: readonly string[]): Script =>
+  raw(["''", ...names.map(toCasePattern)].join(" | "));
 
 /**
  * Returns the shell functions for a dry run. `c3x_simulate` performs it, and `c3x_others` filters its output down to
@@ -133,7 +138,8 @@ export function parseSimulation(output: string): PackageDryRunResult {
   return { of, effects: rows.flatMap(parseEffect), ...(conflicts.length > 0 && { conflicts }) };
 }
 
-function parseEffect([
+/** Parses the fields of one line of a simulation. Returns an empty list if the line describes no effect. */
+export function parseEffect([
   action,
   name = "",
   one = "",
@@ -176,7 +182,7 @@ export function buildTransactionScript(
 ): Script {
   const { checkNames, apply, guarded } = manager.transaction(change);
   const fetches = change.verb === "install" && listsAge !== undefined;
-  const removablePattern = raw(["''", ...removable.map(toCasePattern)].join(" | "));
+  const removablePattern = toCasePatterns(removable);
   return lines([
     requireRootScript,
     raw("c3x_plans="),
@@ -208,6 +214,18 @@ const tryGuarded = ({
   c3x_status=$?
   case $c3x_first in ${refused}) ;; *) printf '%s\n' "$c3x_first" >&2; return "$c3x_status" ;; esac`;
 
+/** Returns a script that defines `c3x_is_fresh`, which succeeds if the package lists are current and under `age` seconds old. */
+export const defineFreshnessCheck = (
+  lists: PackageListUpdater,
+  age: number,
+): Script => script`c3x_is_fresh() {
+  [ -e ${lists.stamp} ] || return
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
+  for f in ${lists.sources}; do [ "$f" -nt ${lists.stamp} ] && return 1; done
+  c3x_age=$(($(date +%s) - $(stat -c %Y ${lists.stamp})))
+  [ "$c3x_age" -ge 0 ] && [ "$c3x_age" -lt ${age} ]
+}`;
+
 /**
  * Returns a script that updates stale package lists and then attempts the change. If a package is unknown or cannot be
  * downloaded, the script updates the lists again and retries once.
@@ -215,20 +233,14 @@ const tryGuarded = ({
  * If some repositories fail to update, the script continues, because another one may provide the package. The lists are
  * not marked as current in that case.
  */
-const withListUpdate = ({ lists }: PackageManager, age: number): Script => script`c3x_refresh() {
+export const withListUpdate = ({ lists }: PackageManager, age: number): Script => script`c3x_refresh() {
 ${lists.refresh}
 }
 c3x_fetch() {
   c3x_refresh || return
   mkdir -p -- ${lists.stamp.replace(/\/[^/]*$/, "")} && : >${lists.stamp}
 }
-c3x_is_fresh() {
-  [ -e ${lists.stamp} ] || return
-  # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
-  for f in ${lists.sources}; do [ "$f" -nt ${lists.stamp} ] && return 1; done
-  c3x_age=$(($(date +%s) - $(stat -c %Y ${lists.stamp})))
-  [ "$c3x_age" -ge 0 ] && [ "$c3x_age" -lt ${age} ]
-}
+${defineFreshnessCheck(lists, age)}
 c3x_is_fresh || c3x_fetch
 c3x_output=$(c3x_attempt 2>&1)
 c3x_status=$?

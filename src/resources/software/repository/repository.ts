@@ -75,6 +75,7 @@ export const repositoryKind = defineStep({
     })),
     lock: () => "packages",
     reach: "repositories",
+    provides: ({ settings }) => [settings.name],
     createsContainer: ({ facts }) => facts?.keySha256 === null,
     claims: ({ settings }) =>
       claimSettings([`repository:${settings.name}`], {

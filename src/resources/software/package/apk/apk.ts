@@ -58,7 +58,34 @@ done`,
   unhold: (names) => script`c3x_apk add ${names}`,
   // `apk add` records the package in `/etc/apk/world`, which marks it as manually installed.
   markManual: (names) => script`c3x_apk add ${names}`,
+  upgrades: {
+    supportsSecurityOnly: false,
+    fetchTemporaryLists: script`apk() { command apk --cache-dir "$c3x_tmp" "$@"; }
+c3x_apk update`,
+    simulate: (scope) =>
+      "names" in scope
+        ? simulate(script`upgrade ${scope.names}`)
+        : script`set --
+for p in $(apk info 2>/dev/null); do ! c3x_is_excluded "$p" || set -- "$@" "$p"; done
+[ $# = 0 ] || set -- --ignore "$@"
+${simulate(raw('upgrade "$@"'))}`,
+    // A request for an exact version would add the package to `world`. The comparison with the plan checks the versions.
+    transaction(upgraded, requested) {
+      const commands = [
+        ...(upgraded.length === 0 ? [] : [script`upgrade ${upgraded}`]),
+        ...(requested.length === 0 ? [] : [script`add ${requested}`]),
+      ];
+      return {
+        simulate: lines([raw(":"), ...commands.map(simulate)]),
+        apply: lines([raw(":"), ...commands.map((words) => script`c3x_apk ${words} || return`)]),
+      };
+    },
+  },
 };
+
+/** Returns a script that simulates an upgrade or installation. apk only removes packages that are no longer needed. */
+const simulate = (words: Script): Script => script`c3x_dry_run ${words} >/dev/null || return
+printf '%s\n' "$c3x_out" | c3x_parse_simulation clean`;
 
 /**
  * Builds the scripts for a package change. apk always removes dependencies that are no longer needed, but removes

@@ -13,12 +13,14 @@ import type {
   PackageManager,
   PackageSpec,
   PackageTransactionScripts,
+  PackageUpgradeScripts,
   SuccessAndLockPatterns,
 } from "../package-manager.ts";
 import aptLibrary from "./apt.sh";
 import { parseDetails, parseInstalled, queryDetails, queryInstalled, readOnlyFunctions } from "./query.ts";
 import refreshScript from "./refresh.sh";
 import repairScript from "./repair.sh";
+import upgradeLibrary from "./upgrade.sh";
 
 /**
  * The output patterns that show that another process holds apt's lock. apt's own `DPkg::Lock::Timeout` option is not
@@ -134,6 +136,17 @@ const unhold = (names: readonly string[]): Script => script`c3x_try apt-mark unh
 
 const markManual = (names: readonly string[]): Script => script`c3x_try apt-mark manual -- ${names}`;
 
+const upgrades: PackageUpgradeScripts = {
+  supportsSecurityOnly: true,
+  prepare: lines([raw(upgradeLibrary), raw("c3x_isolate_apt")]),
+  fetchTemporaryLists: raw("c3x_fetch_temporary_lists"),
+  simulate: (scope) =>
+    "names" in scope
+      ? script`c3x_simulate_apt${scope.overridesHold ? ignoreHolds : raw("")} install -- ${scope.names}`
+      : script`c3x_simulate_upgrade ${scope.securityOnly ? "security" : "all"}`,
+  markAutomatic: (names) => script`c3x_try apt-mark auto -- ${names}`,
+};
+
 export const apt: PackageManager = {
   name: "apt",
   allNames: raw("c3x_read_only apt-cache pkgnames"),
@@ -150,4 +163,5 @@ export const apt: PackageManager = {
   hold,
   unhold,
   markManual,
+  upgrades,
 };

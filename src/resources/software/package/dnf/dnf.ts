@@ -22,6 +22,7 @@ import {
   toRpmName,
 } from "../rpm.ts";
 import parseSimulationLibrary from "./parse-simulation.sh";
+import { createUpgradeScripts } from "./upgrade.ts";
 
 /** The files in which the versionlock plugins of yum, dnf 4 and dnf 5 store held packages. */
 const lockFiles = raw(
@@ -101,6 +102,7 @@ ${versionlock("add", names)}`,
         ? script`case $(dnf --version 2>/dev/null) in dnf5*) set -- user ;; *) set -- install ;; esac
 c3x_dnf mark "$1" ${names.map(toRpmName)}`
         : script`c3x_try yumdb set reason user ${names.map(toRpmName)}`,
+    upgrades: createUpgradeScripts(tool),
   };
 };
 

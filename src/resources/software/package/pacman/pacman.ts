@@ -53,6 +53,21 @@ case "$c3x_out" in *error:* | *'failed to '*) c3x_print_output "$c3x_out"; retur
   hold: (names) => requireIgnorePkg(names),
   unhold: () => cannotHold,
   markManual: (names) => script`c3x_try pacman -D --asexplicit -- ${names}`,
+  upgrades: {
+    supportsSecurityOnly: false,
+    // checkupdates(8) uses the same method: a second database directory that shares the list of installed packages.
+    fetchTemporaryLists: script`chmod 755 "$c3x_tmp" && ln -s /var/lib/pacman/local "$c3x_tmp/local" || return
+cp -pR /var/lib/pacman/sync "$c3x_tmp" 2>/dev/null
+pacman() { command pacman --dbpath "$c3x_tmp" --logfile /dev/null "$@"; }
+c3x_pacman -Sy`,
+    simulate: (scope) => script`c3x_dry_run ${
+      "names" in scope
+        ? ["-S", "--needed", "--", ...scope.names]
+        : ["-Su", ...scope.exclude.flatMap((pattern) => ["--ignore", pattern])]
+    } || return
+${raw(installEffectsScript)}`,
+    markAutomatic: (names) => script`c3x_try pacman -D --asdeps -- ${names}`,
+  },
 };
 
 /**

@@ -17,6 +17,7 @@ import {
   queryRpm,
   toRpmName,
 } from "../rpm.ts";
+import upgradeLibrary from "./upgrade.sh";
 import zypperLibrary from "./zypper.sh";
 
 /** A `zypper search` command that neither writes to the host nor takes the lock. */
@@ -73,6 +74,18 @@ case "$c3x_status $c3x_out" in '106 '* | *Warning* | *Skipping* | *'Could not re
   unhold: (names) => script`c3x_zypper removelock -- ${names.map(stripArchitecture)}`,
   markManual: (names) =>
     script`c3x_try sed -i ${names.flatMap((name) => ["-e", `/^${stripArchitecture(name).replace(/[.]/g, "\\.")}$/d`])} ${autoInstalledPath}`,
+  upgrades: {
+    supportsSecurityOnly: true,
+    prepare: raw(upgradeLibrary),
+    fetchTemporaryLists: raw("c3x_fetch_temporary_lists"),
+    simulate: (scope) =>
+      "names" in scope
+        ? script`c3x_dry_run update --dry-run --auto-agree-with-licenses -- ${scope.names.map(toRpmName)}`
+        : script`c3x_simulate_upgrade ${scope.securityOnly ? ["patch", "--category", "security"] : ["update"]}`,
+    markAutomatic: (names) => script`for p in ${names.map(stripArchitecture)}; do
+  grep -Fqsx -e "$p" ${autoInstalledPath} || printf '%s\n' "$p" >>${autoInstalledPath}
+done`,
+  },
 };
 
 /** The file in which zypper lists the automatically installed packages, one per line. */

@@ -1,0 +1,44 @@
+/** @module Lists the upgrades of dnf and yum. See "Upgrade Command" in dnf(8). */
+import { raw, script } from "../../../framework/index.ts";
+import type { PackageUpgradeScripts } from "../package-manager.ts";
+import { toRpmName } from "../rpm.ts";
+
+/** A filter that adds the old version to each `change` line, because the transaction table omits it. */
+const addOldVersions = script`while IFS='	' read -r c3x_does c3x_name c3x_a c3x_b; do
+  [ "$c3x_does" != change ] ||
+    c3x_a=$(rpm -q --qf '%{EPOCHNUM}:%{VERSION}-%{RELEASE}\n' -- "$(printf %s "$c3x_name" | tr : .)" | sed -n '$s/^0://;$p')
+  printf '%s\t%s\t%s\t%s\n' "$c3x_does" "$c3x_name" "$c3x_a" "$c3x_b"
+done`;
+
+export function createUpgradeScripts(tool: "dnf" | "yum"): PackageUpgradeScripts {
+  const program = raw(tool);
+  return {
+    supportsSecurityOnly: true,
+    prepare: script`c3x_cache=
+${program}() { command ${program} --setopt=logdir="$c3x_tmp" \${c3x_cache:+--setopt=cachedir="$c3x_cache"} "$@"; }`,
+    // The dry run must not use --cacheonly here, because dnf would then read the cache of the system.
+    fetchTemporaryLists: script`c3x_cache=$c3x_tmp/cache
+cp -pR /var/cache/${program} "$c3x_cache" 2>/dev/null
+c3x_dry_run() { c3x_try ${program} --assumeno --setopt=exit_on_lock=1 --setopt=metadata_expire=-1 "$@"; }
+c3x_dnf clean expire-cache && c3x_dnf --setopt=skip_if_unavailable=0 makecache`,
+    simulate: (scope) => script`c3x_dry_run ${
+      "names" in scope
+        ? [
+            ...(scope.overridesHold ? ["--disableplugin=versionlock"] : []),
+            "upgrade",
+            ...scope.names.map(toRpmName),
+          ]
+        : [
+            ...scope.exclude.map((pattern) => `--exclude=${toRpmName(pattern)}`),
+            "upgrade",
+            ...(scope.securityOnly ? ["--security"] : []),
+          ]
+    } || return
+printf '%s\n' "$c3x_out" | c3x_parse_simulation | ${addOldVersions}`,
+    markAutomatic: (names) =>
+      tool === "dnf"
+        ? script`case $(dnf --version 2>/dev/null) in dnf5*) set -- dependency ;; *) set -- remove ;; esac
+c3x_dnf mark "$1" ${names.map(toRpmName)}`
+        : script`c3x_try yumdb set reason dep ${names.map(toRpmName)}`,
+  };
+}

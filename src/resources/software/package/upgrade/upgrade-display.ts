@@ -1,0 +1,41 @@
+/** @module Describes an upgrade in plans and drift reports. */
+import type { Difference, Displayed, PlanDetail } from "../../../framework/index.ts";
+import type { UpgradeSettings } from "../shared-settings.ts";
+import { isUpgradePlanned } from "./upgrade-plan.ts";
+
+type DisplayedUpgrade = Displayed<UpgradeSettings>;
+
+const signs: Readonly<Record<string, PlanDetail[0]>> = { install: "+", remove: "-", clean: "-" };
+
+/** Returns one line of the plan for each package that changes. */
+export function listPlanDetails({
+  before,
+  after,
+}: {
+  readonly before: DisplayedUpgrade;
+  readonly after: DisplayedUpgrade;
+}): readonly PlanDetail[] {
+  const { package_changes: entries } = after;
+  if (typeof entries === "string")
+    return [["~", "the packages and versions are determined during the apply"]];
+  if (!Array.isArray(entries) || !isUpgradePlanned(after, before)) return [];
+  // Removals come first, because a long list is truncated.
+  return entries
+    .map(
+      (entry): PlanDetail => [
+        signs[entry.split(" ", 1)[0]] ?? "~",
+        entry.replace(/^clean (.*)/, "remove $1, which is no longer needed"),
+      ],
+    )
+    .sort(([a], [b]) => Number(b === "-") - Number(a === "-"));
+}
+
+/** Returns the reason for an update that only installs upgrades, or undefined if there are none. */
+export const describeUpgradeDrift = ({ pending_changes }: DisplayedUpgrade): string | undefined =>
+  pending_changes?.length ? "upgrades are available" : undefined;
+
+/** Returns one sentence for each pending change. */
+export const describePendingChanges = (
+  entries: DisplayedUpgrade["pending_changes"],
+): readonly Difference[] | undefined =>
+  Array.isArray(entries) ? entries.map((entry) => ({ text: `Pending: ${entry}.` })) : undefined;

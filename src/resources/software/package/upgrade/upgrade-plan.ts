@@ -1,0 +1,112 @@
+/**
+ * @module Plans an upgrade. The changes are passed to the apply in the attribute `package_changes`, because OpenTofu
+ * plans again during the apply, and keeps only the known attributes of the first plan.
+ */
+import {
+  at,
+  type Diagnostic,
+  excerpt,
+  type PlanContext,
+  persistentErrorAt,
+  type SettingsDiff,
+  warningDiagnostic,
+} from "../../../framework/index.ts";
+import { findPackageLockout } from "../lockout.ts";
+import type { UpgradeSettings } from "../shared-settings.ts";
+import { matchesAnyPattern } from "../side-effects.ts";
+import { parseEntries } from "./upgrade-entry.ts";
+import type { UpgradeFacts } from "./upgrade-query.ts";
+
+/**
+ * Plans `package_changes` and `pending_changes`, and returns whether packages may change.
+ *
+ * @param isRetargeted whether the step is new or covers other packages than at the refresh. The changes are then left
+ *   unknown for the `predict` hook.
+ */
+export function planUpgrade(
+  diff: Pick<SettingsDiff<UpgradeSettings>, "prior" | "config" | "setNew" | "setNewComputed" | "warn">,
+  isRetargeted: boolean,
+): boolean {
+  const pending = diff.prior("pending_changes") ?? [];
+  if (!isRetargeted && pending.length === 0) return false;
+  if (!isRetargeted && diff.config(at("drift", "mode")) === "warn") {
+    const detail = `Conn3x does not make these changes because the drift mode is "warn": ${excerpt(pending.join(", "))}. To install them, remove mode = "warn".`;
+    diff.warn(at("drift", "mode"), "package-upgrades-available", "Package upgrades are available", detail);
+    return false;
+  }
+  diff.setNew("pending_changes", []);
+  if (isRetargeted) diff.setNewComputed("package_changes");
+  else diff.setNew("package_changes", pending);
+  return true;
+}
+
+interface UpgradeLists {
+  readonly package_changes?: readonly string[] | string | null;
+  readonly pending_changes?: readonly string[] | string | null;
+}
+
+/** Checks whether `package_changes` describes a planned upgrade, as opposed to the record of an earlier one. */
+export const isUpgradePlanned = (planned: UpgradeLists, prior: UpgradeLists | undefined): boolean =>
+  !planned.pending_changes?.length &&
+  (Boolean(prior?.pending_changes?.length) ||
+    String(planned.package_changes) !== String(prior?.package_changes));
+
+/** Returns the packages that an upgrade removes although no pattern in `allowed` matches them. */
+const listForbiddenRemovals = (changes: readonly string[], allowed: readonly string[]): readonly string[] =>
+  listRemovals(changes).filter((name) => !matchesAnyPattern(allowed, name));
+
+const listRemovals = (changes: readonly string[]): readonly string[] =>
+  parseEntries(changes).flatMap(({ action, name }) => (action === "remove" ? [name] : []));
+
+/** Returns an error if an upgrade removes packages that no pattern in `allowed` matches. */
+export function findForbiddenRemovals(
+  changes: readonly string[],
+  allowed: readonly string[],
+): readonly Diagnostic[] {
+  const names = listForbiddenRemovals(changes, allowed);
+  if (names.length === 0) return [];
+  const detail = `The upgrade would also remove ${names.join(", ")}. To allow the removal, set allow_removal = [${names.map((name) => JSON.stringify(name)).join(", ")}]. Otherwise, leave out the package whose upgrade requires it.`;
+  return [
+    persistentErrorAt(
+      "allow_removal",
+      "unrequested-package-removal",
+      "Change would remove other packages",
+      detail,
+    ),
+  ];
+}
+
+/** Warns if an upgrade removes a package that the login or the boot depends on. */
+export const findUpgradeLockout = (
+  changes: readonly string[],
+  context: PlanContext | undefined,
+): readonly Diagnostic[] =>
+  context === undefined ? [] : findPackageLockout(listRemovals(changes), "allow_removal", context);
+
+/** Warns if the list of available upgrades may be incomplete. */
+export function warnAboutSources({
+  listFailure,
+  lacksSecuritySource,
+}: UpgradeFacts = {}): readonly Diagnostic[] {
+  return [
+    ...(listFailure === undefined
+      ? []
+      : [
+          warningDiagnostic(
+            "package-lists-outdated",
+            "Failed to download the package lists",
+            `Some package lists could not be downloaded, so upgrades may be missing from the plan. Check the host's repositories and its network connection.\n${listFailure}`.trim(),
+          ),
+        ]),
+    ...(lacksSecuritySource
+      ? [
+          warningDiagnostic(
+            "missing-security-repository",
+            "Missing security repository",
+            'The host has no repository whose suite, code name or label contains "security", so security_only selects no upgrades. Add the security repository of the distribution, or remove security_only.',
+            { attribute: at("security_only") },
+          ),
+        ]
+      : []),
+  ];
+}

@@ -1,0 +1,256 @@
+/** Tests `package_upgrade` and `package` with `state = "latest"` against apt. dpkg and apt-mark supply the expected values. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { findEngines } from "../../engines/engine.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { bundledProgram } from "../bundled.ts";
+import { packageBuildFunctions } from "./apt-test-repository.ts";
+
+const program = bundledProgram();
+const [tofu] = findEngines();
+const exhaustive = { tags: ["exhaustive"] };
+
+const step = (name: string, kind: string, settings = "", rest = "") =>
+  `step "${name}" {\n${kind} {\n${settings.replaceAll("; ", "\n")}\n}\n${rest}\n}\n`;
+const upgrade = (settings = "") => step("upgrade", "package_upgrade", settings, "notify = [handler.count]");
+const latest = (settings: string) =>
+  step("latest", "package", `state = "latest"; ${settings}`, "notify = [handler.count]");
+
+/** Defines `publish SUITE`, which moves the packages that were just built to a repository of that suite. */
+const functions = String.raw`${packageBuildFunctions}
+publish() {
+  mkdir -p /srv/$1; mv /srv/$1/*.deb /srv/x-apt 2>/dev/null || :; c3x_index; mv /srv/x-apt/* /srv/$1; cd /srv/$1
+  printf 'Suite: %s\nDate: %s\nSHA256:\n %s %s Packages\n' $1 "$(date -Ru)" $(sha256sum Packages | cut -d' ' -f1) $(wc -c <Packages) >Release
+  echo "deb [trusted=yes] copy:/srv/$1 ./" >/etc/apt/sources.list.d/$1.list
+}
+`;
+
+/** Installs version 1 of each package. The newer versions are then published, but the host's lists do not have them yet. */
+const prepare = `${functions}
+apt-mark unhold x-lib x-tool >/dev/null 2>&1 || :; dpkg -P --force-all $(dpkg-query -W -f '\${Package} ' 'x-*' 2>/dev/null) >/dev/null 2>&1 || :
+rm -rf /srv/main /srv/main-security /etc/apt/sources.list /etc/apt/sources.list.d/* /run/reboot-required /boot/vmlinuz-*; : >/tmp/count
+c3x_pk x-lib 1; c3x_pk x-app 1 'Depends: x-lib'; c3x_pk x-tool 1; publish main
+apt-get -q update >/dev/null; apt-get -qy install x-app x-tool >/dev/null 2>&1
+c3x_pk x-lib 3; c3x_pk x-app 2 'Depends: x-lib, x-extra'; c3x_pk x-extra 1; c3x_pk x-tool 2; publish main
+c3x_pk x-lib 2; publish main-security`;
+
+describeLab("package upgrades", { timeout: 180_000 }, () => {
+  const lab = labHosts(1);
+  const must = (text: string) => lab.hosts[0].must(text);
+  const publish = (packages: string) =>
+    must(`${functions}${packages}; publish main; apt-get -q update >/dev/null`);
+  let directory: string;
+  beforeAll(() => must("mkdir -p /boot"));
+  beforeEach(async () => {
+    directory = mkdtempSync(join(tmpdir(), "conn3x-upgrade-"));
+    await must(prepare);
+  });
+  afterEach(() => rmSync(directory, { recursive: true, force: true }));
+
+  const write = (steps: string, outputs = "") =>
+    writeFileSync(
+      join(directory, "main.circuit.hcl"),
+      `circuit "site" {
+  hosts = { web1 = { address = "${lab.hosts[0].address}", host_key = "${lab.hosts[0].hostKey}" } }
+  ssh {
+    user             = "deploy"
+    private_key_file = "${lab.lab.keyFile}"
+    agent            = false
+    become           = true
+  }
+${steps}
+${steps.includes("handler.count") ? 'handler "count" {\ncommand {\nrun = "echo >>/tmp/count"\n}\n}' : ""}
+}
+${outputs}`,
+    );
+  const run = async (status: number, ...args: readonly string[]) => {
+    const done = await program.run(directory, args);
+    expect(done.status, done.output).toBe(status);
+    return done.output.replace(/\s+/g, " ");
+  };
+  const plan = (status: number, ...options: readonly string[]) =>
+    run(status, "plan", "-detailed-exitcode", ...options);
+  const apply = (...options: readonly string[]) => run(0, "apply", "-auto-approve", ...options);
+  const installed = async () =>
+    (
+      await must(
+        "dpkg-query -W -f '${Package}=${Version} ${db:Status-Status}\\n' 'x-*' | sed -n 's/ installed$//p' | xargs",
+      )
+    ).trim();
+  const countHandlerRuns = async () => Number(await must("wc -l </tmp/count"));
+
+  for (const engine of [undefined, tofu])
+    test(
+      `installs the planned versions although newer ones appear (${engine?.name ?? "embedded"})`,
+      engine ? exhaustive : {},
+      async () => {
+        const options = engine ? [`-engine=${engine.program}`] : [];
+        write(upgrade());
+        await must("touch /tmp/mark; sleep 0.1");
+        const planned = await plan(2, "-out=first", ...options);
+        for (const line of [
+          "upgrade x-app 1 -> 2",
+          "install x-extra 1",
+          "upgrade x-lib 1 -> 3",
+          "upgrade x-tool 1 -> 2",
+        ])
+          expect(planned).toContain(line);
+        const written =
+          "find /var/lib/apt /var/lib/dpkg /var/cache/apt /var/log/apt /etc -newer /tmp/mark ! -type l; ls /var/tmp | grep conn3x || :";
+        expect(await must(written)).toBe("");
+        await publish("c3x_pk x-tool 3; c3x_pk x-extra 2");
+        await run(0, "apply", ...options, "first");
+        expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=3 x-tool=2");
+        expect(await must("apt-mark showauto 'x-*' | xargs")).toBe("x-extra x-lib\n");
+
+        expect(await plan(2, "-out=second", ...options)).toMatch(
+          /upgrades are available.*upgrade x-tool 2 -> 3/,
+        );
+        await publish("c3x_pk x-tool 4");
+        await run(0, "apply", ...options, "second");
+        expect(await installed()).toBe("x-app=2 x-extra=2 x-lib=3 x-tool=3");
+        expect(await countHandlerRuns()).toBe(2);
+      },
+    );
+
+  test("installs the security version although another suite has a newer one", exhaustive, async () => {
+    write(upgrade("security_only = true"));
+    await apply();
+    expect(await installed()).toBe("x-app=1 x-lib=2 x-tool=1");
+    await plan(0);
+    await must("rm /etc/apt/sources.list.d/main-security.list");
+    expect(await plan(0)).toContain("Missing security repository");
+  });
+
+  test("leaves excluded, held, pinned and phased packages alone", exhaustive, async () => {
+    await publish("c3x_pk x-phased 1");
+    await must(
+      "apt-get -qy install x-phased 2>&1; apt-mark hold x-lib; echo 'APT::Get::Never-Include-Phased-Updates true;' >/etc/apt/apt.conf.d/phased",
+    );
+    await publish("c3x_pk x-phased 2 'Phased-Update-Percentage: 0'");
+    const pin = step("pin", "package", 'name = "x-tool"; version = "1"');
+    write(upgrade('exclude = ["x-a*"]') + pin);
+    await apply();
+    expect(await installed()).toBe("x-app=1 x-lib=1 x-phased=1 x-tool=1");
+    await plan(0);
+    write(upgrade('exclude = ["x-a*", "other"]; lock_timeout = 5') + pin);
+    await apply();
+    expect(await countHandlerRuns()).toBe(1);
+    write(upgrade() + pin);
+    expect(await plan(2)).toContain("upgrade x-app 1 -> 2");
+    await apply();
+    expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=1 x-phased=1 x-tool=1");
+    expect(await countHandlerRuns()).toBe(2);
+    await run(0, "destroy", "-auto-approve");
+    expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=1 x-phased=1 x-tool=1");
+  });
+
+  test("removes a package only if the plan lists it and the step allows it", exhaustive, async () => {
+    await publish(
+      "c3x_pk x-app 3 'Depends: x-lib' 'Conflicts: x-tool' 'Replaces: x-tool' 'Priority: required'",
+    );
+    write(upgrade());
+    expect(await plan(1)).toContain("would also remove x-tool");
+    write(upgrade('allow_removal = ["x-t*"]'));
+    expect(await apply()).toContain("remove x-tool 1");
+    expect(await installed()).toBe("x-app=3 x-lib=3");
+  });
+
+  test.each([
+    [
+      "a planned version is withdrawn",
+      `${functions}rm /srv/main/x-tool_2*; publish main`,
+      "no longer available",
+    ],
+    [
+      "a package gets another version",
+      "apt-get -q update; apt-get -qy install x-lib=2 2>&1",
+      "x-lib now has version 2 instead of 1",
+    ],
+    ["a package is held", "apt-mark hold x-tool", "x-tool is now held"],
+    [
+      "the upgrade needs another package",
+      `${functions}c3x_pk x-tool 2 'Depends: x-more'; c3x_pk x-more 1; mv /srv/x-apt/* /srv/main; publish main`,
+      "the plan did not show: install x-more 1",
+    ],
+  ])("changes nothing if %s after the plan", exhaustive, async (_, change, message) => {
+    write(upgrade());
+    await plan(2, "-out=saved");
+    await must(change);
+    const before = await installed();
+    expect(await run(1, "apply", "saved")).toContain(message);
+    expect(await installed()).toBe(before);
+  });
+
+  test("reports a required reboot without drift, and reports upgrades as drift", exhaustive, async () => {
+    write(
+      upgrade(),
+      'output "reboot" {\nvalue = conn3x_package_upgrade.site__upgrade["web1"].reboot_required\n}',
+    );
+    await must("touch /run/reboot-required");
+    expect(await apply()).toContain("reboot = true");
+    await must("rm /run/reboot-required");
+    await run(0, "drift");
+    expect(await apply()).toContain("reboot = false");
+    await must("touch /boot/vmlinuz-999.0-1-amd64");
+    expect(await apply()).toContain("reboot = true");
+    expect(await countHandlerRuns()).toBe(1);
+    await publish("c3x_pk x-tool 3");
+    expect(await run(2, "drift")).toContain("upgrade x-tool 2 -> 3");
+    write(step("upgrade", "package_upgrade", "", 'drift { mode = "warn" }'));
+    expect(await apply()).toContain("Package upgrades are available");
+    expect(await installed()).toContain("x-tool=2");
+  });
+
+  test("finishes an interrupted upgrade", exhaustive, async () => {
+    write(upgrade());
+    await apply();
+    await must("dpkg --unpack /srv/main/x-tool_2_all.deb");
+    expect(await apply()).toContain("finish an interrupted installation");
+    expect(await installed()).toContain("x-tool=2");
+    await plan(0);
+  });
+
+  for (const engine of [undefined, tofu])
+    test(
+      `keeps named packages at the latest version (${engine?.name ?? "embedded"})`,
+      exhaustive,
+      async () => {
+        const options = engine ? [`-engine=${engine.program}`] : [];
+        await publish("c3x_pk x-new 1");
+        write(step("latest", "package", 'names = ["x-new", "x-tool"]', "notify = [handler.count]"));
+        await apply(...options);
+        write(latest('names = ["x-new", "x-tool"]'));
+        expect(await plan(2, "-out=saved", ...options)).toContain("upgrade x-tool 1 -> 2");
+        await publish("c3x_pk x-tool 3");
+        await run(0, "apply", ...options, "saved");
+        expect(await installed()).toBe("x-app=1 x-lib=1 x-new=1 x-tool=2");
+        await must("dpkg -r x-new");
+        expect(await apply(...options)).toMatch(/install x-new 1.*upgrade x-tool 2 -> 3/);
+        expect(await installed()).toBe("x-app=1 x-lib=1 x-new=1 x-tool=3");
+        await plan(0, ...options);
+        expect(await countHandlerRuns()).toBe(3);
+      },
+    );
+
+  test("follows a package with a configuration file, unless it is held", exhaustive, async () => {
+    await must(`echo 'deb [trusted=yes] copy:/srv/lab-apt ./' >/etc/apt/sources.list.d/lab.list; apt-get -q update
+apt-get -qy install conn3x-demo=1.0 conn3x-lib=1.0 2>&1; echo edited >/etc/conn3x-demo.conf; apt-mark hold conn3x-demo`);
+    const version = () => must("dpkg-query -W -f '${Version}' conn3x-demo");
+    write(latest('name = "conn3x-demo"'));
+    expect(await apply()).toContain("does not upgrade held packages");
+    expect(await version()).toBe("1.0");
+    write(latest('name = "conn3x-demo"; hold = false; on_remove = "delete"'));
+    await apply();
+    expect([await version(), await must("cat /etc/conn3x-demo.conf")]).toEqual(["2.0", "edited\n"]);
+    await plan(0);
+    await run(0, "destroy", "-auto-approve");
+    expect(
+      await must(
+        "dpkg-query -W -f '${db:Status-Status}' conn3x-demo; dpkg -P conn3x-demo conn3x-lib >/dev/null",
+      ),
+    ).toBe("config-files");
+  });
+});
