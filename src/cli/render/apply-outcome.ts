@@ -10,11 +10,11 @@ import {
   type PlannedChange,
   parseStepPath,
 } from "../../engine/index.ts";
+import type { AppliedChangeResult } from "../../engine/json/index.ts";
 import { withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
 import { formatNameList } from "./change-description.ts";
-import type { AppliedChangeResult } from "./circuits/apply-results.ts";
 import { type HostApplyResults, summarizeHostResults } from "./circuits/host-results.ts";
 import { formatResultCounts } from "./circuits/summary-counts.ts";
 import { describeSkippedHosts } from "./circuits/targeting-and-rollout-lines.ts";

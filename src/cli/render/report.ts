@@ -7,9 +7,9 @@ import pico from "picocolors";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
+import type { AppliedChangeResult } from "../../engine/json/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { outcomeSummary, renderPendingHandlerAdvice } from "./apply-outcome.ts";
-import type { AppliedChangeResult } from "./circuits/apply-results.ts";
 import {
   createPlanListing,
   type DescribedInstanceList,

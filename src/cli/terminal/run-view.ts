@@ -9,14 +9,13 @@ import {
   type Plan,
   planHasChanges,
 } from "../../engine/index.ts";
-import { type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
+import { ApplyEventRecorder, type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
 import { createUrnResolver } from "../../values/urn.ts";
 import type { CommandContext } from "../command.ts";
 import type { ParsedOptions } from "../command-line/option.ts";
 import type { RunSessionOption } from "../command-line/shared-options.ts";
 import { createUiLines } from "../json/ui-lines.ts";
 import { renderOutcome } from "../render/apply-outcome.ts";
-import { ApplyEventRecorder } from "../render/circuits/apply-results.ts";
 import { renderPlan } from "../render/plan.ts";
 import {
   createRepeatedSkipDetector,

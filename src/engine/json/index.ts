@@ -3,6 +3,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/
  */
 export { getUiReason, reasonData, uiActionNames } from "./action-names.ts";
+export { type AppliedChangeResult, ApplyEventRecorder, type ChangeApplyStatus } from "./apply-results.ts";
 export { type ChangeEffect, changesHost, classifyEffect } from "./change-effect.ts";
 export { exactJson, objectJson, plainJson } from "./exact-json.ts";
 export { sortInstances } from "./modules-json.ts";

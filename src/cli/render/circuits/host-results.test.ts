@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { AppliedChangeResult, ChangeApplyStatus } from "../../../engine/json/index.ts";
 import { change, plan } from "../testing/plan-builders.ts";
-import type { AppliedChangeResult, ChangeApplyStatus } from "./apply-results.ts";
 import { summarizeHostResults } from "./host-results.ts";
 
 const result = (host: string, status: ChangeApplyStatus, member = "config"): AppliedChangeResult => ({

@@ -4,10 +4,10 @@
  */
 import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan } from "../../../engine/index.ts";
+import type { AppliedChangeResult } from "../../../engine/json/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { formatNameList } from "../change-description.ts";
-import type { AppliedChangeResult } from "./apply-results.ts";
 import { formatCompletedCounts } from "./summary-counts.ts";
 
 export interface HostApplyResults {

@@ -2,8 +2,7 @@
  * @module Defines the statuses that plans and reports show for a resource, such as "created" or "failed", with a
  * symbol, label and colour for each.
  */
-import type { ChangeEffect } from "../../../engine/json/index.ts";
-import type { ChangeApplyStatus } from "./apply-results.ts";
+import type { ChangeApplyStatus, ChangeEffect } from "../../../engine/json/index.ts";
 
 /** The status shown for a resource instance in a plan, an apply result or a drift report. */
 export type InstanceDisplayStatus =

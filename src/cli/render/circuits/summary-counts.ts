@@ -6,9 +6,9 @@
 import type { Colors } from "picocolors/types";
 import { wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
+import type { AppliedChangeResult } from "../../../engine/json/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
 import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unrefreshed-hosts.ts";
-import type { AppliedChangeResult } from "./apply-results.ts";
 import { plannedLabel, stateAppearances } from "./status-labels.ts";
 import { describeCoverage } from "./targeting-and-rollout-lines.ts";
 

@@ -1,6 +1,8 @@
 /** @module Determines the result of each planned change from the events of an apply. */
-import type { ApplyOutcome, Event, Plan, PlannedChange } from "../../../engine/index.ts";
-import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
+import type { ApplyOutcome } from "../apply-outcome.ts";
+import type { Event } from "../event.ts";
+import type { Plan, PlannedChange } from "../plan.ts";
+import { type ChangeEffect, classifyEffect } from "./change-effect.ts";
 
 /**
  * The status of a planned change after the apply.
@@ -36,6 +38,15 @@ export class ApplyEventRecorder {
     if (event.kind === "apply_errored") this.#errored.add(event.subject.address);
     if (event.kind === "apply_complete" && event.deposed === undefined)
       this.#completions.set(event.subject.address, event);
+  }
+
+  /** Returns the status of a change while the apply is still running, or undefined if the change has not finished. */
+  statusSoFar(change: PlannedChange): ChangeApplyStatus | undefined {
+    if (this.#errored.has(change.address)) return "failed";
+    const last = this.#completions.get(change.address);
+    if (last === undefined || (last.action === "delete" && change.decision.action !== "delete"))
+      return undefined;
+    return toFinishedResult(change, last).status;
   }
 
   /** Returns the result of each planned change, in plan order. */
