@@ -211,6 +211,8 @@ export interface ApplyRequest {
    * left running.
    */
   readonly instance?: string;
+  /** The path of the step for the host's system log, such as `web/config`. OpenTofu and Terraform do not send it. */
+  readonly stepPath?: string | undefined;
   /** The configured `ssh` block, if it is known. A delete uses it to log in instead of the stored block. */
   readonly login?: Value;
   /**

@@ -45,3 +45,7 @@ export function stepName({
 
 /** Returns the name to display for a resource instance: its step name if it belongs to a step, or else its address. */
 export const displayName = (instance: StepIdentity): string => stepName(instance) ?? instance.address;
+
+/** Returns a step's path as `-step` accepts it, such as `web/nginx/site["blog"]`, or the address of a plain resource. */
+export const stepPath = ({ address, circuit, member, ownKey }: StepIdentity): string =>
+  circuit === undefined || member === undefined ? address : `${circuit}/${withKey(member, ownKey)}`;

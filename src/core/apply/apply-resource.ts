@@ -20,6 +20,7 @@ import {
 } from "./apply-response.ts";
 import { applySkipped } from "./apply-skipped-resource.ts";
 import { applyStep } from "./apply-step.ts";
+import { createChangeLogger } from "./change-log.ts";
 import { performOperations } from "./perform-operations.ts";
 import { assertWritesAllowed, beginWriting } from "./preflight-check.ts";
 import { removeStep } from "./remove-step.ts";
@@ -98,7 +99,8 @@ async function runAction(
     note: (warning) => warnings.push(warning),
   });
   beginWriting(context, session);
-  const progress = { done: 0, stopping, isQuiet: sensitive, instance };
+  const logChange = createChangeLogger(context, request);
+  const progress = { done: 0, stopping, isQuiet: sensitive, instance, logChange };
   await renewals.track(host, renewal, () => performOperations(session, run, progress));
   if (watch.length > 0) onWatching?.();
   await performOperations(session, watch, progress);

@@ -34,6 +34,7 @@ import {
   prependDiagnostics,
   resolveId,
 } from "./apply-response.ts";
+import { createChangeLogger } from "./change-log.ts";
 import {
   type ConvergeResult,
   converge,
@@ -92,6 +93,7 @@ export function createStepApply(
     stopping: context.stopping,
     isQuiet: request.sensitive === true || setsWriteOnly(kind, request.config),
     instance: request.instance,
+    logChange: createChangeLogger(context, request),
     note: (warning: Diagnostic) => warnings.push(warning),
   };
   const session = getSession(context, getSshBlock(request.planned));

@@ -48,6 +48,8 @@ export interface OperationRunState extends OperationProgress {
   readonly note?: DiagnosticCallback;
   /** A stable name for the resource instance, used to detect commands that an earlier run left running. */
   readonly instance?: string | undefined;
+  /** Logs the step in the host's system log. It is called before each request that may change the host. */
+  readonly logChange?: (session: Session) => void;
 }
 
 /** The text that replaces sensitive output in messages. */
@@ -103,7 +105,10 @@ export function queueOperations(
   const all = jobs.flatMap(({ operations, progress }) =>
     operations.map((operation) => ({ operation, progress })),
   );
+  const unsent = [...all];
   const sent = groupIntoRequests(all).flatMap((request): readonly Promise<CommandResponse | undefined>[] => {
+    for (const { operation, progress } of unsent.splice(0, "files" in request ? request.files.length : 1))
+      if (operation.do !== "wait" && operation.do !== "refuse") progress.logChange?.(session);
     const link = pipeline?.();
     return "files" in request
       ? putNewFiles(session, request.files, link)

@@ -34,6 +34,7 @@ import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./apply-response.ts";
+import { createChangeLogger } from "./change-log.ts";
 import { applyDiagnostic } from "./partial-failure.ts";
 import { type OperationRunState, performOperations } from "./perform-operations.ts";
 import { assertUnchangedSincePlan, beginWriting } from "./preflight-check.ts";
@@ -63,7 +64,14 @@ export async function removeStep(
     return deletedResponse(request);
   const warnings: Diagnostic[] = [];
   const note = (warning: Diagnostic) => warnings.push(warning);
-  const progress = { done: 0, stopping: context.stopping, isQuiet: request.sensitive === true, note };
+  const logChange = createChangeLogger(context, request);
+  const progress = {
+    done: 0,
+    stopping: context.stopping,
+    isQuiet: request.sensitive === true,
+    note,
+    logChange,
+  };
   try {
     const session = getSession(context, request.login ?? getSshBlock(request.prior));
     if (context.objects.isWrittenByAnother(getHostIdentity(session), kind, prior))

@@ -42,6 +42,9 @@ async function sendWrites(
       progress: first.work.progress,
     }));
     const { session } = group[0]!.members[0].work;
+    // The steps whose edits are merged into one write have no operations of their own that would log them.
+    for (const { members } of group)
+      if (members.length > 1) for (const { work } of members) work.progress.logChange?.(session);
     for (const [i, performed] of queueOperations(session, jobs, chain).entries()) {
       const [first, ...others] = group[i]!.members;
       results.set(first, settle(verify(first, performed)));

@@ -58,6 +58,7 @@ async function performMerged(members: readonly BatchedStep[]): Promise<InstanceF
   const { session, kind, progress } = members[0]!.work;
   const operations = kind.batch!.merge!(members);
   await waitForEarlierCommands(session, operations, progress);
+  for (const member of members) if (member.operations.length > 0) member.work.progress.logChange?.(session);
   try {
     await performOperations(session, operations, progress);
     return undefined;

@@ -8,7 +8,7 @@ import { splitResourceAddress } from "../../values/address.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import { pack } from "../../values/packed-value.ts";
 import { at } from "../../values/path.ts";
-import { displayName } from "../../values/step-name.ts";
+import { displayName, stepPath } from "../../values/step-name.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
@@ -245,6 +245,7 @@ export function buildApplyRequest(
   return {
     type: type.name,
     instance: subject.address,
+    stepPath: stepPath(subject),
     prior: updates ? existing!.object : nullValue(type.objectType),
     planned,
     config,

@@ -1,8 +1,10 @@
 /**
  * @module Destroys one object during an apply: a removed instance, the old half of a replacement, or a deposed object.
  */
+
 import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { stepPath } from "../../values/step-name.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { objectName, type PlannedInstance } from "../plan/planned-instance.ts";
@@ -80,11 +82,12 @@ async function destroyObject(
 
 const requestDelete = (
   { provider }: ApplyContext,
-  { type, existing, plannedPrivate, decision }: PlannedInstance,
+  { type, subject, existing, plannedPrivate, decision }: PlannedInstance,
   shared: ApplyRequest["shared"],
 ): Promise<ApplyResponse> =>
   provider.applyResource({
     type: type.name,
+    stepPath: stepPath(subject),
     prior: existing!.object,
     planned: nullValue(type.objectType),
     config: nullValue(type.objectType),

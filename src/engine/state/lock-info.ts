@@ -1,9 +1,10 @@
 /** @module Creates, parses and formats the description of a state lock. It uses OpenTofu's lock info format. */
 import { randomUUID } from "node:crypto";
-import { hostname, userInfo } from "node:os";
+import { hostname } from "node:os";
 import { version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ProcessIdentity } from "../../platform/files/process-identity.ts";
+import { getUserName } from "../../platform/process/user-name.ts";
 
 /** The description of a state lock: OpenTofu's fields, plus the process identity in lock files that Conn3x writes. */
 export interface LockInfo {
@@ -29,19 +30,11 @@ export const createLockInfo = (operation: string, path: string): LockInfo => ({
   ID: randomUUID(),
   Operation: operation,
   Info: "",
-  Who: `${userName()}@${hostname()}`,
+  Who: `${getUserName()}@${hostname()}`,
   Version: `Conn3x ${version}`,
   Created: new Date().toISOString(),
   Path: path,
 });
-
-function userName(): string {
-  try {
-    return userInfo().username;
-  } catch {
-    return String(process.getuid?.() ?? "unknown");
-  }
-}
 
 /**
  * Parses lock info, or returns undefined if the text is not a JSON object. Locks from other programs may lack some

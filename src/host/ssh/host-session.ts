@@ -20,6 +20,7 @@ import { createOrphanTracker } from "./shell/orphaned-command-tracker.ts";
 import { createRequestQueue } from "./shell/request-queue.ts";
 import { runCommand } from "./shell/run-command.ts";
 import type { ShellEnvironmentSetup } from "./shell/shell-command-lines.ts";
+import { createPendingLogLines } from "./system-log.ts";
 import type { Transport } from "./transport/transport.ts";
 
 /** Aborts a running request with an error. */
@@ -113,6 +114,9 @@ export function createHostSession(
     counters.requests += requests;
   });
   const leftovers = createOrphanTracker(run, ({ text }) => queue.query(text));
+  const logLines = createPendingLogLines();
+  const sendChange: typeof queue.mutate = (script, pipelineSlot) =>
+    queue.mutate(logLines.takeCommand() + script, pipelineSlot);
   const closedError = (): HostError =>
     new HostError("closed", login.host, `The session with ${login.host} was closed`);
   const assertOpen = (): void => {
@@ -131,6 +135,7 @@ export function createHostSession(
     request: RunCommandRequest,
     environment: ShellEnvironmentSetup,
     onClose?: (close: RequestAborter) => void,
+    prelude = request.reads ? "" : logLines.takeCommand(),
   ): Promise<CommandResult> => {
     assertOpen();
     assertNoNul(request.script);
@@ -144,12 +149,18 @@ export function createHostSession(
     const terminal = link.terminal();
     const mark = request.work === undefined ? undefined : leftovers.mark(request);
     try {
-      return await runCommand(openTemporary, login, request, { environment, terminal, mark, onClose: began });
+      return await runCommand(openTemporary, login, request, {
+        environment,
+        terminal,
+        mark,
+        prelude,
+        onClose: began,
+      });
     } catch (error) {
       if (mark !== undefined && error instanceof HostError && error.started) leftovers.lost(mark);
       if (!(error instanceof TerminalRequiredError) || terminal) throw error;
       link.enableTerminal();
-      return await runOnOwnChannel(request, environment, onClose);
+      return await runOnOwnChannel(request, environment, onClose, prelude);
     } finally {
       if (end) running.delete(end);
     }
@@ -194,6 +205,7 @@ export function createHostSession(
     counters,
     createdDirectories,
     access: link.access,
+    logWithNextChange: logLines.add,
     async query(script, _written, maxBytes) {
       assertOpen();
       assertReadTimeLeft();
@@ -208,7 +220,7 @@ export function createHostSession(
     async mutate(script, _written, pipelineSlot) {
       assertOpen();
       assertNoNul(script.text);
-      return collectReports(script.text, (text) => queue.mutate(text, pipelineSlot));
+      return collectReports(script.text, (text) => sendChange(text, pipelineSlot));
     },
     run(request) {
       const environment = request.isBuiltIn ? "facts" : "host";
@@ -228,7 +240,7 @@ export function createHostSession(
       const ownChannel =
         job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
       const work = collectReports(job.script, (script) =>
-        ownChannel ? runOnOwnChannel({ ...job, script }, "facts") : queue.mutate(script, request.link),
+        ownChannel ? runOnOwnChannel({ ...job, script }, "facts") : sendChange(script, request.link),
       );
       if (!ownChannel) onQueued?.();
       const result = await work;
@@ -237,7 +249,7 @@ export function createHostSession(
     async putNew(files, pipelineSlot) {
       assertOpen();
       const result = await collectReports(createPutNewJob(login, files), (text) =>
-        queue.mutate(text, pipelineSlot),
+        sendChange(text, pipelineSlot),
       );
       return parsePutResult(login, files, result);
     },

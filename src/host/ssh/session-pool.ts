@@ -10,6 +10,7 @@ import type { SshLoginSettings } from "./login/login.ts";
 import { createServerState, type SharedSshdState } from "./login/renewable-connection.ts";
 import type { SessionPool } from "./session.ts";
 import { createRunId } from "./shell/command-marker.ts";
+import { createRunAttribution } from "./system-log.ts";
 import { type HostLogEvent, type HostTracingOptions, mapEventStrings } from "./trace/host-event.ts";
 import { createRedactor } from "./trace/redactor.ts";
 import { tracedSession } from "./trace/traced-session.ts";
@@ -50,7 +51,9 @@ export interface SessionPoolOptions {
  * Creates an empty pool of SSH sessions. Hosts with identical connection settings share one session, and its messages
  * use the name of the first such host.
  */
-export function createSessionPool(options: SessionPoolOptions = {}): SessionPool {
+export function createSessionPool(
+  options: SessionPoolOptions = {},
+): SessionPool & Required<Pick<SessionPool, "attribution">> {
   const { tracing, reading } = options;
   const trace = tracing && createRedactingTracer(tracing);
   const sessions = new Map<string, HostSession>();
@@ -110,6 +113,7 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
   const run = createRunId(options.project ?? `${process.cwd()} ${process.env.TF_WORKSPACE ?? ""}`);
   return {
     ...(trace && { conceal: trace.add }),
+    attribution: createRunAttribution(),
     maskLogins,
     session(requested) {
       const { becomePassword } = options;

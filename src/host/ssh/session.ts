@@ -6,6 +6,7 @@ import type { Script } from "../shell/script.ts";
 import type { HostError } from "./host-error.ts";
 import type { SshLoginSettings } from "./login/login.ts";
 import type { RequestPipelinePosition } from "./shell/request-pipeline.ts";
+import type { RunAttribution } from "./system-log.ts";
 import type { AuthenticatedSshIdentity } from "./transport/transport.ts";
 
 /** The exit status and unmodified output of a command. */
@@ -175,6 +176,11 @@ export interface Session {
    * code `closed`, and the next request reconnects.
    */
   reset(): Promise<void>;
+  /**
+   * Writes a line to the host's system log as part of the next request that changes the host. A failure to log is
+   * ignored. The method is absent if the session does not run scripts on a real host.
+   */
+  readonly logWithNextChange?: (line: string) => void;
   readonly access: SshReloginControl;
   /**
    * The physical paths of the directories that built-in scripts have created. The caller deletes each path that it has
@@ -225,6 +231,8 @@ export interface SessionPool {
    * until the first request.
    */
   session(login: SshLoginSettings): Session;
+  /** The run that the system logs of the hosts name. If it is absent, changes are not logged there. */
+  readonly attribution?: RunAttribution;
   /** Registers a secret that must be masked in the log. It is absent if logging is disabled. */
   readonly conceal?: (secret: string) => void;
   /**

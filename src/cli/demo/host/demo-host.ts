@@ -145,11 +145,13 @@ function removeAll(): void {
   for (const root of roots) rmSync(root, { recursive: true, force: true });
 }
 
-/** Creates the host's directories, unit files and simulated `systemctl`. */
+/** Creates the host's directories, unit files, and simulated `systemctl` and `logger`. */
 async function populateRoot(root: string, units: readonly string[]): Promise<void> {
   const unitDirectory = join(root, "etc/systemd/system");
   for (const directory of [join(root, "bin"), unitDirectory]) makeDirectory(directory);
   await writeFile(join(root, "bin/systemctl"), `#!/bin/sh\n${systemctlScript}\n`, { mode: 0o755 });
+  // The demo must not write to the system log of this machine.
+  await writeFile(join(root, "bin/logger"), "#!/bin/sh\n", { mode: 0o755 });
   await Promise.all(
     units.map((unit) =>
       writeFile(join(unitDirectory, unit), `[Unit]\nDescription=${unit} of the demo host\n`),

@@ -56,15 +56,17 @@ export function createSecretObjects(): SensitiveInstanceSet {
   };
 }
 
-function groupKey(type: string, planned: Value): string {
+/** Returns the key that groups the objects of one type on one host. */
+export function groupKey(type: string, planned: Value): string {
   const login = getPath(planned, at("ssh"));
   return login !== undefined && isWhollyKnown(login) ? `${type} ${valueKey(login)}` : unknownHostKey(type);
 }
 
-const unknownHostKey = (type: string): string => `${type} anywhere`;
+/** Returns the key that groups the objects of one type whose host is not known yet. */
+export const unknownHostKey = (type: string): string => `${type} anywhere`;
 
 /** Checks whether a value matches a planned value, treating the unknown parts of the planned value as wildcards. */
-function canBecome(planned: Value, actual: Value): boolean {
+export function canBecome(planned: Value, actual: Value): boolean {
   if (isUnknown(planned)) return true;
   const [a, b] = [planned.data, actual.data];
   if (isElements(a) && isElements(b))

@@ -35,6 +35,7 @@ import {
   serializeDecision,
 } from "../../saved/serialize-planned-action.ts";
 import { createSecretObjects } from "../plan/sensitive-instances.ts";
+import { createStepPathLookup, type StepPathLookup } from "../plan/step-path-lookup.ts";
 
 /**
  * A side channel between Conn3x and its in-process provider. It records the results of provider calls, and carries
@@ -107,6 +108,8 @@ export interface ProviderSideChannel {
    * non-sensitive attribute, because the output could leak that value.
    */
   hideOutput(type: string, prior: Value, planned: Value): void;
+  /** Records the changes that are about to be applied, so that the system logs of the hosts can name their steps. */
+  nameSteps(changes: readonly PlannedChange[]): void;
   /**
    * Returns the settings and names used to detect whether two resources manage the same object. Returns undefined if
    * the resource was not planned.
@@ -177,6 +180,7 @@ export function createProviderLog(
   const removalErrors = new Map<string, readonly Diagnostic[]>();
   const differences = new Map(saved.differences);
   let hasUnknown = false;
+  let findStepPath: StepPathLookup | undefined;
   let planner: Provider | undefined;
   const diffed: DiffedChange[] = [];
   /** Serializes the decisions without the diffs that could quote write-only content, which must never be saved. */
@@ -270,6 +274,7 @@ export function createProviderLog(
           ...(adopts && { adopts }),
           ...(toKeep.has(key) && { keepsObject: true }),
           shared: keptParts.get(key),
+          stepPath: findStepPath?.(request.type, request.prior, request.planned),
         });
         if (response.kept === true) kept.add(key);
         if (response.idle) idle.add(objectKey(request.type, request.planned));
@@ -306,6 +311,9 @@ export function createProviderLog(
     },
     setDeletionLogin: (type, prior, login) => void logins.set(objectKey(type, prior), login),
     hideOutput: secrets.add,
+    nameSteps(changes) {
+      findStepPath = createStepPathLookup(changes);
+    },
     desiredObject: (type, planned) => wants.get(objectKey(type, planned)),
     hasUnknown: () => hasUnknown,
     serialise: (coverage) => ({

@@ -58,8 +58,10 @@ export async function applyRollout(
       const facts = { mode, refresh: shouldRefresh, isPartial: true, diagnostics: streamed.diagnostics };
       return { plan: convertEnginePlan(json, facts, log, loaded), streamed };
     },
-    applyStage: (stagePlan, sink) =>
-      runEngineApply(session, path, options, annotateApplyEvents(stagePlan, log, sink)),
+    applyStage: (stagePlan, sink) => {
+      log.nameSteps(stagePlan.changes);
+      return runEngineApply(session, path, options, annotateApplyEvents(stagePlan, log, sink));
+    },
   });
   return withLateReads(withPendingHandlers(outcome, plan, loaded), plan, log.retryRead);
 }

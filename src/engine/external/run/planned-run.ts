@@ -36,6 +36,7 @@ export function createSinglePassRun(
         options.events(event);
       });
       session.attached.checkConflictsDuringApply();
+      session.attached.log.nameSteps(plan.changes);
       const streamed = await runEngineApply(session, file, options, events);
       const outcome = withPendingHandlers(computeApplyOutcome(plan, received, streamed), plan, loaded);
       return withLateReads(outcome, plan, session.attached.log.retryRead);

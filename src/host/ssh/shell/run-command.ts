@@ -42,6 +42,8 @@ export interface RunCommandOptions {
   readonly terminal: boolean;
   /** A unique tag for finding the command's process on the host after a lost connection (see `command-marker.ts`). */
   readonly mark?: string | undefined;
+  /** Shell code that runs before the command and ends with `; `. It must not read input or print output. */
+  readonly prelude?: string;
   /** Called once with a function that stops waiting for the command and fails it with the given error. */
   onClose?(close: (error: HostError) => void): void;
 }
@@ -58,7 +60,7 @@ export async function runCommand(
   options: RunCommandOptions,
 ): Promise<CommandResult> {
   const input = request.stdin ? "channel" : "nothing";
-  const { terminal, mark } = options;
+  const { terminal, mark, prelude = "" } = options;
   const limit = Math.ceil(request.timeout ?? login.commandTimeout);
   const outcome = deferred<CommandResult>();
   let beganAt: number | undefined;
@@ -118,7 +120,7 @@ export async function runCommand(
 
   const script = buildCommandLine(request.script, input, { limit, mark, environment: options.environment });
   const body = terminal && request.stdin ? withInputLength(inputSize(request), script) : script;
-  const text = requestLine(shell.token, 1, body, "; exit");
+  const text = requestLine(shell.token, 1, prelude + body, "; exit");
   timer = setTimeout(
     () => outcome.reject(notStartedError(login)),
     toTimerDelay(login.connectTimeout) + transferMsPerByte * text.length,

@@ -1,0 +1,22 @@
+/** @module Builds the line that a step writes to the system log of the host that it changes. */
+import type { Session } from "../../host/ssh/index.ts";
+import { isNull } from "../../values/value.ts";
+import type { ApplyRequest } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+
+/**
+ * Returns a function that logs a step's change with the session's next request. Only its first call has an effect.
+ * The line contains no settings, because OpenTofu and Terraform do not report which ones are sensitive.
+ */
+export function createChangeLogger(
+  { sessions: { attribution } }: ProviderContext,
+  { type, stepPath, planned }: ApplyRequest,
+): (session: Session) => void {
+  let isLogged = false;
+  return (session) => {
+    if (attribution === undefined || isLogged) return;
+    isLogged = true;
+    const fields = `run=${attribution.id} user=${attribution.user} action=${isNull(planned) ? "remove" : "apply"}`;
+    session.logWithNextChange?.(`${fields} type=${type}${stepPath === undefined ? "" : ` step=${stepPath}`}`);
+  };
+}

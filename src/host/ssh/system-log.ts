@@ -1,0 +1,46 @@
+/**
+ * @module Writes a line to a host's system log for each step that changes the host. The line travels with the step's
+ * first request, so it needs no request of its own.
+ * Source: logger(1p).
+ */
+import { randomBytes } from "node:crypto";
+import { hostname } from "node:os";
+import { getUserName } from "../../platform/process/user-name.ts";
+import { quote } from "../shell/script.ts";
+
+/** Identifies a run in the history and in the system logs of hosts. */
+export interface RunAttribution {
+  /** The run ID, which consists of 12 random hexadecimal characters. */
+  readonly id: string;
+  /** The user who started the run, as `user@machine`. */
+  readonly user: string;
+}
+
+/** Creates the attribution of a new run by the current user. */
+export const createRunAttribution = (): RunAttribution => ({
+  id: randomBytes(6).toString("hex"),
+  user: `${getUserName()}@${hostname()}`,
+});
+
+/** The lines that are waiting for the next request that changes a host. */
+export interface PendingLogLines {
+  add(line: string): void;
+  /** Removes the lines, and returns shell code that logs them and ends with `; `. It is empty if there are none. */
+  takeCommand(): string;
+}
+
+/** The maximum length of a line in characters. Some versions of `logger` split longer lines. */
+const maxLineLength = 900;
+
+export function createPendingLogLines(): PendingLogLines {
+  const lines: string[] = [];
+  return {
+    add: (line) => void lines.push(line.replace(/\p{Cc}/gu, "?").slice(0, maxLineLength)),
+    takeCommand() {
+      if (lines.length === 0) return "";
+      const words = lines.splice(0).map(quote).join(" ");
+      // `logger` runs in the background, because it blocks if the log daemon is stuck. It may also be missing.
+      return `( printf '%s\\n' ${words} | logger -t conn3x & ) </dev/null >/dev/null 2>&1; `;
+    },
+  };
+}
