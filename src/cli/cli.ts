@@ -43,7 +43,7 @@ async function dispatchCommand(parsed: ParsedCommandLine, terminal: Terminal): P
     else terminal.err(parsed.text);
     return parsed.isRequested ? 0 : 1;
   }
-  const { command, options, args } = parsed;
+  const { command, options, args, commandLine } = parsed;
   const globals: ParsedOptions<GlobalOption> = options;
   const directory = globals.value("chdir");
   const unsafe = directory === undefined ? undefined : checkDirectoryChange(directory, options);
@@ -65,7 +65,7 @@ async function dispatchCommand(parsed: ParsedCommandLine, terminal: Terminal): P
     terminal.report([refused]);
     return 1;
   }
-  const context = { terminal, options, args, engine, cli: { commandSet, run: runCli } };
+  const context = { terminal, options, args, commandLine, engine, cli: { commandSet, run: runCli } };
   if (command.isWithoutConfiguration !== true && existsSync(settingsFile)) {
     const { preparePlugins } = await import("./plugins/load-plugins.ts");
     const problems = await preparePlugins(context);

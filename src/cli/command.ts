@@ -25,6 +25,8 @@ export interface CommandContext<Spec extends OptionSpec = never> {
   readonly options: ParsedOptions<Spec>;
   /** The positional arguments in command-line order. */
   readonly args: readonly string[];
+  /** All arguments after the program name, with each option in the form `--name=value`. They may contain secrets. */
+  readonly commandLine: readonly string[];
   /** The selected engine. Commands without the `-engine` option use the embedded engine. */
   readonly engine: Engine;
   readonly cli: CommandDispatcher;
@@ -97,6 +99,8 @@ export const command = <const Spec extends OptionSpec>(
 export interface CommandGroup {
   readonly name: string;
   readonly summary: string;
+  /** The subcommand that runs if none is given. Without one, the group prints its help. */
+  readonly defaultCommand?: string;
 }
 
 /** All commands, command groups and global options of the CLI. */

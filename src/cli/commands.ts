@@ -19,6 +19,7 @@ import {
   stateEngine,
   variableOptions,
 } from "./command-line/shared-options.ts";
+import { historyCommands } from "./history/history-commands.ts";
 import { hostCommands } from "./host-commands.ts";
 import { pluginCommands } from "./plugins/plugin-commands.ts";
 import { instanceNameParser } from "./state/instance-name.ts";
@@ -294,6 +295,7 @@ const otherCommands: readonly CommandDefinition[] = [
 
 const groups: readonly CommandGroup[] = [
   { name: "state", summary: "Inspect or modify the state without connecting to hosts" },
+  { name: "history", summary: "List the recorded runs, or show one of them", defaultCommand: "list" },
   { name: "circuits", summary: "List, show or copy the ready-made circuits" },
   { name: "plugin", summary: "Create and test a custom step kind" },
 ];
@@ -304,6 +306,7 @@ export const commandSet: CommandRegistry = {
     ...configurationCommands,
     ...hostCommands,
     ...stateAccessCommands,
+    ...historyCommands,
     ...pluginCommands,
     ...otherCommands,
   ],

@@ -13,6 +13,7 @@ import {
   isBoundaryError,
 } from "../platform/files/file-access-boundary.ts";
 import { isInside, resolvePath } from "../platform/files/resolve-path.ts";
+import { historyPath } from "../platform/files/state-paths.ts";
 import { mayStartPrograms } from "../platform/process/start.ts";
 import type { CommandDefinition } from "./command.ts";
 import { getSelectedAnalyzers } from "./command-line/analyzer-options.ts";
@@ -133,6 +134,11 @@ function listNamedPaths(
   const declared = (name: string) => options.declaring<OptionSpec>(name);
   const value = (name: string) => declared(name)?.value(name);
   const { TF_DATA_DIR: dataDirectory } = process.env;
+  const statePath = value("state");
+  // The commands that are allowed with `-untrusted` record no runs.
+  const histories = untrustedCommands.includes(command)
+    ? []
+    : [statePath && historyPath(statePath), process.env.CONN3X_HISTORY_DIR];
   const read = [
     ...["var-file", "backend-config"].flatMap((name) => declared(name)?.list(name) ?? []),
     ...(declared("analyzer") ? getSelectedAnalyzers(options).names : []),
@@ -146,6 +152,7 @@ function listNamedPaths(
     ...["state", "findings", "plan-json"].map((name): FilePathArgument => [value(name), "write", "file"]),
     [value("out"), "write", command === "compile" ? "directory" : "file"],
     [value("log"), "write", "directory"],
+    ...histories.map((path): FilePathArgument => [path, "write", "directory"]),
     [command === "circuits copy" ? args[1] : undefined, "write", "directory"],
   ];
 }

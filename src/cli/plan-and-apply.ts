@@ -1,6 +1,7 @@
 /** @module The workflow that apply, destroy and refresh share: show a plan, prompt for approval, and apply the plan. */
 
 import { errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
+import type { RunApproval } from "../engine/history/index.ts";
 import { type Plan, planHasChanges } from "../engine/index.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import type { BooleanOptionSpec } from "./command-line/option.ts";
@@ -34,7 +35,7 @@ export async function applySavedPlan(
 
 function applyWithoutPrompt(planned: PlannedRun): Promise<ExitCode> {
   planned.interrupts.enter("acting");
-  return apply(planned);
+  return apply(planned, "saved-plan");
 }
 
 /** Creates a plan in the given mode, prompts for approval unless `-auto-approve` is set, and applies the plan. */
@@ -58,14 +59,14 @@ export async function planAndApply(
       if (!(await promptForApproval(view.terminal, { ...question, skipOption }, interrupts.signal))) return 1;
     }
     interrupts.enter("acting");
-    return apply(planned);
+    return apply(planned, approved ? "auto-approve" : "prompt");
   });
 }
 
-async function apply({ run, plan, view }: PlannedRun): Promise<ExitCode> {
+async function apply({ applyAndRecord, plan, view }: PlannedRun, approval: RunApproval): Promise<ExitCode> {
   view.startApply(plan);
   // A plan without changes is also applied, so that the refreshed state is saved.
-  const outcome = await run.apply();
+  const outcome = await applyAndRecord({ approval });
   view.report(outcome.diagnostics);
   view.applied(plan, outcome);
   const complete = outcome.failed.length === 0 && outcome.notDone.length === 0;

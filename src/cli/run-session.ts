@@ -6,7 +6,16 @@
 import type { Configuration } from "../compiler/index.ts";
 import { isHostLevelDiagnostic } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import type { Plan, PlanFile, Project, RunAwaitingApply, StreamedResourceChanges } from "../engine/index.ts";
+import type { ApplyDescription, ApplyRecorder } from "../engine/history/index.ts";
+import {
+  type ApplyOutcome,
+  type Plan,
+  type PlanFile,
+  type Project,
+  planHasChanges,
+  type RunAwaitingApply,
+  type StreamedResourceChanges,
+} from "../engine/index.ts";
 import { createUrnResolver } from "../values/urn.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import { getActiveAnalyzerOptions } from "./command-line/analyzer-options.ts";
@@ -14,6 +23,7 @@ import type { BooleanOptionSpec } from "./command-line/option.ts";
 import type { RunOption, RunSessionOption } from "./command-line/shared-options.ts";
 import { readConfiguration } from "./configuration/configuration.ts";
 import { getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
+import { describeRun } from "./history/describe-run.ts";
 import { preparePoolOptions, withSessions } from "./ssh-sessions.ts";
 import { concealVariables } from "./terminal/host-log.ts";
 import type { InterruptController } from "./terminal/interrupts.ts";
@@ -27,6 +37,8 @@ export interface PlannedRun {
   readonly configuration: Configuration;
   readonly view: RunOutputView;
   readonly interrupts: InterruptController;
+  /** Applies the plan, and records the run in the history if the plan has changes. */
+  applyAndRecord(details: Pick<ApplyDescription, "operation" | "approval">): Promise<ApplyOutcome>;
 }
 
 /** The settings that determine how a plan is created. */
@@ -97,12 +109,13 @@ async function planWithAnalyzers(
 }
 
 async function planWithSessions(
-  { options, engine }: CommandContext<PlanningOption>,
+  context: CommandContext<PlanningOption>,
   project: Project,
   { saved, ...planning }: PlanSettings,
   view: RunOutputView,
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
+  const { options, engine } = context;
   const { configuration, variables } = project;
   const { terminal, report, events } = view;
   const opened = await preparePoolOptions({ options, engine, terminal }, project, report);
@@ -115,6 +128,7 @@ async function planWithSessions(
   return withSessions({ terminal, report, pool }, async (connections) => {
     concealVariables(connections.sessions, configuration, variables);
     const parallelism = options.value("parallelism");
+    let recorder: ApplyRecorder | undefined;
     const run = await (saved ?? engine).startRun({
       ...planning,
       project,
@@ -124,18 +138,27 @@ async function planWithSessions(
       replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],
       lockTimeout: getLockTimeout(options),
       parallelism: parallelism === undefined ? undefined : Number(parallelism),
-      events,
+      events(event) {
+        recorder?.event(event);
+        events(event);
+      },
     });
-    const { interrupts } = connections;
+    const { interrupts, runId } = connections;
+    const applyAndRecord: PlannedRun["applyAndRecord"] = async (details) => {
+      if (!planHasChanges(run.plan!)) return run.apply();
+      const { createApplyRecorder } = await import("../engine/history/index.ts");
+      recorder = createApplyRecorder();
+      return recorder.apply(run, describeRun(context, project, { id: runId, ...details }), interrupts.signal);
+    };
     return withRunCleanup(run, view, () =>
-      handlePlanResult(run, { configuration, view, interrupts }, callback),
+      handlePlanResult(run, { configuration, view, interrupts, applyAndRecord }, callback),
     );
   });
 }
 
 async function handlePlanResult(
   run: RunAwaitingApply,
-  context: Pick<PlannedRun, "configuration" | "view" | "interrupts">,
+  context: Omit<PlannedRun, "run" | "plan">,
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { plan } = run;

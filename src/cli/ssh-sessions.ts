@@ -18,6 +18,8 @@ import type { Terminal } from "./terminal/terminal.ts";
 /** The SSH sessions and provider that a CLI command uses, together with its Ctrl-C handler. */
 export interface CommandSshSessions extends HostConnections {
   readonly interrupts: InterruptController;
+  /** The ID under which the history and the system logs of the hosts record the command. */
+  readonly runId: string;
 }
 
 export interface CommandSshSessionOptions {
@@ -53,6 +55,7 @@ export async function withSessions<T>(
       sessions,
       provider,
       interrupts,
+      runId: sessions.attribution.id,
       signal,
       forceSignal: forceStop.signal,
       onDelegated,

@@ -1,5 +1,6 @@
 /**
- * @module The public interface of the engines. Code outside `src/engine` imports only this file and `json/index.ts`.
+ * @module The public interface of the engines. Code outside `src/engine` imports only this file, `json/index.ts`
+ * and `history/index.ts`.
  *
  * {@link selectEngine} returns an {@link Engine}, which has every operation that differs between the embedded engine and the
  * external ones. The other exports are data types and functions that work the same for all engines.

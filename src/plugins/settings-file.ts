@@ -1,5 +1,5 @@
 /**
- * @module Reads `conn3x.json`, the plug-in settings file in a configuration directory.
+ * @module Reads `conn3x.json`, which holds the plug-in and history settings of a configuration directory.
  *
  * These settings cannot be part of the provider block, because OpenTofu and Terraform request a provider's schema
  * before they configure it. They start the provider in the configuration directory, so it can read this file just as
@@ -22,6 +22,14 @@ export interface PluginSettings {
   readonly plugins: readonly string[];
   /** The settings of executable plug-ins, keyed by a name such as `conn3x-resource-motd`. */
   readonly programs: Readonly<Record<string, ExecutablePluginSettings>>;
+  readonly history?: HistorySettings;
+}
+
+/** The settings of the run history, which `docs/guides/history.md` describes. */
+interface HistorySettings {
+  readonly enabled?: boolean;
+  readonly directory?: string;
+  readonly retention_days?: number;
 }
 
 export interface ExecutablePluginSettings {
@@ -54,10 +62,17 @@ export function readSettings(directory: string): PluginSettings | Diagnostic {
   return { plugins: [], programs: {}, ...(json as Partial<PluginSettings>) };
 }
 
+/** Reads the history settings of a directory. An invalid file is reported when the plug-ins are loaded. */
+export function readHistorySettings(directory: string): HistorySettings {
+  const settings = readSettings(directory);
+  // A file that became invalid during the run must not cause records to be deleted.
+  return "plugins" in settings ? (settings.history ?? {}) : { retention_days: 0 };
+}
+
 function findSettingsProblem(json: unknown): string | undefined {
   if (!isJsonObject(json))
     return 'The file must contain a JSON object, such as { "plugins": ["./kinds/motd.js"] }.';
-  const { plugins = [], programs = {} } = json;
+  const { plugins = [], programs = {}, history = {} } = json;
   if (!isStringArray(plugins, /./))
     return 'The "plugins" setting must be a list of package names or paths, such as "./kinds/motd.js".';
   if (!isJsonObject(programs))
@@ -66,7 +81,19 @@ function findSettingsProblem(json: unknown): string | undefined {
     const problem = findProgramProblem(name, settings);
     if (problem !== undefined) return `The entry for the program ${quoted(name)} is invalid. ${problem}`;
   }
-  return findUnknownSetting(json, ["plugins", "programs"]);
+  return findHistoryProblem(history) ?? findUnknownSetting(json, ["plugins", "programs", "history"]);
+}
+
+function findHistoryProblem(history: unknown): string | undefined {
+  if (!isJsonObject(history))
+    return 'The "history" setting must be an object, such as { "retention_days": 90 }.';
+  const { enabled = true, directory = ".", retention_days: days = 0 } = history;
+  if (typeof enabled !== "boolean") return 'The "enabled" setting of the history must be true or false.';
+  if (typeof directory !== "string" || directory === "")
+    return 'The "directory" setting of the history must be a path.';
+  if (typeof days !== "number" || !Number.isInteger(days) || days < 0)
+    return 'The "retention_days" setting must be a whole number of days, or 0 to keep all records.';
+  return findUnknownSetting(history, ["enabled", "directory", "retention_days"]);
 }
 
 function findProgramProblem(name: string, settings: unknown): string | undefined {

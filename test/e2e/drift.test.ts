@@ -2,12 +2,14 @@
  * Tests rules D1 to D6 through `conn3x drift`. Also checks that the command is read-only: it must not change any file
  * or timestamp on the hosts or in the configuration directory.
  */
+
 import { createHash } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
+import { listFilesBelow } from "../support/list-files.ts";
 import { bundledProgram } from "./bundled.ts";
 
 const program = bundledProgram();
@@ -122,13 +124,11 @@ ${hostsText()}
       ),
     );
   const snapshotDirectory = () =>
-    readdirSync(directory)
-      .sort()
-      .map((name) => {
-        const path = join(directory, name);
-        const { mtimeMs, ctimeMs, size } = statSync(path);
-        return [name, size, mtimeMs, ctimeMs, createHash("sha256").update(readFileSync(path)).digest("hex")];
-      });
+    listFilesBelow(directory).map((name) => {
+      const path = join(directory, name);
+      const { mtimeMs, ctimeMs, size } = statSync(path);
+      return [name, size, mtimeMs, ctimeMs, createHash("sha256").update(readFileSync(path)).digest("hex")];
+    });
 
   async function drift(...args: string[]) {
     const [hosts, here] = [await snapshotHosts(), snapshotDirectory()];

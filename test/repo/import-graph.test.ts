@@ -39,24 +39,34 @@ const layers = parseTable({
     host/login host/inventory revision compiler core`,
   "engine/json":
     "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",
+  "engine/history":
+    "values diagnostics platform/files platform/process lang/hcl host/ssh revision compiler core engine engine/json",
   "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc
     lang/eval host/ssh revision compiler core provider engine engine/json`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
-  "sdk/api": "diagnostics host/ssh revision resources compiler core plugins engine analyzers",
+  "sdk/api": "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers",
   "sdk/constructs": "values diagnostics platform/files platform/process lang/hcl compiler",
   "sdk/testing": "values values/schema diagnostics host/ssh revision resources core cli/demo",
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/v8 platform/process lang/hcl lang/eval host/ssh
     host/login host/inventory revision resources compiler core plugins provider engine engine/json
-    analyzers cli/demo sdk/conformance`,
+    engine/history analyzers cli/demo sdk/conformance`,
 });
 
 /** Other layers import these only through their `index.ts`. */
-const layersWithIndex = ["compiler", "core", "engine", "engine/json", "host/login", "host/ssh"];
+const layersWithIndex = [
+  "compiler",
+  "core",
+  "engine",
+  "engine/json",
+  "engine/history",
+  "host/login",
+  "host/ssh",
+];
 
 /** The only import against the order of the layers. The function that selects an engine must be able to create each one. */
 const engineSelection = {
@@ -235,11 +245,12 @@ describe("public interfaces", () => {
 });
 
 describe("src/engine", () => {
-  const indexes = ["src/engine/index.ts", "src/engine/json/index.ts"];
+  const indexes = ["src/engine/index.ts", "src/engine/json/index.ts", "src/engine/history/index.ts"];
 
-  test("exports at most 50 names, and at most 30 more for the JSON formats", () => {
+  test("exports at most 50 names, and at most 30 more for the JSON formats and 20 for the history", () => {
     expect(listExports("src/engine/index.ts").length).toBeLessThanOrEqual(50);
     expect(listExports("src/engine/json/index.ts").length).toBeLessThanOrEqual(30);
+    expect(listExports("src/engine/history/index.ts").length).toBeLessThanOrEqual(20);
   });
 
   test("has no exports that the count would miss", () => {

@@ -16,6 +16,8 @@ export type ParsedCommandLine =
       readonly command: CommandDefinition;
       readonly options: ParsedOptions<OptionSpec>;
       readonly args: readonly string[];
+      /** All arguments after the program name, with each option in the form `--name=value`. */
+      readonly commandLine: readonly string[];
     }
   | { readonly kind: "help"; readonly text: string; readonly isRequested: boolean }
   | { readonly kind: "problem"; readonly problem: Diagnostic };
@@ -25,7 +27,7 @@ export type ParsedCommandLine =
  * @param argv the arguments after the program name
  */
 export function parseCommandLine(argv: readonly string[], set: CommandRegistry): ParsedCommandLine {
-  const normalized = normalizeForCommand(argv, set);
+  const normalized = addDefaultCommand(normalizeForCommand(argv, set), set);
   const wrongHelp = checkHelpTopic(normalized, set);
   if (wrongHelp !== undefined) return { kind: "problem", problem: wrongHelp };
   let called: Omit<Extract<ParsedCommandLine, { readonly kind: "command" }>, "kind"> | undefined;
@@ -36,7 +38,12 @@ export function parseCommandLine(argv: readonly string[], set: CommandRegistry):
       help += text;
     },
     call: (command, values, args) => {
-      called = { command, options: createOptions(command, set.globals, values, lists), args };
+      called = {
+        command,
+        options: createOptions(command, set.globals, values, lists),
+        args,
+        commandLine: normalized,
+      };
     },
   });
   try {
@@ -79,6 +86,14 @@ function classifyOptionNames(specs: readonly OptionSpec[]): DeclaredOptionNames 
     flags: new Set(last.filter(({ kind }) => kind === "flag").map(({ name }) => name)),
     values: new Set(last.filter(({ kind }) => kind !== "flag").map(({ name }) => name)),
   };
+}
+
+/** Inserts the default subcommand of a group, so that `history -json` becomes `history list -json`. */
+function addDefaultCommand(normalized: readonly string[], { groups }: CommandRegistry): readonly string[] {
+  const [first, ...others] = normalized.filter((word) => !word.startsWith("-"));
+  const name = groups.find((group) => group.name === first)?.defaultCommand;
+  if (name === undefined || others.length > 0) return normalized;
+  return normalized.flatMap((word) => (word === first ? [word, name] : word));
 }
 
 /** Rewrites `help state list` to `state help list`, which is the order that Commander expects. */

@@ -11,6 +11,7 @@ import type {
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { getLockTimeout, toProject } from "../engine-requests.ts";
+import { recordStateEdit } from "../history/record-state-edit.ts";
 import { preparePoolOptions, withSessions } from "../ssh-sessions.ts";
 import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
@@ -38,6 +39,7 @@ export async function runImport(context: CommandContext<ImportOption>): Promise<
     const reported = await engine.importInstance({ project, connections, address, id, lockTimeout });
     report(reported);
     if (hasErrors(reported)) return 1;
+    await recordStateEdit(context, "import", [{ address }]);
     terminal.out(
       `\n${terminal.colors.bold(terminal.colors.green("Import successful!"))} ${address} is now in the state. Run "conn3x plan" to compare it with the configuration.\n`,
     );

@@ -8,6 +8,7 @@ import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec } from "../command-line/option.ts";
 import type { LockOption, StateOption } from "../command-line/shared-options.ts";
 import { createStateRequest, getLockTimeout, reportStateResult } from "../engine-requests.ts";
+import { recordStateEdit } from "../history/record-state-edit.ts";
 import { showInstances } from "./show.ts";
 
 type StateEditCommandOption = StateOption | LockOption | BooleanOptionSpec<"dry-run">;
@@ -86,7 +87,9 @@ export async function runStatePush(
     return 1;
   }
   const request = { ...createStateRequest(context), lockTimeout: getLockTimeout(options) };
-  return reportStateResult(terminal, await engine.pushState(request, text, options.flag("force")));
+  const exitCode = reportStateResult(terminal, await engine.pushState(request, text, options.flag("force")));
+  if (exitCode === 0) await recordStateEdit(context, "state push", []);
+  return exitCode;
 }
 
 /** Runs `conn3x state rm`, which removes resource instances from the state without changing anything on the hosts. */
@@ -96,6 +99,8 @@ export async function runStateRm(context: CommandContext<StateEditCommandOption>
   const { dryRun } = request;
   const { edits, ...result } = await engine.removeInstances(request, args);
   const exitCode = reportStateResult(terminal, result);
+  if (exitCode === 0 && !dryRun)
+    await recordStateEdit(context, "state rm", edits ?? args.map((address) => ({ address })));
   if (edits === undefined) return exitCode;
   for (const { address } of edits) terminal.out(`${dryRun ? "Would remove" : "Removed"} ${address}\n`);
   const count = `${edits.length} ${edits.length === 1 ? "instance" : "instances"}`;
@@ -114,6 +119,12 @@ export async function runStateMv(context: CommandContext<StateEditCommandOption>
   const request = createEditRequest(context);
   const { edits = [], ...result } = await engine.moveInstances(request, source, destination);
   const exitCode = reportStateResult(terminal, result);
+  if (exitCode === 0 && !request.dryRun)
+    await recordStateEdit(
+      context,
+      "state mv",
+      edits.length > 0 ? edits : [{ address: source, movedTo: destination }],
+    );
   for (const { address, movedTo } of edits)
     terminal.out(`${request.dryRun ? "Would move" : "Moved"} ${address} to ${movedTo}\n`);
   return exitCode;

@@ -14,3 +14,6 @@ export const fallbackLockBase = (statePath: string): string => `${statePath}.con
 /** Returns the path of the journal, which records the changes that are not yet saved in the state. */
 export const journalPath = (statePath: string): string =>
   join(dirname(statePath), `.${basename(statePath)}.journal`);
+
+/** Returns the path of the directory that holds the history of the runs that used a state. */
+export const historyPath = (statePath: string): string => `${statePath}.history`;

@@ -8,6 +8,7 @@ import { loadConfiguration, parseJson, toNativeSyntax } from "../../compiler/ind
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
+import { createApplyRecorder } from "../../engine/history/index.ts";
 import {
   type ApplyOutcome,
   type EventSink,
@@ -20,6 +21,7 @@ import {
 } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { loadPlugins } from "../../plugins/load-plugins.ts";
+import { readHistorySettings } from "../../plugins/settings-file.ts";
 import { kinds } from "../../resources/index.ts";
 
 export interface PlanOptions extends Omit<RunFilterOptions, "skipped"> {
@@ -59,8 +61,8 @@ export interface OpenPlan {
   /** The errors and warnings from loading, planning and analyzing the configuration. */
   readonly diagnostics: readonly Diagnostic[];
   /**
-   * Applies the planned changes. Call this method at most once. Failures on hosts are reported in the outcome and do
-   * not reject the promise.
+   * Applies the planned changes and records them in the history. Call this method at most once. Failures on hosts are
+   * reported in the outcome and do not reject the promise.
    */
   apply(): Promise<ApplyOutcome>;
   /** Releases the state lock and all other resources. Returns diagnostics if the lock could not be released. */
@@ -124,9 +126,11 @@ async function openRun(
 ): Promise<OpenPlan> {
   const { mode = "normal", refresh = true, signal } = options;
   const sessions = createSessionPool();
+  const project = { configuration, variables, variableOptions: [], statePath: undefined };
+  const recorder = createApplyRecorder();
   const run = await closeOnError(sessions, () =>
     embeddedEngine.startRun({
-      project: { configuration, variables, variableOptions: [], statePath: undefined },
+      project,
       connections: {
         sessions,
         provider: createProvider({ sessions, sharesOwnership: true, seesAllInstances: true }),
@@ -140,7 +144,10 @@ async function openRun(
       replace: options.replace ?? [],
       lockTimeout: options.lockTimeout ?? 0,
       parallelism: options.parallelism,
-      events: options.events ?? (() => undefined),
+      events(event) {
+        recorder.event(event);
+        options.events?.(event);
+      },
     }),
   );
   const close = async () => {
@@ -149,7 +156,10 @@ async function openRun(
     return left;
   };
   const diagnostics = [...configuration.diagnostics, ...run.diagnostics, ...(run.plan?.diagnostics ?? [])];
-  return { plan: run.plan, diagnostics, apply: () => run.apply(), close };
+  const history = { project, engine: embeddedEngine, settings: readHistorySettings(directory) };
+  const apply = () =>
+    recorder.apply(run, { ...history, id: sessions.attribution.id, command: [], approval: "api" }, signal);
+  return { plan: run.plan, diagnostics, apply, close };
 }
 
 function toVariableInput([name, value]: [string, unknown]): VariableInput {

@@ -2,12 +2,14 @@
  * Manages files and lines in the directories of an unprivileged user who redirects those paths to root's files. See
  * README.md.
  */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
+import { listFilesBelow } from "../../support/list-files.ts";
 import { bundledProgram } from "../bundled.ts";
 
 const program = bundledProgram();
@@ -88,7 +90,7 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
   const runAndFindBreaches = async (...args: readonly string[]): Promise<readonly string[]> => {
     const before = await snapshotVictims();
     const { output } = await program.run(directory, args);
-    const stored = readdirSync(directory).filter((one) => one.includes("tfstate"));
+    const stored = listFilesBelow(directory).filter((one) => one.includes("tfstate"));
     const reported = [output, ...stored.map((name) => readFileSync(join(directory, name), "utf8"))].join(
       "\n",
     );

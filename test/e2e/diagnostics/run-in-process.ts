@@ -33,6 +33,7 @@ export async function runInProcess(directory: string, name: string, ...rest: str
       terminal,
       options: parsed.options,
       args: parsed.args,
+      commandLine: parsed.commandLine,
       engine: embeddedEngine,
       cli,
     });

@@ -2,6 +2,7 @@
  * Tests operating system errors on the controller for each file that a run writes. The run must exit promptly, name the
  * file and a remedy, preserve the state, and succeed once the cause is fixed.
  */
+
 import { execFileSync, spawn } from "node:child_process";
 import {
   existsSync,
@@ -16,6 +17,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { listFilesBelow } from "../../support/list-files.ts";
 import { bundledProgram } from "../bundled.ts";
 
 const program = bundledProgram();
@@ -101,10 +103,13 @@ function run(
 /** Mounts a small tmpfs at `path`, and either fills it or makes it read-only. */
 function mount(path: string, how: "full" | "ro"): void {
   mkdirSync(path, { recursive: true });
-  const kept = readdirSync(path).map((name) => [name, readFileSync(join(path, name))] as const);
+  const kept = listFilesBelow(path).map((name) => [name, readFileSync(join(path, name))] as const);
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=256k,mode=0755", "none", path]);
   mounts.push(path);
-  for (const [name, bytes] of kept) writeFileSync(join(path, name), bytes, { mode: 0o600 });
+  for (const [name, bytes] of kept) {
+    mkdirSync(dirname(join(path, name)), { recursive: true });
+    writeFileSync(join(path, name), bytes, { mode: 0o600 });
+  }
   if (how === "ro") execFileSync("mount", ["-o", "remount,ro", path]);
   else
     try {

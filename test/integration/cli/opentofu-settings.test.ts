@@ -1,11 +1,13 @@
 /**
  * Compares the table in docs/reference/opentofu-settings.md with OpenTofu's variables, with our source and with the program's behaviour.
  */
+
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { openPlan } from "../../../src/sdk/api/index.ts";
+import { listFilesBelow } from "../../support/list-files.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 
 const root = join(import.meta.dirname, "../../..");
@@ -35,7 +37,7 @@ function createProject(files: Readonly<Record<string, string>>) {
     cwd,
     write,
     run: (command: string, env: Record<string, string> = {}) => program.run(command.split(" "), { cwd, env }),
-    contents: () => readdirSync(cwd).map((name) => [name, readFileSync(join(cwd, name), "latin1")]),
+    contents: () => listFilesBelow(cwd).map((name) => [name, readFileSync(join(cwd, name), "latin1")]),
   };
 }
 

@@ -3,10 +3,12 @@
  * OpenTofu, the state, saved plans, `-plan-json`, `show -json` and `output -json` contain sensitive values by design.
  * Login secrets must not appear in the state or in `show -json`.
  */
+
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { listFilesBelow } from "../../support/list-files.ts";
 import { bundleProgram, type Outcome, type Program } from "../../support/program.ts";
 import {
   allSecrets,
@@ -144,7 +146,8 @@ test("error messages contain no secrets", async () => {
 test("files with sensitive values are readable only by their owner, and the state contains no login secrets", async () => {
   await run("plan", "-out=saved", "-plan-json=plan.json");
   await run("apply", "-auto-approve");
-  const names = readdirSync(site.directory).filter((name) => !["key", "web.circuit.hcl"].includes(name));
+  const withoutData = ["key", "web.circuit.hcl", "terraform.tfstate.history/.gitignore"];
+  const names = listFilesBelow(site.directory).filter((name) => !withoutData.includes(name));
   expect(names).toEqual(expect.arrayContaining(["terraform.tfstate", "saved", "plan.json"]));
   for (const name of names) {
     const path = join(site.directory, name);

@@ -1,7 +1,9 @@
 /** Tests the commands that read or modify the state, after an apply on an in-process host. */
+
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { listFilesBelow } from "../../support/list-files.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 import { openSite, type Site } from "./site.ts";
 
@@ -194,7 +196,7 @@ describe("drift", () => {
   test("reports expected and actual values by host and step, and writes no files", async () => {
     chmodSync(site.path("srv/site/page"), 0o600);
     writeFileSync(site.path("srv/site/token"), "theirs");
-    const before = readdirSync(site.directory).map((name) => [
+    const before = listFilesBelow(site.directory).map((name) => [
       name,
       readFileSync(join(site.directory, name)),
     ]);
@@ -220,7 +222,7 @@ describe("drift", () => {
     });
     expect(json.stdout).not.toMatch(/s3cret|theirs/);
     expect(
-      readdirSync(site.directory).map((name) => [name, readFileSync(join(site.directory, name))]),
+      listFilesBelow(site.directory).map((name) => [name, readFileSync(join(site.directory, name))]),
     ).toEqual(before);
   });
 

@@ -81,7 +81,9 @@ const filterControlsHtml = `<form id="filters" role="search" hidden>
 </form>
 <p id="status" role="status"></p>`;
 
-const toCspHash = (text: string): string => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
+/** Returns the source expression that allows an inline style or script in a content security policy. */
+export const toCspHash = (text: string): string =>
+  `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 
 const buildContentSecurityPolicy = (): string =>
   `default-src 'none'; style-src ${toCspHash(style)}; script-src ${toCspHash(script)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;
@@ -107,7 +109,8 @@ function renderPreformatted(text: string): string {
   return `<pre>${escapeHtml(text.slice(0, maxPreformattedLength))}${more > 0 ? `\n(${more} more characters omitted)` : ""}</pre>`;
 }
 
-const escapeHtml = (text: string): string =>
+/** Escapes untrusted text for the content of an element. The result is not safe in an attribute. */
+export const escapeHtml = (text: string): string =>
   escapeCiCommandsInHtml(
     sanitizeText(text).replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`),
   );

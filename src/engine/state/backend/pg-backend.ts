@@ -120,7 +120,7 @@ function createPgServer(settings: PgSettings, name: string): StateServer {
 /**
  * Checks whether a query failed because the table or schema does not exist, which means that no state is stored yet.
  */
-const isMissingTableError = (error: unknown): boolean =>
+export const isMissingTableError = (error: unknown): boolean =>
   error instanceof BackendError &&
   /^(?:42P01|3F000)$/.test(String((error.cause as { readonly code?: string } | undefined)?.code));
 

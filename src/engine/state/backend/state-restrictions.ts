@@ -35,9 +35,15 @@ export function checkStateRestrictions(
 export const hasSettingsBlock = (
   configuration: Pick<Configuration, "unsupportedBlocks">,
   type: "cloud" | "encryption",
-): boolean =>
-  settingsBlocks(configuration).some(({ body }) =>
-    body.items.some((item) => item.kind === "block" && item.type === type),
+): boolean => listSettingsBlocks(configuration, type).length > 0;
+
+/** Returns the blocks of a type that are nested in the `terraform` blocks. */
+export const listSettingsBlocks = (
+  configuration: Pick<Configuration, "unsupportedBlocks">,
+  type: "cloud" | "encryption",
+): readonly Block[] =>
+  settingsBlocks(configuration).flatMap(({ body }) =>
+    body.items.flatMap((item) => (item.kind === "block" && item.type === type ? [item] : [])),
   );
 
 const settingsBlocks = ({ unsupportedBlocks }: Pick<Configuration, "unsupportedBlocks">): readonly Block[] =>

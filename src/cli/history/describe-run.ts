@@ -1,0 +1,25 @@
+/** @module Describes a command for its record in the history. */
+import type { HistoryLocation, RunDescription } from "../../engine/history/index.ts";
+import { readHistorySettings } from "../../plugins/settings-file.ts";
+import type { CommandContext } from "../command.ts";
+
+/** Returns the inputs that determine where a command's history is stored. */
+export const locateHistory = (
+  { engine }: Pick<CommandContext, "engine">,
+  project: HistoryLocation["project"],
+): HistoryLocation => ({ project, engine, settings: readHistorySettings(".") });
+
+/** Returns the description of the current command that `startRecording` requires. */
+export const describeRun = <Run extends Pick<RunDescription, "id" | "approval">>(
+  context: Pick<CommandContext, "engine" | "commandLine">,
+  project: HistoryLocation["project"],
+  run: Run,
+): Run & HistoryLocation & Pick<RunDescription, "command"> => ({
+  ...locateHistory(context, project),
+  ...run,
+  command: context.commandLine.map(formatArgument),
+});
+
+/** Converts a normalized argument back to OpenTofu's syntax, and hides the value of a variable. */
+const formatArgument = (argument: string): string =>
+  argument.replace(/^--var=([\w-]+=)?.*$/s, "--var=$1(hidden)").replace(/^--([\w-]+)(?:=true$)?/, "-$1");

@@ -1,0 +1,89 @@
+/** @module Declares the `conn3x history` subcommands, which read the records of earlier runs. */
+import { validateLimit } from "../../engine/index.ts";
+import { type CommandDefinition, command } from "../command.ts";
+import { checkPositiveInteger, type OptionSpec, oneOf } from "../command-line/option.ts";
+import { engine, flag, json, state, variableOptions } from "../command-line/shared-options.ts";
+import { checkTimeArgument } from "./time-argument.ts";
+
+const filterOptions = [
+  {
+    kind: "list",
+    name: "host",
+    value: "PATTERN",
+    check: validateLimit,
+    description: "Include only changes on these hosts, such as web1 or web*. Can be repeated",
+  },
+  {
+    kind: "list",
+    name: "step",
+    value: "PATTERN",
+    description:
+      "Include only changes of these steps or handlers, such as config or web/config. Can be repeated",
+  },
+] as const satisfies readonly OptionSpec[];
+
+// The variables are needed if they contain the passphrase of an encrypted state.
+const locationOptions = [state, engine("Engine that manages the state"), ...variableOptions] as const;
+
+export const historyCommands: readonly CommandDefinition[] = [
+  command({
+    name: "history list",
+    summary: "List the recorded runs, newest first",
+    description:
+      '"conn3x history" is short for this command, and "conn3x history show ID" shows the changes of a run. A TIME is a date (2027-01-31), a date with a time (2027-01-31T14:30), or a duration before now (30m, 12h, 7d, 2w). Times are local unless they end in Z or an offset.',
+    options: [
+      ...filterOptions,
+      {
+        kind: "value",
+        name: "since",
+        value: "TIME",
+        check: checkTimeArgument,
+        description: "List only runs that started at or after this time",
+      },
+      {
+        kind: "value",
+        name: "until",
+        value: "TIME",
+        check: checkTimeArgument,
+        description: "List only runs that started at or before this time. A date includes the whole day",
+      },
+      {
+        kind: "value",
+        name: "last",
+        value: "N",
+        check: checkPositiveInteger,
+        description: "Maximum number of runs to list (default 20)",
+      },
+      flag("all", "List all matching runs"),
+      json,
+      ...locationOptions,
+    ],
+    load: async () => (await import("../commands/history.ts")).runHistoryList,
+  }),
+  command({
+    name: "history show",
+    summary: "Show a recorded run and its changes",
+    args: [
+      {
+        name: "ID",
+        description: 'Run ID, a unique prefix of it, or "latest" for the newest run',
+        required: true,
+        check: (text) => (text === "" ? "must not be empty" : undefined),
+      },
+    ],
+    options: [
+      ...filterOptions,
+      flag("expand", "List every host instead of abbreviating long lists"),
+      {
+        kind: "value",
+        name: "format",
+        value: "text|json|html",
+        check: oneOf("text", "json", "html"),
+        description: "Output format (default text)",
+      },
+      json,
+      ...locationOptions,
+    ],
+    load: async () => (await import("../commands/history.ts")).runHistoryShow,
+  }),
+];

@@ -1,0 +1,32 @@
+/** @module Renders recorded runs as JSON. `docs/guides/history.md` describes the fields. */
+import type { RunRecord, RunSummary } from "../../engine/history/index.ts";
+import { describeReasons } from "./record-text.ts";
+
+const formatVersion = "1.0";
+
+/** Renders a list of runs. `hasMore` is true if older runs match too. */
+export const runListJson = (runs: readonly RunSummary[], hasMore: boolean): string =>
+  JSON.stringify({ format_version: formatVersion, runs, has_more: hasMore });
+
+/** Renders a run with one entry for each change on each host. `changes` is null if they cannot be read. */
+export function runJson({ summary, changes }: RunRecord): string {
+  const entries = changes?.flatMap((group) => {
+    const { step, hosts, type, action, reasons = [], result, error, movedFrom } = group;
+    const reason = describeReasons(group);
+    const explanation = {
+      reason,
+      reasons: reasons.map(({ kind, settings, dependencies }) => ({ kind, settings, dependencies })),
+      moved_from: movedFrom,
+    };
+    return (hosts.length === 0 ? [null] : hosts).map((host) => ({
+      host,
+      step,
+      type,
+      action,
+      ...explanation,
+      result,
+      error,
+    }));
+  });
+  return JSON.stringify({ format_version: formatVersion, ...summary, changes: entries ?? null });
+}

@@ -1,0 +1,126 @@
+/** @module Renders recorded runs for the terminal, and provides the wording that the other formats share. */
+import { displayWidth, sanitizeLine } from "../../diagnostics/terminal-text.ts";
+import type { ChangeGroup, RunRecord, RunSummary } from "../../engine/history/index.ts";
+import { at } from "../../values/path.ts";
+import { describeReason, formatNameList } from "../render/change-description.ts";
+import { formatElapsed } from "../render/progress.ts";
+
+/** Renders a table with one row for each run. */
+export const renderRunList = (runs: readonly RunSummary[]): string =>
+  renderTable([
+    ["ID", "STARTED", "USER", "OPERATION", "STATUS", "HOSTS", "CHANGES", "COMMIT"],
+    ...runs.map((run) => [
+      run.id,
+      formatLocalTime(run.started),
+      run.user,
+      run.operation,
+      run.status,
+      String(run.hosts),
+      String(Object.values(run.results).reduce((sum, count) => sum + count, 0)),
+      run.git === undefined ? "-" : `${run.git.commit.slice(0, 7)}${run.git.dirty ? "-dirty" : ""}`,
+    ]),
+  ]);
+
+/**
+ * Renders a run and a table of its changes.
+ * @param isExpanded whether to name every host instead of abbreviating long lists
+ */
+export function renderRun({ summary, changes = [] }: RunRecord, isExpanded: boolean): string {
+  const details = listRunDetails(summary, formatLocalTime).map(([name, text]) => [`${name}:`, text]);
+  const rows = changes.map((group) => [
+    group.step,
+    (isExpanded ? group.hosts.join(", ") : formatNameList(group.hosts)) || "-",
+    group.action,
+    group.result,
+    explainChange(group),
+  ]);
+  const table =
+    rows.length === 0 ? "" : `\n${renderTable([["STEP", "HOSTS", "ACTION", "RESULT", "REASON"], ...rows])}`;
+  return `${renderTable([["Run:", summary.id], ...details])}${table}`;
+}
+
+const approvalTexts: Readonly<Record<RunSummary["approval"], string>> = {
+  prompt: "confirmed at the prompt",
+  "auto-approve": "-auto-approve",
+  "saved-plan": "saved plan",
+  api: "applied by a program",
+  none: "not required",
+};
+
+/** Returns the labelled details of a run. Details that the run does not have are omitted. */
+export function listRunDetails(
+  run: RunSummary,
+  formatTime: (time: string) => string,
+): readonly (readonly [name: string, text: string])[] {
+  const { status, started, finished, git, approval, approver, command } = run;
+  const tree = git?.dirty === undefined ? "working tree not checked" : git.dirty ? "dirty" : "clean";
+  const details = [
+    ["Operation", run.operation],
+    ["Status", status === "incomplete" ? "incomplete (the run was killed or is still running)" : status],
+    ["Started", formatTime(started)],
+    ["Duration", finished && formatElapsed(Date.parse(finished) - Date.parse(started))],
+    ["User", `${run.user}@${run.machine}`],
+    ["Command", command.length > 0 ? ["conn3x", ...command.map(quoteArgument)].join(" ") : undefined],
+    ["Commit", git && `${git.commit} (${tree})`],
+    [
+      "Approval",
+      `${approvalTexts[approval] ?? approval}${approver === undefined ? "" : `, approved by ${approver}`}`,
+    ],
+    ["Engine", `${run.engine}, Conn3x ${run.version}, workspace ${run.workspace}`],
+    [
+      "Changes",
+      Object.entries(run.results)
+        .map(([result, count]) => `${count} ${result}`)
+        .join(", ") || "none",
+    ],
+    ...run.errors.map((error) => ["Error", error] as const),
+  ] as const;
+  return details.flatMap(([name, text]) => (text === undefined ? [] : [[name, text] as const]));
+}
+
+/** Describes why a change was planned, in the words of the plan. The result is empty if no reason is recorded. */
+export function describeReasons({
+  reasons = [],
+  movedFrom,
+}: Pick<ChangeGroup, "reasons" | "movedFrom">): string {
+  const describeTriggers = (steps: readonly string[]): string =>
+    `${steps.length === 0 ? "its triggers" : formatNameList(steps)} changed`;
+  const clauses = reasons.map(
+    ({ settings = [], ...reason }) =>
+      describeReason({ ...reason, paths: settings.map((name) => at(name)) }, describeTriggers) ??
+      (reason.kind === "create"
+        ? "it is new"
+        : reason.kind === "destroy"
+          ? "destroy was requested"
+          : reason.kind),
+  );
+  return formatNameList([
+    ...new Set([...clauses, ...(movedFrom === undefined ? [] : [`it was moved from ${movedFrom}`])]),
+  ]);
+}
+
+/** Describes the reasons for a change, followed by its error. */
+export const explainChange = (group: ChangeGroup): string =>
+  [describeReasons(group), group.error].filter((text) => text).join(". ");
+
+const quoteArgument = (argument: string): string =>
+  /^[\w@%+=:,./-]+(?:\(hidden\))?$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
+
+function formatLocalTime(time: string): string {
+  const date = new Date(time);
+  const shifted = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
+  return shifted.toISOString().slice(0, 19).replace("T", " ");
+}
+
+/** The widest that a column is padded to, so that one long list of hosts does not widen every row. */
+const maxColumnWidth = 48;
+
+function renderTable(rows: readonly (readonly string[])[]): string {
+  const cells = rows.map((row) => row.map(sanitizeLine).map((text) => ({ text, width: displayWidth(text) })));
+  const widths = cells[0]!.map((_, column) =>
+    cells.reduce((widest, row) => Math.max(widest, Math.min(row[column]!.width, maxColumnWidth)), 0),
+  );
+  const pad = ({ text, width }: (typeof cells)[number][number], column: number): string =>
+    text + " ".repeat(Math.max(0, widths[column]! - width));
+  return cells.map((row) => `${row.map(pad).join("  ").trimEnd()}\n`).join("");
+}

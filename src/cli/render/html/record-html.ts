@@ -1,0 +1,74 @@
+/** @module Renders a recorded run as a self-contained HTML page, which has the style of a plan and no script. */
+import type { ChangeGroup, RunRecord } from "../../../engine/history/index.ts";
+import { explainChange, listRunDetails } from "../../history/record-text.ts";
+import { formatNameList } from "../change-description.ts";
+import historyStyle from "./page/history.css?raw" with { type: "text" };
+import pageStyle from "./page/page.css?raw" with { type: "text" };
+import { escapeHtml, toCspHash } from "./report-html.ts";
+
+const style = pageStyle + historyStyle;
+
+/** The CSS class of each result. Other results are shown without a colour. */
+const resultClasses: ReadonlyMap<string, string> = new Map([
+  ["succeeded", "green"],
+  ["failed", "red"],
+  ["ignored", "yellow"],
+  ["unknown", "yellow"],
+]);
+
+export function recordHtml({ summary, changes }: RunRecord): string {
+  const title = escapeHtml(`Conn3x run ${summary.id}`);
+  const formatTime = (time: string): string =>
+    `${new Date(time).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+  const details = listRunDetails(summary, formatTime).map(
+    ([name, text]) => `<tr><th scope="row">${name}</th><td>${escapeHtml(text)}</td></tr>`,
+  );
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src ${toCspHash(style)}; base-uri 'none'; form-action 'none'">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${title}</title>
+<style>${style}</style>
+</head>
+<body>
+<header>
+<h1>${title}</h1>
+<p id="summary"><strong>${escapeHtml(`${summary.operation}: ${summary.status}`)}</strong></p>
+</header>
+<main>
+<table>
+${details.join("\n")}
+</table>
+${changes === undefined ? '<p class="notice yellow">The changes of this run cannot be read.</p>' : changesHtml(changes)}
+</main>
+</body>
+</html>
+`;
+}
+
+function changesHtml(changes: readonly ChangeGroup[]): string {
+  if (changes.length === 0) return "";
+  const headings = ["Step", "Hosts", "Action", "Result", "Reason"].map(
+    (name) => `<th scope="col">${name}</th>`,
+  );
+  const rows = changes.map((group) => {
+    const cells = [
+      `<code>${escapeHtml(group.step)}</code>`,
+      hostsHtml(group.hosts),
+      escapeHtml(group.action),
+      `<span class="result ${resultClasses.get(group.result) ?? "plain"}">${escapeHtml(group.result)}</span>`,
+      escapeHtml(explainChange(group)),
+    ];
+    return `<tr><td>${cells.join("</td><td>")}</td></tr>`;
+  });
+  return `<section><h2>Changes</h2><table>\n<tr>${headings.join("")}</tr>\n${rows.join("\n")}\n</table></section>`;
+}
+
+function hostsHtml(hosts: readonly string[]): string {
+  const short = escapeHtml(formatNameList(hosts));
+  return hosts.length <= 4
+    ? short
+    : `<details><summary>${short}</summary>${escapeHtml(hosts.join(", "))}</details>`;
+}

@@ -1,0 +1,125 @@
+/** @module Records the apply of a plan, with any engine. */
+import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import type { Reason } from "../../revision/plan-decision.ts";
+import { formatPath } from "../../values/path.ts";
+import { stepPath } from "../../values/step-name.ts";
+import { type ApplyOutcome, isComplete } from "../apply-outcome.ts";
+import type { EventSink } from "../event.ts";
+import { ApplyEventRecorder, type ChangeApplyStatus } from "../json/apply-results.ts";
+import { type ChangeEffect, classifyEffect } from "../json/change-effect.ts";
+import { type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
+import type { RunAwaitingApply } from "../run.ts";
+import { subjectFromAddress } from "../step-address.ts";
+import type { ChangeResult, RecordedChange, RecordedReason } from "./run-record.ts";
+import { type RunDescription, type RunRecording, startRecording } from "./run-recording.ts";
+
+/** The description of an apply. The operation defaults to `apply`, `destroy` or `refresh`, according to the plan. */
+export type ApplyDescription = Omit<RunDescription, "operation"> & { readonly operation?: string };
+
+const operations = { normal: "apply", destroy: "destroy", "refresh-only": "refresh" } as const;
+
+/** Applies one plan and records it in the history. */
+export interface ApplyRecorder {
+  /** Receives the events of the run. */
+  readonly event: EventSink;
+  /**
+   * Calls `run.apply`, and records the run unless its plan has no changes. Problems with the history are added to the
+   * outcome as warnings.
+   * @param signal the signal that is aborted if the user interrupts the run
+   */
+  apply(
+    run: Pick<RunAwaitingApply, "plan" | "apply">,
+    description: ApplyDescription,
+    signal: AbortSignal | undefined,
+  ): Promise<ApplyOutcome>;
+}
+
+export function createApplyRecorder(): ApplyRecorder {
+  const events = new ApplyEventRecorder();
+  let recording: RunRecording | undefined;
+  return {
+    event(event) {
+      events.event(event);
+      if (event.kind === "apply_complete" || event.kind === "apply_errored") recording?.update();
+    },
+    async apply(run, description, signal) {
+      const { plan } = run;
+      if (plan === undefined || !planHasChanges(plan)) return run.apply();
+      let outcome: ApplyOutcome | undefined;
+      const started = await startRecording({ operation: operations[plan.mode], ...description }, () =>
+        listChanges(plan, events, outcome),
+      );
+      recording = started;
+      try {
+        outcome = await run.apply();
+      } catch (error) {
+        await started.finish("failed");
+        throw error;
+      } finally {
+        recording = undefined;
+      }
+      const hasSucceeded = isComplete(outcome) && !hasErrors(outcome.diagnostics);
+      const status = hasSucceeded ? "succeeded" : signal?.aborted ? "interrupted" : "failed";
+      const warnings = await started.finish(status, outcome.diagnostics);
+      return warnings.length === 0
+        ? outcome
+        : { ...outcome, diagnostics: [...outcome.diagnostics, ...warnings] };
+    },
+  };
+}
+
+/** The recorded action for each effect. Changes without an entry are not recorded. */
+const actions: Readonly<Partial<Record<ChangeEffect, string>>> = {
+  new: "create",
+  taken_over: "update",
+  adopted: "adopt",
+  updated: "update",
+  replaced: "replace",
+  removed: "delete",
+  runs: "run",
+  kept: "forget",
+  forgotten: "forget",
+  recorded: "update state",
+};
+
+const results: Readonly<Record<ChangeApplyStatus, ChangeResult>> = {
+  done: "succeeded",
+  unneeded: "unchanged",
+  failed: "failed",
+  ignored: "ignored",
+  not_done: "skipped",
+};
+
+/** Lists the changes of a plan with their results. `outcome` is undefined while the apply is running. */
+function listChanges(
+  plan: Plan,
+  events: ApplyEventRecorder,
+  outcome: ApplyOutcome | undefined,
+): readonly RecordedChange[] {
+  const errors = new Map(outcome?.failed.map(({ address, reason }) => [address, reason]));
+  const statuses = outcome && events.results(plan, outcome);
+  return plan.changes.flatMap((change, position) => {
+    const action = actions[classifyEffect(change)];
+    if (action === undefined) return [];
+    const status = statuses === undefined ? events.statusSoFar(change) : statuses[position]!.status;
+    const result = status === undefined ? "unknown" : results[status];
+    return { ...describeChange(change), action, result, error: errors.get(change.address) };
+  });
+}
+
+const describeChange = (change: PlannedChange) => ({
+  step: stepPath(change),
+  host: change.host,
+  type: change.type,
+  reasons: change.decision.reasons.map(toRecordedReason),
+  movedFrom: change.movedFrom && stepPath(subjectFromAddress(change.movedFrom)),
+});
+
+/** Keeps only the first name of each path, because the keys of a map can be sensitive. */
+const toRecordedReason = ({ paths = [], dependencies = [], ...reason }: Reason): RecordedReason => ({
+  ...reason,
+  ...(paths.length > 0 && { settings: [...new Set(paths.map((path) => formatPath(path.slice(0, 1))))] }),
+  ...(dependencies.length > 0 && {
+    dependencies: [...new Set(dependencies.map((address) => stepPath(subjectFromAddress(address))))],
+  }),
+});

@@ -1,0 +1,8 @@
+/** @module The public interface of the run history: recording runs, and finding and reading their records. */
+export { type ApplyDescription, type ApplyRecorder, createApplyRecorder } from "./apply-recorder.ts";
+export { findRuns, type RunRecord, readRun, type UnreadableRecord } from "./find-runs.ts";
+export { type HistoryStore, listRecordKeys } from "./history-store.ts";
+export { type HistoryLocation, openHistory } from "./open-history.ts";
+export { describeStoreError } from "./record-format.ts";
+export type { ChangeGroup, RecordedChange, RunApproval, RunSummary } from "./run-record.ts";
+export { type RunDescription, startRecording } from "./run-recording.ts";

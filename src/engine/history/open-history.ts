@@ -1,0 +1,98 @@
+/** @module Selects the store that holds the history of a state. */
+import { join } from "node:path";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { historyPath } from "../../platform/files/state-paths.ts";
+import { stringType } from "../../values/type.ts";
+import { defaultWorkspace } from "../../values/urn.ts";
+import { embeddedEngine } from "../embedded-engine.ts";
+import type { Engine, Project } from "../engine.ts";
+import { parsePgSettings, pgSpec } from "../state/backend/pg-settings.ts";
+import { type BackendSettingsSchema, getStringSetting } from "../state/backend/settings.ts";
+import { hasSettingsBlock } from "../state/backend/state-restrictions.ts";
+import { localDirectory } from "../state/backend/state-server.ts";
+import { selectedWorkspace } from "../state/backend/workspace.ts";
+import { defaultStatePath } from "../state/file-backend.ts";
+import { BackendError } from "../state/state-backend.ts";
+import { readBackendSettings } from "./backend-settings.ts";
+import { createDirectoryStore } from "./directory-store.ts";
+import { withEncryption } from "./encrypted-store.ts";
+import type { HistoryStore } from "./history-store.ts";
+import { createPgStore } from "./pg-store.ts";
+import { readStateEncryption } from "./state-encryption.ts";
+
+/** The inputs that determine where a history is stored, and for how long. */
+export interface HistoryLocation {
+  readonly project: Pick<Project, "configuration" | "variables" | "statePath">;
+  readonly engine: Engine;
+  /** The `history` settings of `conn3x.json`. */
+  readonly settings: {
+    /** Whether runs are recorded. Defaults to true. */
+    readonly enabled?: boolean;
+    /** The directory to use instead of the default location. It gets one subdirectory for each workspace. */
+    readonly directory?: string;
+    /** The number of days for which records are kept, or 0 to keep them forever. Defaults to 365. */
+    readonly retention_days?: number;
+  };
+}
+
+/**
+ * Opens the history of the selected workspace, without reading or creating it. The caller must close the store.
+ * @param access `write` requires a passphrase if the state is encrypted, so that no record is stored in clear text
+ * @throws BackendError if the backend settings are invalid or the passphrase is missing
+ */
+export async function openHistory(
+  location: HistoryLocation,
+  access: "read" | "write",
+): Promise<HistoryStore> {
+  const store = await selectStore(location, process.env);
+  const { isEnabled, current, passphrases } = readStateEncryption(location.project, process.env);
+  const passphrase = process.env.CONN3X_HISTORY_PASSPHRASE || current;
+  if (access === "read") return withEncryption(store, [...new Set([passphrase ?? [], passphrases].flat())]);
+  if (passphrase !== undefined) return withEncryption(store, [passphrase]);
+  if (!isEnabled) return store;
+  throw new BackendError(
+    "history-passphrase-missing",
+    "Missing passphrase for the history",
+    'The state is encrypted, so the history must be encrypted too, but Conn3x found no passphrase of a "pbkdf2" key provider. Set the environment variable CONN3X_HISTORY_PASSPHRASE.',
+  );
+}
+
+const localSpec: BackendSettingsSchema = { path: { type: stringType }, workspace_dir: { type: stringType } };
+
+async function selectStore(
+  { project: { configuration, statePath }, engine, settings }: HistoryLocation,
+  environment: NodeJS.ProcessEnv,
+): Promise<HistoryStore> {
+  const workspace = selectedWorkspace(environment);
+  const inDirectory = (directory: string) =>
+    createDirectoryStore(join(directory, encodeURIComponent(workspace)));
+  const nextToState = (path: string) => createDirectoryStore(historyPath(path), path);
+  const readSettings = (spec: BackendSettingsSchema) =>
+    readBackendSettings(configuration, spec, engine !== embeddedEngine, environment);
+  const directory = environment.CONN3X_HISTORY_DIR || settings.directory;
+  if (directory !== undefined) return inDirectory(directory);
+  if (statePath !== undefined) return nextToState(statePath);
+  switch (configuration.backend?.type ?? (hasSettingsBlock(configuration, "cloud") ? "cloud" : "local")) {
+    case "local": {
+      // Source: https://opentofu.org/docs/language/settings/backends/local/
+      const local = await readSettings(localSpec);
+      const workspaces = getStringSetting(local, "workspace_dir") ?? "terraform.tfstate.d";
+      return nextToState(
+        workspace === defaultWorkspace
+          ? (getStringSetting(local, "path") ?? defaultStatePath)
+          : join(workspaces, workspace, defaultStatePath),
+      );
+    }
+    case "pg":
+      return createPgStore(
+        parsePgSettings(await readSettings(pgSpec), environment, throwProblem)!,
+        workspace,
+      );
+    default:
+      return inDirectory(join(localDirectory, "history"));
+  }
+}
+
+function throwProblem({ code, summary, detail }: Diagnostic): never {
+  throw new BackendError(code, summary, detail);
+}

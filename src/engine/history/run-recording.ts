@@ -1,0 +1,186 @@
+/**
+ * @module Writes the record of a run. The record is saved before the first change and then periodically, so a killed run
+ * leaves an incomplete record. Problems with the history are warnings, and never stop the run.
+ */
+import { hostname } from "node:os";
+import { version } from "../../core/index.ts";
+import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { createRedactor } from "../../host/ssh/index.ts";
+import { getUserName } from "../../platform/process/user-name.ts";
+import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
+import { selectedWorkspace } from "../state/backend/workspace.ts";
+import { BackendError } from "../state/state-backend.ts";
+import { listSecretVariableStrings } from "../static-evaluation.ts";
+import { readGitStatus } from "./git-status.ts";
+import { formatRecordKey, type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";
+import { type HistoryLocation, openHistory } from "./open-history.ts";
+import { describeStoreError, formatPart } from "./record-format.ts";
+import { groupChanges, type RecordedChange, type RunStatus, type RunSummary } from "./run-record.ts";
+
+/** The description of a run that is about to start. */
+export interface RunDescription
+  extends HistoryLocation,
+    Pick<RunSummary, "id" | "operation" | "command" | "approval"> {}
+
+/** The record of a run in progress. */
+export interface RunRecording {
+  /** Schedules a save, because the result of a change is now known. */
+  update(): void;
+  /**
+   * Saves the final record, and deletes the records that have expired. Call it exactly once.
+   * @param errors the diagnostics of the run. Only the titles of errors are recorded.
+   * @returns a warning if the history could not be written
+   */
+  finish(status: RunStatus, errors?: readonly Diagnostic[]): Promise<readonly Diagnostic[]>;
+}
+
+const defaultRetentionDays = 365;
+const maxErrors = 10;
+/** The time limit for each save, in milliseconds. */
+const saveTimeout = 15_000;
+/** The minimum delay between saves in milliseconds. A large record is saved less often, to limit the cost to 5%. */
+const minSaveDelay = 500;
+const delayPerSaveTime = 20;
+
+/**
+ * Saves an incomplete record of a run. This function never rejects.
+ * @param listChanges returns all changes of the run with their current results. It is called for each save.
+ */
+export async function startRecording(
+  run: RunDescription,
+  listChanges: () => readonly RecordedChange[],
+): Promise<RunRecording> {
+  if (run.settings.enabled === false) return { update: () => undefined, finish: async () => [] };
+  try {
+    return await startSaving(run, await openHistory(run, "write"), listChanges);
+  } catch (error) {
+    return { update: () => undefined, finish: async () => [notRecordedWarning(error, "The history")] };
+  }
+}
+
+async function startSaving(
+  run: RunDescription,
+  store: HistoryStore,
+  listChanges: () => readonly RecordedChange[],
+): Promise<RunRecording> {
+  const started = new Date();
+  const key = formatRecordKey(run.id, started);
+  const header = await describeRun(run, started);
+  const saved = new Map<RecordPart, string>();
+  let saving: Promise<unknown> = Promise.resolve();
+  let delay = minSaveDelay;
+  let timer: NodeJS.Timeout | undefined;
+  const write = async (end: RunEnd): Promise<void> => {
+    const began = performance.now();
+    for (const [part, text] of formatRecord({ ...header, ...end }, listChanges())) {
+      if (saved.get(part) !== text) await store.write(key, part, text);
+      saved.set(part, text);
+    }
+    delay = Math.max(minSaveDelay, delayPerSaveTime * (performance.now() - began));
+  };
+  /** Queues a save after the previous one, so that an older record cannot replace a newer one. */
+  const save = (end: RunEnd): Promise<void> => {
+    const result = saving.then(() => write(end));
+    saving = result.catch(() => undefined);
+    return withTimeout(result);
+  };
+  // Each save writes the whole record, so only a failure of the last one has to be reported.
+  const saveIncomplete = () => save({ status: "incomplete", errors: [] }).catch(() => undefined);
+  await saveIncomplete();
+  return {
+    update() {
+      timer ??= setTimeout(() => saveIncomplete().then(() => (timer = undefined)), delay).unref();
+    },
+    async finish(status, diagnostics = []) {
+      clearTimeout(timer);
+      const titles = diagnostics.flatMap(({ severity, summary }) => (severity === "error" ? [summary] : []));
+      const errors = maskSecrets([...new Set(titles)].slice(0, maxErrors), run);
+      try {
+        await save({ status, finished: new Date().toISOString(), errors });
+        return await withTimeout(removeExpired(store, run, started)).then(
+          () => [],
+          (error: unknown) => [notPrunedWarning(error, store.name)],
+        );
+      } catch (error) {
+        return [notRecordedWarning(error, store.name)];
+      } finally {
+        await withTimeout(store.close()).catch(() => undefined);
+      }
+    },
+  };
+}
+
+type RunEnd = Pick<RunSummary, "status" | "finished" | "errors">;
+
+async function describeRun(run: RunDescription, started: Date) {
+  const { id, operation, approval, engine, project } = run;
+  const user = getUserName();
+  const approver = process.env.CONN3X_APPROVER || (approval === "prompt" ? user : undefined);
+  const git = await readGitStatus(project.configuration.directory);
+  return {
+    ...{ id, operation, started: started.toISOString(), user, machine: hostname() },
+    command: maskSecrets(run.command, run),
+    ...{ engine: engine.name, workspace: selectedWorkspace(process.env), version, approval },
+    ...(approver !== undefined && { approver }),
+    ...(git && { git }),
+  };
+}
+
+/** Formats the parts of a record. The summary is last, so that it never reports more than the other parts contain. */
+function formatRecord(
+  header: Omit<RunSummary, "hosts" | "results">,
+  changes: readonly RecordedChange[],
+): readonly (readonly [RecordPart, string])[] {
+  const groups = groupChanges(changes);
+  const hosts = [...new Set(changes.map(({ host }) => host))].filter((host) => host !== undefined);
+  const results: Partial<Record<RecordedChange["result"], number>> = {};
+  for (const { result } of changes) results[result] = (results[result] ?? 0) + 1;
+  return [
+    ["index", formatPart("index", { hosts, steps: [...new Set(groups.map(({ step }) => step))] })],
+    ["changes", formatPart("changes", groups)],
+    ["summary", formatPart("summary", { ...header, hosts: hosts.length, results })],
+  ];
+}
+
+function maskSecrets(strings: readonly string[], { project }: RunDescription): readonly string[] {
+  if (strings.length === 0) return strings;
+  const { add, conceal } = createRedactor("(sensitive value)");
+  for (const secret of listSecretVariableStrings(project.configuration, project.variables)) add(secret);
+  for (const secret of findRegisteredSecrets(strings)) add(secret);
+  return strings.map((text) => conceal(text));
+}
+
+async function removeExpired(store: HistoryStore, { settings }: RunDescription, now: Date): Promise<void> {
+  const { retention_days: days = defaultRetentionDays } = settings;
+  if (days === 0) return;
+  const oldest = now.getTime() - days * 86_400_000;
+  const expired = (await listRecordKeys(store)).filter(({ started }) => started.getTime() < oldest);
+  if (expired.length > 0) await store.remove(expired.map(({ key }) => key));
+}
+
+function withTimeout<T>(work: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const detail = `The history did not respond within ${saveTimeout / 1000} seconds.`;
+    const timer = setTimeout(
+      () => reject(new BackendError(notRecorded.code, notRecorded.summary, detail)),
+      saveTimeout,
+    );
+    work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+const notRecorded = { code: "history-write-failed", summary: "Failed to record the run in the history" };
+
+const notRecordedWarning = (error: unknown, name: string): Diagnostic =>
+  warningDiagnostic(
+    notRecorded.code,
+    notRecorded.summary,
+    `${describeStoreError(error, name)}\n\nThe run itself was not affected. To store the history in another directory or to disable it, set "history" in conn3x.json.`,
+  );
+
+const notPrunedWarning = (error: unknown, name: string): Diagnostic =>
+  warningDiagnostic(
+    "history-prune-failed",
+    "Failed to delete expired history records",
+    `${describeStoreError(error, name)}\n\nThe run was recorded. To keep all records, set "history": { "retention_days": 0 } in conn3x.json.`,
+  );
