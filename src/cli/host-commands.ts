@@ -107,6 +107,22 @@ export const hostCommands: readonly CommandDefinition[] = [
     load: async () => (await import("./commands/apply.ts")).runRefresh,
   }),
   command({
+    name: "procedure",
+    summary: "Run a procedure, such as patching, or list the procedures",
+    description:
+      "This command plans the procedure, prompts for approval and runs it with the embedded engine. It holds the state lock, but does not read or change the state. " +
+      "After the first Ctrl-C, only the finally steps still start. The exit code is 1 if a step fails or does not run.",
+    args: [{ name: "NAME", description: "Procedure to run (default: list the procedures)" }],
+    options: [
+      ...sessionOptions.filter((option) => option.name !== "engine"),
+      limit,
+      ...analyzerOptions,
+      flag("dry-run", "Show the plan without running the procedure"),
+      autoApprove,
+    ],
+    load: async () => (await import("./commands/procedure.ts")).runProcedure,
+  }),
+  command({
     name: "run",
     summary: "Run an ad hoc command on the hosts",
     description:

@@ -38,11 +38,16 @@ function applyWithoutPrompt(planned: PlannedRun): Promise<ExitCode> {
   return apply(planned, "saved-plan");
 }
 
-/** Creates a plan in the given mode, prompts for approval unless `-auto-approve` is set, and applies the plan. */
+/**
+ * Creates a plan in the given mode, prompts for approval unless `-auto-approve` is set, and applies the plan.
+ *
+ * @param procedure the name of a procedure to run instead of the circuits
+ */
 export async function planAndApply(
   context: CommandContext<RunSessionOption | BooleanOptionSpec<"refresh" | "auto-approve">>,
   mode: Plan["mode"],
   question: PlanApprovalPrompt,
+  procedure?: string,
 ): Promise<ExitCode> {
   const { terminal, options } = context;
   const approved = options.flag("auto-approve");
@@ -51,7 +56,7 @@ export async function planAndApply(
     terminal.report([isJson ? missingAutoApproveError : approvalRequiredError({ ...question, skipOption })]);
     return 1;
   }
-  return withPlan(context, { mode, operation: "OperationTypeApply" }, async (planned) => {
+  return withPlan(context, { mode, operation: "OperationTypeApply", procedure }, async (planned) => {
     const { plan, interrupts, view } = planned;
     view.planned(plan);
     if (planHasChanges(plan) && !approved) {

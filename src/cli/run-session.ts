@@ -22,6 +22,7 @@ import { getActiveAnalyzerOptions } from "./command-line/analyzer-options.ts";
 import type { BooleanOptionSpec } from "./command-line/option.ts";
 import type { RunOption, RunSessionOption } from "./command-line/shared-options.ts";
 import { readConfiguration } from "./configuration/configuration.ts";
+import { selectProcedure } from "./configuration/procedures.ts";
 import { getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
 import { describeRun } from "./history/describe-run.ts";
 import { preparePoolOptions, withSessions } from "./ssh-sessions.ts";
@@ -48,6 +49,8 @@ export interface PlanSettings {
   readonly operation: "OperationTypePlan" | "OperationTypeApply";
   /** A saved plan file to load. Its mode, variables and targeting options (such as `-limit`) are used for the run. */
   readonly saved?: PlanFile;
+  /** The name of a procedure to plan instead of the circuits. */
+  readonly procedure?: string | undefined;
   /** Whether the plan will be saved to a file. */
   readonly saves?: boolean;
   /** A callback that receives each resource's changes as soon as they are planned, if the engine supports streaming. */
@@ -92,7 +95,8 @@ async function planWithAnalyzers(
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { options, engine } = context;
-  const read = await readConfiguration(options);
+  const root = await readConfiguration(options);
+  const read = planning.procedure === undefined ? root : await selectProcedure(root, planning.procedure);
   view.report(read.diagnostics);
   const run = (settings: PlanSettings, then: typeof callback) =>
     planWithSessions(context, toProject(options, read), settings, view, then);

@@ -25,7 +25,9 @@ import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import { type DirectoryDeclarations, declareAll } from "./declare/collect-declarations.ts";
 import type { KindRegistry } from "./declare/declaration.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
+import { listProcedures } from "./declare/procedure.ts";
 import { type CircuitCompileResult, lowerCircuit } from "./lower/circuit.ts";
+import { adaptToProcedure } from "./lower/procedure-steps.ts";
 import { buildProviderSettings, withProviderSettings } from "./lower/provider-settings.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
 import type {
@@ -39,6 +41,7 @@ import { overrideCompiledBlocks } from "./overrides/override-compiled-blocks.ts"
 import { removeConflictingLocals } from "./per-host/circuit-locals.ts";
 import type { ModuleHostValues } from "./per-host/host-values.ts";
 import { specialiseCall } from "./per-host/specialise-module.ts";
+import type { ProcedureSummary } from "./procedure-model.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
 import { findGaps } from "./source/syntax-error-ranges.ts";
 
@@ -56,6 +59,8 @@ export interface CompileOptions {
   readonly isModule?: boolean;
   /** The values that differ between hosts, if the directory is compiled for a caller with per-host arguments. */
   readonly hostValues?: ModuleHostValues;
+  /** The procedure that is being compiled. It is either in the files, or it calls them as a module. */
+  readonly procedure?: ProcedureSummary | undefined;
 }
 
 /** Returns the first backend block. A second block is reported as an error, as in OpenTofu. */
@@ -96,7 +101,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   const report =
     incomplete || hasErrors(parsed.diagnostics) ? suppressFollowUpErrors(parsed, gaps, add) : add;
   parsed.merged.diagnostics.forEach(report);
-  const context = { kinds: options.kinds, modules, report };
+  const context = { kinds: options.kinds, modules, report, procedure: options.procedure?.block };
   const found = declareAll(parsed.merged.sources, context);
   const { skipped } = found;
   if (incomplete) skipped.blocks.add("anything");
@@ -127,12 +132,14 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   else warnAboutUncalledCircuits({ circuits: compiled, modules: declared.modules }, report);
   const providerSettings = buildProviderSettings(circuits, declared);
   const providers = withProviderSettings(found.providers, providerSettings, report);
+  const procedures = listProcedures(found.procedures, options.isModule === true, report);
   for (const module of modules.values()) diagnostics.push(...module.diagnostics);
   return {
     directory: options.directory,
     files,
     sources,
     circuits: compiled,
+    ...(procedures.length > 0 && { procedures }),
     ...declared,
     ...(parsed.merged.unmatched.length > 0 ? { beforeOverrides: members } : {}),
     moved,
@@ -236,12 +243,12 @@ const breakLocalCycle = (local: NamedExpression, { members }: DependencyCycles):
 
 function compileCircuits(
   { circuits: declared, variables, locals, skipped }: DirectoryDeclarations,
-  { kinds, isModule = false, hostValues }: CompileOptions,
+  { kinds, isModule = false, hostValues, procedure }: CompileOptions,
   reportAll: DiagnosticCallback,
 ): readonly CircuitCompileResult[] {
   const report = skipped.blocks.size === 0 ? reportAll : suppressUnknownCircuits(reportAll);
   const unique = removeDuplicateNames(declared, "circuit", report).map((circuit) => ({
-    ...removeConflictingLocals(circuit, locals, report),
+    ...removeConflictingLocals(procedure ? adaptToProcedure(circuit) : circuit, locals, report),
     hostValues,
   }));
   const circuits = removeCircuitCycles(new Map(unique.map((circuit) => [circuit.name, circuit])), report);

@@ -64,7 +64,7 @@ export const isHostsLocalName = (name: string): boolean => /^conn3x_(.+_)?hosts$
  * circuit name may not end with an underscore.
  */
 export function validateName(
-  role: "circuit" | "step" | "handler" | "module",
+  role: "circuit" | "procedure" | "step" | "handler" | "module",
   name: string,
   range: SourceRange,
 ): Diagnostic | undefined {
@@ -73,8 +73,8 @@ export function validateName(
     : name.includes("__")
       ? "A name cannot contain a double underscore, because it separates the circuit name from the step name in resource names. " +
         `Use a single underscore: ${quoted(name.replace(/__+/g, "_"))}.`
-      : role === "circuit" && name.endsWith("_")
-        ? "A circuit name cannot end with an underscore, because a double underscore follows it in resource names."
+      : (role === "circuit" || role === "procedure") && name.endsWith("_")
+        ? `A ${role} name cannot end with an underscore, because a double underscore follows it in resource names.`
         : undefined;
   return problem === undefined
     ? undefined

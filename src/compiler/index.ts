@@ -23,7 +23,8 @@ export type {
   Resource,
   VariableBlock,
 } from "./model.ts";
-export { loadConfiguration } from "./source/load-configuration.ts";
+export type { ProcedureStepRole } from "./procedure-model.ts";
+export { loadConfiguration, loadProcedure } from "./source/load-configuration.ts";
 export { collectConfigurations } from "./source/collect-configurations.ts";
 export {
   findDeclaredProviderSource,

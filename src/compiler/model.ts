@@ -7,6 +7,7 @@ import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import type { Comment } from "../lang/hcl/parse/parse.ts";
 import type { Attribute, Block, Expression, HclBody } from "../lang/hcl/syntax-tree.ts";
 import type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock } from "./analyzer-model.ts";
+import type { ProcedureStepRole, ProcedureSummary } from "./procedure-model.ts";
 
 export type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock };
 
@@ -18,6 +19,10 @@ export interface Configuration {
   /** The parsed source files. Blocks that do not need compiling are copied from them into the generated files. */
   readonly sources: readonly ParsedFile[];
   readonly circuits: readonly Circuit[];
+  /** The `procedure` blocks, which are not part of this model. Absent if there are none. */
+  readonly procedures?: readonly ProcedureSummary[];
+  /** The name of the procedure that is the only circuit of this model. Absent for an ordinary configuration. */
+  readonly procedure?: string;
   /**
    * The compiled and hand-written `conn3x_*` resources, in source order. Resources of other providers are in `unsupportedBlocks`.
    */
@@ -228,6 +233,7 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly ignoreErrors?: Expression | undefined;
   /** The tags that `-tags` and `-skip-tags` match. Absent if the step has no tags. */
   readonly tags?: readonly string[];
+  readonly procedure?: ProcedureStepRole;
 }
 
 export interface RetrySettings {

@@ -12,6 +12,7 @@ import { generateRevision } from "../revision/revision.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
 import { createRestartTracker } from "./apply/restart-tracker.ts";
+import { wouldChangeHost } from "./apply/would-change-host.ts";
 import { createWriteGuard } from "./apply/write-guard.ts";
 import { createWrittenObjects } from "./apply/written-objects.ts";
 import { recordPlannedProvenance } from "./claims/provenance.ts";
@@ -242,6 +243,11 @@ export function createProvider({
     async applyResource(request) {
       const finish = prepareApply(request);
       return finish(await applyInstance(context, request));
+    },
+    wouldChangeHost(request) {
+      // The queries may log the settings, so the secrets must be registered first.
+      prepareApply(request);
+      return wouldChangeHost(context, request);
     },
     stepBatches: {
       familyOf(type, planned) {

@@ -289,6 +289,8 @@ export interface ApplyResponse {
   readonly idle?: true;
   /** Whether a create or update found its object up to date, and performed no operation. Defaults to false. */
   readonly wasUpToDate?: true;
+  /** Whether the step ran, but its result does not count as a change, as with `changed_when`. Defaults to false. */
+  readonly reportsNoChange?: true;
   /** Whether a failed create may have brought an existing object up to date, although it returns no object. */
   readonly mayBeComplete?: true;
 }
@@ -383,6 +385,11 @@ export interface Provider {
     | ((type: string, planned: Value) => Promise<ReadonlySet<string> | undefined>)
     | undefined;
   applyResource(request: ApplyRequest): Promise<ApplyResponse>;
+  /**
+   * Reads the host to check whether {@link applyResource} would now change it. Waiting is not a change. The result is
+   * true if the host cannot be read.
+   */
+  wouldChangeHost?(request: ApplyRequest): Promise<boolean>;
   /** Methods for applying several consecutive steps together. If omitted, each step is applied separately. */
   readonly stepBatches?: StepBatchProviderMethods;
   /**

@@ -23,6 +23,8 @@ export interface ApplyOutcome {
    * showed no drift.
    */
   readonly confirmed?: ReadonlySet<string>;
+  /** The hosts on which a procedure started the `before` actions of a `maintenance` block and did not finish its `after` actions. */
+  readonly leftInMaintenance?: readonly string[];
   /** The output values in the state after the apply. Sensitive values are flagged as sensitive. */
   readonly outputs: ReadonlyMap<string, Value>;
   readonly diagnostics: readonly Diagnostic[];

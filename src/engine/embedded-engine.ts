@@ -198,7 +198,7 @@ const unsupportedBlockWarning = ({ range, reason }: UnsupportedBlock): Diagnosti
 async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promise<RunAwaitingApply> {
   const { project, connections, selection, events, parallelism = defaultParallelism } = request;
   const { mode, refresh, replace, lockTimeout, operation, saves = false, onPlanned } = request;
-  const { provider, signal } = connections;
+  const { provider, sessions, signal, forceSignal } = connections;
   const readsHosts = refresh && saved === undefined;
   return startRun({
     ...(readsHosts
@@ -218,6 +218,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     onPlanned,
     ...(saved === undefined ? { events } : { saved, events: withoutReads(events) }),
     ...(signal !== undefined && { signal }),
+    cleanup: { createProvider: () => createProvider({ sessions }), signal: forceSignal },
   });
 }
 

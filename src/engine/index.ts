@@ -34,6 +34,7 @@ export {
   type OutputChange,
   type Plan,
   type PlannedChange,
+  type ProcedureCondition,
   type StreamedResourceChanges,
   planHasChanges,
 } from "./plan.ts";

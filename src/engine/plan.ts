@@ -9,6 +9,8 @@ import type { AggregateCheckResult } from "./state/check-results.ts";
 
 export interface Plan {
   readonly mode: "normal" | "destroy" | "refresh-only";
+  /** The name of the procedure that the plan runs. Absent for the plan of an ordinary configuration. */
+  readonly procedure?: string;
   /**
    * Whether options such as `-target` or `-limit` restrict the plan to part of the configuration. Other instances stay
    * unchanged in the state.
@@ -97,6 +99,8 @@ export interface PlannedChange {
   /** The deposed key, if this change deletes an old object that a create-before-destroy replacement left behind. */
   readonly deposed?: string;
   readonly decision: Decision;
+  /** The condition under which a procedure performs the change. Absent outside procedures. */
+  readonly condition?: ProcedureCondition;
   /**
    * Detailed descriptions of the drift that the refresh found, keyed by attribute. They may contain sensitive values.
    */
@@ -127,6 +131,26 @@ export interface PlannedChange {
   /** The planned object, which may contain unknown values, or a null value for a delete. Sensitive parts are marked. */
   readonly after: Value;
 }
+
+/**
+ * The condition under which a step or handler of a procedure acts on its host.
+ *
+ * - `always`: it acts unless an earlier step fails.
+ * - `when`: its `when` argument depends on the result of an earlier step.
+ * - `outdated`: its object is up to date now, but an earlier step may change that.
+ * - `notified`: it is a handler, which runs if a notifying step makes a change.
+ * - `before_change`: it is a `before` action, which runs ahead of the first watched change.
+ * - `on_error`: it runs if a step fails.
+ * - `finally`: it runs even if a step fails.
+ */
+export type ProcedureCondition =
+  | "always"
+  | "when"
+  | "outdated"
+  | "notified"
+  | "before_change"
+  | "on_error"
+  | "finally";
 
 export interface OutputChange {
   readonly name: string;

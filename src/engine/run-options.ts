@@ -49,6 +49,12 @@ export interface RunOptions extends RunFilterOptions {
    * started.
    */
   readonly signal?: AbortSignal;
+  /** The means to run the `finally` steps of a procedure after {@link signal} has stopped the provider. */
+  readonly cleanup?: {
+    readonly createProvider: () => Provider;
+    /** The signal that is aborted by the second Ctrl-C. */
+    readonly signal: AbortSignal | undefined;
+  };
 }
 
 /** Overrides the options of a run with the options from a saved plan. */

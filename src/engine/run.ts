@@ -23,6 +23,8 @@ import {
   type StateAfterMoves,
 } from "./plan/stored/moved-blocks.ts";
 import type { Plan } from "./plan.ts";
+import { applyProcedure } from "./procedure/apply-procedure.ts";
+import { describeProcedurePlan } from "./procedure/describe-procedure-plan.ts";
 import { checkForDeadlock, checkForForeignResources } from "./run-blocking-checks.ts";
 import { getOptionsToSave, type RunOptions, withSavedOptions } from "./run-options.ts";
 import {
@@ -35,6 +37,7 @@ import { runOnceWarnings } from "./select/run-once.ts";
 import { createSelection, type InstanceSelection } from "./select/selection.ts";
 import { toBackend } from "./state/file-backend.ts";
 import type { StateFileLock, StateFileLockResult } from "./state/lock.ts";
+import { createMemoryStore } from "./state/memory-store.ts";
 import { openStore } from "./state/open-store.ts";
 import type { MutableState } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
@@ -117,7 +120,9 @@ async function planUnderLock(
     store,
     problem,
     warnings = [],
-  } = await openStore(backend, findDeclaredProviderSource(options.configuration));
+  } = options.configuration.procedure === undefined
+    ? await openStore(backend, findDeclaredProviderSource(options.configuration))
+    : { store: createMemoryStore() };
   problems.reportAll(problem === undefined ? warnings : [problem]);
   if (store !== undefined) checkForForeignResources(store.file, problems);
   if (store !== undefined && saved !== undefined)
@@ -135,7 +140,8 @@ async function planUnderLock(
       provider,
       mode,
       events: options.events,
-      onPlanned: options.onPlanned,
+      // The changes of a procedure are incomplete until their conditions have been added.
+      onPlanned: options.configuration.procedure === undefined ? options.onPlanned : undefined,
       ...start,
       interruptedCreates: store.begun.resources,
       isUnsettled: (resource, key) => store.begun.isUpdating(resource, key),
@@ -244,14 +250,16 @@ function createPlannedRun(
   decided: PlanningResult,
 ): RunAwaitingApply {
   const { provider, events, parallelism, signal } = options;
+  const { procedure } = options.configuration;
   let applied = false;
   return {
-    plan: decided.plan,
+    plan: procedure === undefined ? decided.plan : describeProcedurePlan(procedure, decided),
     diagnostics: decided.plan.diagnostics,
     apply() {
       if (applied) throw new Error("A plan can be applied only once");
       applied = true;
-      return applyPlan({ loaded, decided, provider, store, events, parallelism, signal });
+      const applying = { loaded, decided, provider, store, events, parallelism, signal };
+      return procedure === undefined ? applyPlan(applying) : applyProcedure(applying, options.cleanup);
     },
     close: () => lock.release(),
   };

@@ -55,6 +55,7 @@ export function buildStaticPlan(options: ValidateOptions): {
         name: resource.name,
         key,
         decision: createDecision,
+        ...(options.configuration.procedure !== undefined && { condition: "always" }),
         before: nullValue(config.type),
         after,
       });

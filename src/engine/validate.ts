@@ -83,7 +83,7 @@ export function validateConfiguration(
   checkRollouts(loaded, scopes, problems);
   checkImports(loaded, problems);
   const holders = validateResources(loaded, values, { scopes, provider, problems, visit });
-  problems.reportAll(findConflicts(holders, false));
+  if (configuration.procedure === undefined) problems.reportAll(findConflicts(holders, false));
   evaluateNamedValues(scopes, loaded);
   evaluateOutputs(scopes, loaded, problems);
   const isReported = createDuplicateFilter(configuration.diagnostics);

@@ -12,13 +12,13 @@ export const unguardedCommand: BuiltInRule = {
   severity: "warning",
   help:
     "A command without a condition runs once and is then recorded as complete in the state. Conn3x cannot detect whether the command's changes were later undone. If the state is lost, the command runs again. " +
-    "Set `creates`, `unless`, `only_if` or `triggers`. Handlers do not need a condition.",
+    "Set `creates`, `unless`, `only_if` or `triggers`. Handlers and the steps of procedures do not need a condition.",
   example: {
     wrong: exampleStep("init", "command", { run: '"shop init"' }),
     right: exampleStep("init", "command", { run: '"shop init"', creates: '"/var/lib/shop/db"' }),
   },
   *analyzeResource(resource) {
-    if (!isPresentResource(resource, "command")) return;
+    if (!isPresentResource(resource, "command") || resource.conn3x.procedure !== undefined) return;
     const { after, after_unknown } = resource.change;
     const isEmpty = (name: string) =>
       isJsonObject(after?.[name]) &&

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { openAnalyzers } from "../../analyzers/analyze.ts";
 import type { AnalyzerSelection } from "../../analyzers/analyzer-selection.ts";
-import { createFailedAnalysis, type PlanAnalysisResult } from "../../analyzers/finding.ts";
+import { createFailedAnalysis, mergeFindings, type PlanAnalysisResult } from "../../analyzers/finding.ts";
 import { builtInAnalyzers } from "../../analyzers/loaders/built-in-analyzers.ts";
 import { type Configuration, collectConfigurations, getShadowedName } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
@@ -11,12 +11,29 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { buildStaticPlan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
+import { compileProcedures, withoutRepetitions } from "../configuration/procedures.ts";
 
 /**
- * Runs the built-in analyzers and the analyzers that the configuration declares.
+ * Runs the built-in analyzers and the analyzers that the configuration declares, on the circuits and the procedures.
  * @param selection additional analyzers from the command line
  */
 export async function lint(
+  source: ConfigurationWithVariables,
+  selection: AnalyzerSelection,
+): Promise<PlanAnalysisResult> {
+  let result = await lintConfiguration(source, selection);
+  for (const procedure of hasErrors(result.problems) ? [] : await compileProcedures(source)) {
+    const { findings, problems } = await lintConfiguration(procedure, selection);
+    result = {
+      rules: result.rules,
+      findings: mergeFindings([...result.findings, ...findings]),
+      problems: [...result.problems, ...withoutRepetitions(problems, result.problems)],
+    };
+  }
+  return result;
+}
+
+async function lintConfiguration(
   source: ConfigurationWithVariables,
   selection: AnalyzerSelection,
 ): Promise<PlanAnalysisResult> {

@@ -3,10 +3,12 @@
 import { collectConfigurations, loadConfiguration } from "../../compiler/index.ts";
 import { hasErrors, sortByLocation } from "../../diagnostics/diagnostic.ts";
 import { validateJson } from "../../diagnostics/json.ts";
+import { embeddedEngine } from "../../engine/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec } from "../command-line/option.ts";
 import type { EngineOption } from "../command-line/shared-options.ts";
+import { compileProcedures, withoutRepetitions } from "../configuration/procedures.ts";
 import { collectVariables } from "../configuration/variables.ts";
 import { createConnector } from "../engine-requests.ts";
 
@@ -25,10 +27,14 @@ export async function runValidate({
   const connect = createConnector(terminal, () => undefined);
   const found = await engine.validate({ configuration, variables, connect });
   const files = collectConfigurations(configuration).flatMap((one) => one.files);
-  const diagnostics = sortByLocation(
-    [...configuration.diagnostics, ...variables.diagnostics, ...found],
-    files,
-  );
+  const all = [...configuration.diagnostics, ...variables.diagnostics, ...found];
+  for (const procedure of await compileProcedures({ configuration, variables: variables.inputs })) {
+    const request = { ...procedure, variables: { ...variables, inputs: procedure.variables }, connect };
+    all.push(
+      ...withoutRepetitions([...procedure.diagnostics, ...(await embeddedEngine.validate(request))], all),
+    );
+  }
+  const diagnostics = sortByLocation(all, files);
   const valid = !hasErrors(diagnostics);
   if (options.flag("json")) {
     terminal.json(`${JSON.stringify(validateJson(diagnostics), undefined, 2)}\n`);

@@ -38,6 +38,10 @@ function formatSummaryLine(
     kept,
     failed: failed.map(({ address }) => address),
     not_done: notDone,
+    ...(plan.procedure !== undefined && {
+      procedure: plan.procedure,
+      in_maintenance: outcome.leftInMaintenance ?? [],
+    }),
     ...(plan.coverage?.skipped && { skipped_hosts: plan.coverage.skipped }),
   };
   return line("info", text, "change_summary", { changes: plainJson({ ...counts, operation, conn3x }) });

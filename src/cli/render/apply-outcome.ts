@@ -73,14 +73,15 @@ export function outcomeSummary(
   { results, format }: Pick<ApplyOutcomeRenderOptions, "results" | "format">,
 ): ApplyOutcomeSummary {
   const { failed, notDone, diagnostics, imported = 0 } = outcome;
-  const verb = { normal: "Apply", destroy: "Destroy", "refresh-only": "Refresh" }[plan.mode];
+  const normal = plan.procedure === undefined ? "Apply" : "Procedure";
+  const verb = { normal, destroy: "Destroy", "refresh-only": "Refresh" }[plan.mode];
   const done =
     results === undefined || format === "resources"
       ? resourceCounts(plan, outcome)
       : formatResultCounts(results, imported);
   const changed =
     plan.mode === "refresh-only" ? "Nothing was changed on any host." : done + ignoredText(results ?? []);
-  const counts = changed + describeSkippedHosts(plan.coverage);
+  const counts = changed + describeSkippedHosts(plan.coverage) + describeHostsLeftInMaintenance(outcome);
   const unread = describeUnreadAfterApply(plan, outcome);
   const failure = (why: string) => ({ verdict: `${verb} ${why}`, isSuccess: false, counts: counts + unread });
   if (failed.length > 0)
@@ -89,6 +90,11 @@ export function outcomeSummary(
   if (hasErrors(diagnostics)) return failure("incomplete because of errors.");
   if (unread !== "") return { ...failure("incomplete:"), counts: `${unread.trim()} ${counts}` };
   return { verdict: `${verb} complete!`, isSuccess: true, counts };
+}
+
+function describeHostsLeftInMaintenance({ leftInMaintenance: hosts = [] }: ApplyOutcome): string {
+  if (hosts.length === 0) return "";
+  return ` Still in maintenance: ${sanitizeText(formatNameList(hosts))}. Fix the problem and run the procedure again.`;
 }
 
 function resourceCounts(plan: Plan, outcome: ApplyOutcome): string {
@@ -146,10 +152,12 @@ export function renderPendingHandlerAdvice(
  * Returns an empty string if there are no such handlers.
  */
 function renderPendingHandlerNotice(
-  { changes }: Plan,
+  { changes, procedure }: Plan,
   { failed, notDone }: ApplyOutcome,
   notStarted: HostApplyResults["notStarted"],
 ): string {
+  // A procedure has no state in which a handler could remain pending.
+  if (procedure !== undefined) return "";
   const missing = new Set([...failed.map(({ address }) => address), ...notDone]);
   const pending = changes.filter(
     ({ address, role, host, decision: { action } }) =>

@@ -119,6 +119,11 @@ function getEffectLabels(
     case "taken_over":
     case "adopted":
       return { beginning: "Adopting...", done: "Adopted" };
+    case "updated":
+      return { beginning: "Updating...", done: "Updated" };
+    // Only a procedure applies a step that its plan shows as unchanged.
+    case "none":
+      return { beginning: "Checking...", done: "Applied" };
     case "recorded":
       return { beginning: "Updating state...", done: "Recorded in state" };
     case "left_out":

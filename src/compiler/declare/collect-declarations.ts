@@ -24,6 +24,7 @@ import type {
   SkippedDeclarations,
   VariableBlock,
 } from "../model.ts";
+import type { ProcedureSummary } from "../procedure-model.ts";
 import { getSourceType } from "../source/configuration-files.ts";
 import { findSkippedNames, hasGap } from "../source/syntax-error-ranges.ts";
 import { explainUnsupportedBlock, isBackend, topLevelTypes } from "../source/unsupported-blocks.ts";
@@ -35,12 +36,15 @@ import { checkNoLabels } from "./labels.ts";
 import { declareLocals, declareOutput } from "./locals-and-outputs.ts";
 import { declareModule } from "./module.ts";
 import { declareImport, declareMoved, declareRemoved } from "./moved-removed-import-blocks.ts";
+import { declareProcedure, summarizeProcedure } from "./procedure.ts";
 import { declareResource } from "./resource.ts";
 import { declareVariable } from "./variable.ts";
 
 /** The blocks declared in one directory, before the `circuit` blocks are compiled to OpenTofu resources. */
 export interface DirectoryDeclarations {
   readonly circuits: CircuitDeclaration[];
+  /** The procedures that are not being compiled. */
+  readonly procedures: ProcedureSummary[];
   readonly resources: Resource[];
   readonly variables: VariableBlock[];
   readonly locals: NamedExpression[];
@@ -67,6 +71,8 @@ export interface DeclarationContext {
   /** The configurations of local modules, keyed by `source` as written. */
   readonly modules: ReadonlyMap<string, Configuration>;
   readonly report: DiagnosticCallback;
+  /** The `procedure` block to read as a circuit. */
+  readonly procedure?: Block | undefined;
 }
 
 /** Reads all top-level blocks of the given files, and reports the invalid ones. */
@@ -77,6 +83,7 @@ export function declareAll(
   const { report } = context;
   const found: DirectoryDeclarations = {
     circuits: [],
+    procedures: [],
     resources: [],
     variables: [],
     locals: [],
@@ -132,7 +139,15 @@ function declare(block: Block, found: DirectoryDeclarations, context: Declaratio
 type BlockReader = (block: Block, found: DirectoryDeclarations, context: DeclarationContext) => void;
 
 const readerByBlockType: Readonly<Record<string, BlockReader>> = {
-  circuit: addCircuit,
+  circuit: (block, found, { kinds, modules, report }) => {
+    checkInCircuitFile(block, "A circuit", report);
+    addCircuit(declareCircuit(block, kinds, modules, report), found);
+  },
+  procedure: (block, found, context) => {
+    if (block === context.procedure) return addCircuit(declareProcedure(block, context), found);
+    checkInCircuitFile(block, "A procedure", context.report);
+    pushIfDefined(found.procedures, summarizeProcedure(block, context.report));
+  },
   variable: (block, found, { report }) => {
     if (!pushIfDefined(found.variables, declareVariable(block, report))) found.skipped.blocks.add("variable");
   },
@@ -177,13 +192,7 @@ function pushIfDefined<T>(list: T[], value: T | undefined): boolean {
   return true;
 }
 
-function addCircuit(
-  block: Block,
-  found: DirectoryDeclarations,
-  { kinds, modules, report }: DeclarationContext,
-): void {
-  checkInCircuitFile(block, "A circuit", report);
-  const circuit = declareCircuit(block, kinds, modules, report);
+function addCircuit(circuit: CircuitDeclaration | undefined, found: DirectoryDeclarations): void {
   if (circuit === undefined) {
     found.skipped.blocks.add("resource");
     return;

@@ -4,6 +4,7 @@ import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, NamedExpression, RetrySettings } from "../model.ts";
 import type { ModuleHostValues } from "../per-host/host-values.ts";
+import type { ProcedureStepRole } from "../procedure-model.ts";
 
 /** The subset of a resource type's definition that the compiler needs. */
 export type ResourceTypeDeclaration = Pick<Kind, "role" | "name" | "type" | "schema">;
@@ -23,6 +24,8 @@ export interface CircuitDeclaration {
    * Whether this `circuit` block omits `hosts`, in which case it is called as a module and runs on the caller's hosts.
    */
   readonly isCalled: boolean;
+  /** Set for a procedure and the circuits that it calls. Their steps may undo the work of earlier steps. */
+  readonly isInProcedure?: true;
   readonly ssh: SshDeclaration | undefined;
   /** The elements of the circuit's `depends_on` argument. */
   readonly dependsOn: readonly Expression[];
@@ -131,6 +134,7 @@ export interface StepDeclaration extends StepOrHandlerDeclaration {
   readonly dependsOn: readonly Expression[];
   readonly tags: readonly string[];
   readonly lifecycle: Block | undefined;
+  readonly procedure?: ProcedureStepRole;
 }
 
 export type HandlerDeclaration = StepOrHandlerDeclaration;
@@ -163,7 +167,19 @@ export type StepOrModuleCall = StepDeclaration | ModuleCallDeclaration;
 
 /** Returns the steps and module calls of a circuit in execution order. */
 export const listStepsAndCalls = ({ steps, calls }: CircuitDeclaration): readonly StepOrModuleCall[] =>
-  calls.length === 0 ? steps : [...steps, ...calls].sort((a, b) => a.block.start - b.block.start);
+  calls.length === 0
+    ? steps
+    : [
+        ...steps.filter(({ procedure }) => procedure?.phase === "before"),
+        ...[...steps.filter(({ procedure }) => !procedure), ...calls].sort(
+          (a, b) => a.block.start - b.block.start,
+        ),
+        ...steps.filter(followsHandlers),
+      ];
+
+/** Checks whether a step of a procedure runs after all ordinary steps and handlers. */
+export const followsHandlers = (step: StepOrModuleCall): boolean =>
+  !("call" in step) && step.procedure !== undefined && step.procedure.phase !== "before";
 
 /** Returns the `allow_findings` entries and SSH settings of a block, for use by lint and policy checks. */
 export const getAnnotations = ({

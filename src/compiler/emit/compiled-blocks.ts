@@ -44,11 +44,12 @@ export const getOutputName = (source: ParsedFile, format: "hcl" | "json"): strin
  * Checks whether a block is specific to Conn3x, and so cannot be copied unchanged into the files generated for
  * OpenTofu.
  */
-export const needsCompiling = ({ type }: Block): boolean => type === "circuit" || type === "analyzer";
+export const needsCompiling = ({ type }: Block): boolean =>
+  ["circuit", "analyzer", "procedure"].includes(type);
 
 /**
  * Returns the OpenTofu blocks that a `circuit` block compiles to. They define its hosts, facts, steps, handlers, module
- * calls and moves. An `analyzer` block compiles to nothing.
+ * calls and moves. An `analyzer` or `procedure` block compiles to nothing.
  */
 export function listCompiledBlocks(block: Block, configuration: Configuration): readonly CompiledBlock[] {
   const circuit = configuration.circuits.find((one) => one.range === block.header);

@@ -109,7 +109,8 @@ function convertAttribute(
   // `notify` lists handlers only inside a `circuit` block. In a top-level `module` block, it is an ordinary input
   // variable.
   const notifies =
-    key.value === "notify" && (type === "step" || (type === "module" && path[0] === "circuit"));
+    key.value === "notify" &&
+    (type === "step" || (type === "module" && (path[0] === "circuit" || path[0] === "procedure")));
   const form = notifies
     ? hasPlainHandlerNames(value)
       ? "static"

@@ -18,6 +18,7 @@ const layoutFromLabelCounts = (types: Readonly<Record<string, number>>): BlockLa
 
 export const topLevelLayout: BlockLabelCountLookup = layoutFromLabelCounts({
   circuit: 1,
+  procedure: 1,
   variable: 1,
   locals: 0,
   output: 1,
@@ -77,6 +78,11 @@ export function getBlockLayout(
   switch (type) {
     case "circuit":
       return (name, value) => circuitBlocks.get(name) ?? sshBlockLayout(name, value);
+    case "procedure":
+      return (name, value) =>
+        name === "on_error" || name === "finally" ? 1 : getBlockLayout("circuit", path, kinds)(name, value);
+    case "on_error":
+    case "finally":
     case "step":
     case "handler":
       return (name, value) =>
@@ -126,7 +132,7 @@ function getResourceLayout(resourceType: string, kinds: KindRegistry): BlockLabe
  * Returns the function that distinguishes nested blocks from arguments inside a step's resource block, such as `file`.
  */
 function getKindLayout(type: string, path: readonly string[], kinds: KindRegistry): BlockLabelCountLookup {
-  if (path[0] !== "circuit") return argumentsOnly;
+  if (path[0] !== "circuit" && path[0] !== "procedure") return argumentsOnly;
   const kind = [...kinds.values()].find((one) => one.name === type);
   return layoutFromLabelCounts(
     Object.fromEntries(Object.keys(kind?.schema.blocks ?? {}).map((name) => [name, 0])),

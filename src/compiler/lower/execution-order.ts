@@ -4,6 +4,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   type CircuitDeclaration,
+  followsHandlers,
   type HandlerDeclaration,
   listStepsAndCalls,
   type ModuleCallDeclaration,
@@ -25,7 +26,7 @@ export type ExecutionOrderEntry =
  */
 export function orderMembers(circuit: CircuitDeclaration): readonly ExecutionOrderEntry[] {
   const { handlers } = circuit;
-  const steps = listStepsAndCalls(circuit);
+  const steps = listStepsAndCalls(circuit).filter((step) => !followsHandlers(step));
   const waiting = findFirstDependents(steps);
   const handlersBefore = (step: StepOrModuleCall | undefined): ExecutionOrderEntry[] =>
     handlers.filter(({ name }) => waiting.get(name) === step).map((member) => ({ role: "handler", member }));
@@ -35,6 +36,7 @@ export function orderMembers(circuit: CircuitDeclaration): readonly ExecutionOrd
       "call" in step ? { role: "module", member: step } : { role: "step", member: step },
     ]),
     ...handlersBefore(undefined),
+    ...circuit.steps.filter(followsHandlers).map((member): ExecutionOrderEntry => ({ role: "step", member })),
   ];
 }
 

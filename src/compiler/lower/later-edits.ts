@@ -46,7 +46,7 @@ export function buildLaterEdits(
   drift: Block | undefined,
 ): Attribute | undefined {
   const occupant = step.kind && getPathOccupant(step.kind.schema);
-  if (occupant?.delivers === undefined) return undefined;
+  if (occupant?.delivers === undefined || circuit.isInProcedure) return undefined;
   const path = findArgument(step.settings, "path");
   if (
     path === undefined ||

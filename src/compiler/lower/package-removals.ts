@@ -26,9 +26,9 @@ const removedStates: readonly unknown[] = ["absent", "purged"];
 export function buildPackageRemovals(
   step: StepDeclaration,
   scope: CircuitNameScope,
-  { steps }: CircuitDeclaration,
+  { steps, isInProcedure }: CircuitDeclaration,
 ): readonly Attribute[] {
-  if (!hasRemovalLists(step) || step.settings === undefined) return [];
+  if (!hasRemovalLists(step) || step.settings === undefined || isInProcedure) return [];
   const build = buildAt(step.settings);
   const index = steps.indexOf(step);
   const others = {

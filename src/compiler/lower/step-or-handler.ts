@@ -129,6 +129,7 @@ export function lowerStep(
       },
       ignoreErrors: resolveOptional(step.ignoreErrors),
       ...(step.tags.length === 0 ? {} : { tags: step.tags }),
+      ...(step.procedure && { procedure: step.procedure }),
     }),
     forEach: buildForEach(step, setting, context),
     body: withLogin(withCrossStepArguments(withEdits, step, scope, context), step, scope, context),

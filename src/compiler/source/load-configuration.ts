@@ -16,6 +16,8 @@ import type { KindRegistry } from "../declare/declaration.ts";
 import type { Configuration } from "../model.ts";
 import { mayBeOutput } from "../outputs/generated-file-changes.ts";
 import { type GeneratedFileHeader, readHeader } from "../outputs/generated-file-header.ts";
+import { mergeOverrideFiles } from "../overrides/merge-override-files.ts";
+import type { ProcedureSummary } from "../procedure-model.ts";
 import { getShadowedName, getSourceType, selectSourceNames } from "./configuration-files.ts";
 import {
   checkReadyMade,
@@ -27,7 +29,8 @@ import {
   readyMadeName,
   toCompiledSource,
 } from "./module-source.ts";
-import { parseSources } from "./parse-sources.ts";
+import { type ParsedSources, parseSources } from "./parse-sources.ts";
+import { selectProcedureSources } from "./procedure-sources.ts";
 import { checkProviderRequirements } from "./provider-requirement.ts";
 
 export interface ConfigurationLoadOptions {
@@ -53,7 +56,40 @@ export async function loadConfiguration(
   return problems.length === 0 ? root : { ...root, diagnostics: [...root.diagnostics, ...problems] };
 }
 
+/**
+ * Compiles a procedure to a configuration of its own, in which the procedure is the only circuit. It also loads the
+ * modules that the procedure calls. All problems are returned in the diagnostics of the result.
+ *
+ * @param configuration the root module that declares the procedure
+ */
+export async function loadProcedure(
+  configuration: Configuration,
+  procedure: ProcedureSummary,
+  kinds: KindRegistry,
+): Promise<Configuration> {
+  const { sources: written, directory, files, incomplete } = configuration;
+  const { sources, diagnostics } = selectProcedureSources(
+    procedure.block,
+    mergeOverrideFiles(written).sources,
+    configuration,
+  );
+  const parsed: ParsedSources = {
+    sources: written,
+    merged: { sources, unmatched: [], diagnostics: [] },
+    diagnostics: [],
+    unclear: new Set(),
+  };
+  const read = { files, diagnostics: [...diagnostics], incomplete };
+  const compiled = await compileDirectory(directory, read, parsed, [], {
+    kinds,
+    procedure,
+    modules: new Map(),
+  });
+  return { ...compiled, procedure: procedure.name };
+}
+
 interface ConfigurationLoadContext extends ConfigurationLoadOptions {
+  readonly procedure?: ProcedureSummary;
   /** The configurations that are loaded or loading, keyed by real path, so that each module is loaded only once. */
   readonly modules: Map<string, Promise<Configuration>>;
 }
@@ -68,17 +104,30 @@ async function loadDirectory(
   callers: readonly string[],
   loader: ConfigurationLoadContext,
 ): Promise<Configuration> {
-  const { kinds } = loader;
-  const isModule = loader.isModule === true || callers.length > 0;
-  const { files, diagnostics, incomplete } = await readSources(
-    directory,
-    isModule || loader.mayBeEmpty === true,
-  );
-  const parsed = parseSources(files, kinds);
+  const read = await readSources(directory, isChildModule(callers, loader) || loader.mayBeEmpty === true);
+  return compileDirectory(directory, read, parseSources(read.files, loader.kinds), callers, loader);
+}
+
+const isChildModule = (callers: readonly string[], { isModule }: ConfigurationLoadOptions): boolean =>
+  isModule === true || callers.length > 0;
+
+/** Loads the local modules that the parsed files of a directory call, and compiles the files. */
+async function compileDirectory(
+  directory: string,
+  { files, diagnostics, incomplete }: DirectorySourceFiles,
+  parsed: ParsedSources,
+  callers: readonly string[],
+  loader: ConfigurationLoadContext,
+): Promise<Configuration> {
+  const { kinds, procedure } = loader;
+  const isModule = isChildModule(callers, loader);
   const trail = [...callers, await realpath(directory).catch(() => resolve(directory))];
   const modules = new Map<string, Configuration>();
   const { sources, unmatched } = parsed.merged;
-  for (const block of findModuleBlocks([...sources.flatMap(({ body }) => body.items), ...unmatched])) {
+  for (const block of findModuleBlocks(
+    [...sources.flatMap(({ body }) => body.items), ...unmatched],
+    procedure?.block,
+  )) {
     const source = readModuleSource(block);
     if (source !== undefined && isUnprefixedPath(source))
       diagnostics.push(unprefixedPathError(source, block));
@@ -92,7 +141,7 @@ async function loadDirectory(
   }
   // A value that is passed to a module's sensitive variable must also be hidden in source excerpts of the calling file.
   for (const file of files) for (const module of modules.values()) file.conceal(listSecretVariables(module));
-  return compileSources(parsed, { directory, kinds, diagnostics, incomplete, modules, isModule });
+  return compileSources(parsed, { directory, kinds, diagnostics, incomplete, modules, isModule, procedure });
 }
 
 const listSecretVariables = ({ variables }: Configuration): readonly string[] =>
@@ -154,11 +203,12 @@ async function loadModule(
   return { configuration: await loading };
 }
 
-/** Returns the `module` blocks among the items of a file, both at the top level and inside `circuit` blocks. */
-const findModuleBlocks = (items: HclBody["items"]): readonly Block[] =>
+/** Returns the `module` blocks among the items of a file, at the top level, in circuits and in `procedure`. */
+const findModuleBlocks = (items: HclBody["items"], procedure?: Block): readonly Block[] =>
   items.flatMap((item) => {
     if (item.kind !== "block") return [];
-    return item.type === "circuit" ? findModuleBlocks(item.body.items) : item.type === "module" ? [item] : [];
+    if (item.type === "circuit" || item === procedure) return findModuleBlocks(item.body.items);
+    return item.type === "module" ? [item] : [];
   });
 
 interface DirectorySourceFiles {

@@ -11,7 +11,7 @@ import type { CircuitDeclaration } from "../declare/declaration.ts";
  * The block types whose items are independent. For example, a syntax error in one local value does not suppress errors
  * in the others.
  */
-const containers: readonly string[] = ["circuit", "locals"];
+const containers: readonly string[] = ["circuit", "procedure", "locals"];
 
 /** Returns the ranges of a file that are affected by syntax errors. Further errors in these ranges are suppressed. */
 export function findGaps(body: HclBody): readonly SourceRange[] {

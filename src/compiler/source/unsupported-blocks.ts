@@ -25,6 +25,7 @@ export const topLevelTypes: readonly string[] = [
   "terraform",
   "tofu",
   "analyzer",
+  "procedure",
 ];
 
 const isConn3xType = (label: string | undefined): boolean => label?.startsWith("conn3x_") ?? false;

@@ -197,6 +197,7 @@ export async function buildStepResponse(
       diagnostics: warnings,
       ...(after.idle && { idle: true }),
       ...(after.wasUpToDate && { wasUpToDate: true }),
+      ...(after.outcome?.changed === false && { reportsNoChange: true }),
     };
   } catch (error) {
     return buildStepFailure(work, error, before);

@@ -32,6 +32,8 @@ export interface ApplyOptions {
   readonly events: EventSink;
   readonly parallelism: number;
   readonly signal: AbortSignal | undefined;
+  /** Replaces the function that creates or updates an instance. Procedures use it to decide which steps run. */
+  readonly applyInstance?: (context: ApplyContext, instance: PlannedInstance) => Promise<void>;
 }
 
 /** The options and mutable state that all tasks of one apply share. */
@@ -117,7 +119,7 @@ export function journalUpdate(
 }
 
 /** Returns a copy of an object in which every attribute that is not fully known is null. */
-const withUnknownsAsNull = (object: Value): Value => ({
+export const withUnknownsAsNull = (object: Value): Value => ({
   type: object.type,
   data: new Map(
     [...(object.data as ReadonlyMap<string, Value>)].map(([name, value]) => [

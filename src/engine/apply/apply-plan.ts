@@ -164,7 +164,8 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
     return applyStepBatch(context, work, (instance) => runTask(context, { taskType: "apply", instance }));
   const { instance, taskType } = work;
   try {
-    await instanceTaskRunners[taskType](context, instance, onWatching);
+    const run = (taskType === "apply" && context.applyInstance) || instanceTaskRunners[taskType];
+    await run(context, instance, onWatching);
   } catch (error) {
     failInstance(context, instance, [internalErrorDiagnostic(error)]);
   }

@@ -87,6 +87,11 @@ export class FailureTracker {
     return this.#failedHosts.get(circuit)?.size ?? 0;
   }
 
+  /** Checks whether a step of the given `circuit` block has failed on a host. */
+  hasHostFailed(circuit: string, host: string): boolean {
+    return this.#failedHosts.get(circuit)?.has(host) ?? false;
+  }
+
   /** Checks whether an instance has already failed or been skipped. */
   isFailedOrSkipped({ resource, key }: PlannedInstance): boolean {
     return this.#resources.get(resource)?.forKey(key) !== undefined;

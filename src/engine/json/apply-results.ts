@@ -70,9 +70,23 @@ const isHalfReplaced = (change: PlannedChange, last: ApplyCompleteEvent | undefi
 
 function toFinishedResult(change: PlannedChange, last: ApplyCompleteEvent | undefined): AppliedChangeResult {
   const effect = classifyEffect(change);
-  if (wasUnneeded(change, effect, last)) return { change, status: "unneeded", effect: "none" };
+  if (change.condition !== undefined) {
+    // A procedure checks every step again, and emits no event for an action or handler that it does not need.
+    if (last !== undefined && last.unchanged !== true)
+      return {
+        change,
+        status: "done",
+        effect: classifyEffect({ ...change, decision: asActive(change.decision) }),
+      };
+    if (effect !== "none" && effect !== "left_out") return { change, status: "unneeded", effect: "none" };
+  }
+  if (change.condition === undefined && wasUnneeded(change, effect, last))
+    return { change, status: "unneeded", effect: "none" };
   return { change, status: "done", effect: effect === "removed" && last?.kept === true ? "kept" : effect };
 }
+
+const asActive = ({ isIdle: _, ...decision }: PlannedChange["decision"]): PlannedChange["decision"] =>
+  decision;
 
 function wasUnneeded(
   { decision }: PlannedChange,

@@ -39,6 +39,7 @@ export type ChangeEffect =
 export function classifyEffect(change: PlannedChange): ChangeEffect {
   const { decision, type, role, before, after } = change;
   const { action } = decision;
+  if (change.condition !== undefined) return classifyProcedureStep(change);
   if (change.importing !== undefined && (action === "none" || action === "update"))
     return changesHost(change) ? "taken_over" : "adopted";
   switch (action) {
@@ -61,6 +62,14 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (action === "replace") return decision.isIdle ? "recorded" : "replaced";
   if (decision.isIdle && decision.found === undefined) return "recorded";
   return decision.found === "different" ? "taken_over" : decision.found === "as_wanted" ? "adopted" : "new";
+}
+
+/** Classifies a step or handler of a procedure. A procedure has no state, so it neither adopts nor records an object. */
+function classifyProcedureStep({ decision, type, after, condition }: PlannedChange): ChangeEffect {
+  if (isSkipped(after)) return "left_out";
+  if (decision.isIdle) return "none";
+  if (!hasReadableObject(type)) return "runs";
+  return decision.found === undefined && condition !== "outdated" ? "new" : "updated";
 }
 
 /**

@@ -160,6 +160,7 @@ function stepData(change: PlannedChange, declarations: ConfigurationDeclarations
   return {
     effect: classifyEffect(change),
     active,
+    ...(change.condition !== undefined && { procedure: change.circuit! }),
     written,
     notifies,
     allowed: allowances.map(({ rule }) => rule),

@@ -70,6 +70,8 @@ export interface ResourceChange {
      * false.
      */
     readonly active: boolean;
+    /** The name of the procedure that the instance belongs to. It is absent outside procedures. */
+    readonly procedure?: string;
     /**
      * The arguments that the user set explicitly, or null if the source is unavailable. All other values in `after`
      * were read from the host.

@@ -77,7 +77,8 @@ export async function buildPlan(
   const ending = deletes.map(({ subject }) => subject);
   if (mode === "normal") problems.reportAll(checkMissingHosts(loaded.configuration, ending));
   const staying = [...planning.planned.values()].flat();
-  const listed = await withDeliveredFiles(staying, options.provider);
+  // The steps of a procedure run once and in order, so they may contradict each other.
+  const listed = loaded.configuration.procedure ? [] : await withDeliveredFiles(staying, options.provider);
   problems.reportAll([...findConflicts(listed), ...findDuplicateHosts(staying)]);
   const outputs = planOutputsForMode(planning, problems);
   const hostSchedules = buildHostSchedules(loaded, [...staying, ...deletes], planning.scopes, problems);

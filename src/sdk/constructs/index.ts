@@ -9,6 +9,7 @@ export { synthesize } from "./synthesize.ts";
 export { SynthesisError } from "./synthesis-target.ts";
 
 export { Circuit, type CircuitProps } from "./circuit.ts";
+export { Procedure, type ProcedureProps } from "./procedure.ts";
 export {
   type Condition,
   Handler,

@@ -101,7 +101,7 @@ abstract class StepHandlerOrModuleConstruct<
 
   protected constructor(scope: Construct, id: string, type: string, { name, ...options }: Options) {
     const circuit = scope.node.scopes.findLast(
-      (one) => one instanceof ConfigBlockConstruct && one.blockType === "circuit",
+      (one) => one instanceof ConfigBlockConstruct && ["circuit", "procedure"].includes(one.blockType),
     );
     if (circuit === undefined)
       throw new SynthesisError(

@@ -23,7 +23,8 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
   const others = new BlockTree();
   for (const element of ConfigBlockConstruct.ownedBy(root)) {
     const path = [element.blockType, ...element.labels];
-    if (element.blockType === "circuit") circuits.add(path, circuitJson(element));
+    if (element.blockType === "circuit" || element.blockType === "procedure")
+      circuits.add(path, circuitJson(element));
     else if (element.blockType === "analyzer") circuits.add(path, elementJson(element));
     else others.add(path, elementJson(element));
   }

@@ -13,6 +13,7 @@ import { formatMemberPath } from "../../../values/step-name.ts";
 import { describeReason, formatNameList, keepReasonTexts, whenFalseReason } from "../change-description.ts";
 import { instanceFromAddress } from "../parse-resource-address.ts";
 import { findRevertedDifferences } from "./drift-descriptions.ts";
+import { describeProcedureAction } from "./procedure-action-text.ts";
 import { toRedactedObject } from "./step-title.ts";
 import { isWithheldByImport } from "./write-only-and-file-diffs.ts";
 
@@ -71,8 +72,13 @@ function formerName({ member, role, host }: PlannedChange, movedFrom: string): s
 }
 
 function describeAction(change: PlannedChange, effect: ChangeEffect, context: PlanRowContext): string {
-  const { decision, role } = change;
-  const { be, exists } = verbs[context.tense];
+  const { decision, role, condition } = change;
+  const { be, exists, run } = verbs[context.tense];
+  if (condition !== undefined && effect !== "left_out") {
+    const action = effect === "runs" ? run : `${be} ${effect === "new" ? "created" : "updated"}`;
+    if (context.tense === "past") return action;
+    return describeProcedureAction(action, condition, describeGuards(change));
+  }
   const why = joinReasonClauses(selectUserFacingReasons(change), context);
   const kept =
     decision.keeps !== undefined && decision.keeps !== "no_object" ? keepReasonTexts[decision.keeps] : "";
@@ -116,7 +122,7 @@ const describeSkipReason = (role: PlannedChange["role"]): string =>
   role === "handler" ? "no step notifies it" : whenFalseReason;
 
 function describeRun(change: PlannedChange, why: string, { removed, tense }: PlanRowContext): string {
-  const { decision, role, type, after } = change;
+  const { decision, role } = change;
   const { run } = verbs[tense];
   if (decision.runs)
     return withReason(
@@ -125,10 +131,12 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
     );
   const text =
     why === "" ? `${run} for the first time` : withReason(role === "handler" ? run : `${run} again`, why);
-  const condition =
-    role === "handler" ? "" : (kinds.get(type)?.shown?.condition?.(toRedactedObject(after)) ?? "");
+  const condition = describeGuards(change);
   return `${text}${condition && `, ${condition}`}`;
 }
+
+const describeGuards = ({ role, type, after }: PlannedChange): string =>
+  role === "handler" ? "" : (kinds.get(type)?.shown?.condition?.(toRedactedObject(after)) ?? "");
 
 const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
   kinds.get(type)?.shown?.drift?.(toRedactedObject(before)) ?? `changed outside Conn3x and ${be} reverted`;

@@ -1,0 +1,211 @@
+/**
+ * @module Runs a procedure. The ordinary apply schedules the steps and host batches. Without a prior state, every
+ * instance is a creation, so this module decides which of them run.
+ */
+import type { ApplyResponse, Provider } from "../../core/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import { unpack } from "../../values/packed-value.ts";
+import { collectStrings } from "../../values/secrets/secret-registry.ts";
+import { unknownValue } from "../../values/value.ts";
+import {
+  type ApplyContext,
+  type ApplyOptions,
+  skipIfBlocked,
+  withUnknownsAsNull,
+} from "../apply/apply-context.ts";
+import { applyInstance, buildApplyRequest, resolveCurrentSelf } from "../apply/apply-instance.ts";
+import { applyPlan } from "../apply/apply-plan.ts";
+import { type ApplyTimePlan, computeFinalPlan } from "../apply/apply-time-plan.ts";
+import { FailureTracker } from "../apply/failure-tracker.ts";
+import type { ApplyOutcome } from "../apply-outcome.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { configureProvider } from "../evaluate/resources/provider-config.ts";
+import { failedPreconditions } from "../plan/checks/instance-conditions.ts";
+import { getRevision } from "../plan/idle-revisions.ts";
+import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
+import type { RunOptions } from "../run-options.ts";
+import { findMaintenanceWindows, getPhase, type MaintenanceWindow } from "./maintenance-windows.ts";
+
+/**
+ * Applies the plan of a procedure. Host errors are reported in the outcome and never reject the promise.
+ *
+ * @param cleanup the provider for the `finally` steps of an interrupted run. Without it, an interrupt skips them.
+ */
+export async function applyProcedure(
+  options: ApplyOptions,
+  cleanup: RunOptions["cleanup"],
+): Promise<ApplyOutcome> {
+  const run = new ProcedureRun(options.decided.others, cleanup);
+  // A step batch would apply several steps before the result of the first one is known.
+  const { stepBatches: _, ...provider } = options.provider;
+  const { pendingHandlers: __, ...outcome } = await applyPlan({
+    ...options,
+    provider,
+    applyInstance: (context, instance) => run.visit(context, instance),
+  });
+  const leftInMaintenance = run.listHostsInMaintenance();
+  return leftInMaintenance.length === 0 ? outcome : { ...outcome, leftInMaintenance };
+}
+
+/** The progress of one run of a procedure. */
+class ProcedureRun {
+  readonly #cleanup: RunOptions["cleanup"];
+  readonly #windows: ReadonlyMap<string | undefined, readonly MaintenanceWindow[]>;
+  /** The windows whose `before` actions have started, each with a promise for the end of those actions. */
+  readonly #entered = new Map<MaintenanceWindow, Promise<void>>();
+  readonly #startedHosts = new Set<string | undefined>();
+  /** The instances that were attempted, each with whether it succeeded. */
+  readonly #results = new Map<PlannedInstance, boolean>();
+  /** The revisions of the steps that have changed their hosts. A handler runs if its triggers contain one. */
+  readonly #changedRevisions = new Set<unknown>();
+  /** The failures of `on_error` steps, which are not blocked by the failure that they handle. */
+  readonly #errorHandlingFailures: FailureTracker;
+  #cleanupProvider: Provider | undefined;
+
+  constructor(instances: readonly PlannedInstance[], cleanup: RunOptions["cleanup"]) {
+    this.#cleanup = cleanup;
+    this.#windows = findMaintenanceWindows(instances);
+    this.#errorHandlingFailures = new FailureTracker(instances);
+  }
+
+  /** Runs, defers or omits an instance when the schedule reaches it. */
+  async visit(context: ApplyContext, instance: PlannedInstance): Promise<void> {
+    const { host } = instance.subject;
+    const phase = getPhase(instance);
+    const isCleanup = phase === "on_error" || phase === "finally";
+    const ignoresFailures = isCleanup && this.#startedHosts.has(host);
+    // The `finally` steps may refer to a step that does not run. The other hosts must not use a missing shared result.
+    if (!instance.loaded!.resource.origin?.runOnce) setEmptyResult(context, instance);
+    if (!ignoresFailures && skipIfBlocked(context, instance, instance.loaded!.allPredecessors)) return;
+    if (phase === "before") return;
+    this.#startedHosts.add(host);
+    if (isCleanup) await this.#runCleanupStep(context, instance);
+    else if (await this.#prepare(context, instance)) await this.#apply(context, instance);
+  }
+
+  /** Returns the hosts on which a `before` action has started and an `after` action has not succeeded. */
+  listHostsInMaintenance(): readonly string[] {
+    const open = [...this.#entered.keys()].filter(
+      ({ before, after }) =>
+        before.some((action) => this.#results.has(action) && !wasSkipped(getFields(action.planned))) &&
+        after.some((action) => this.#results.get(action) !== true),
+    );
+    return [...new Set(open.map(({ host }) => host))];
+  }
+
+  /** Runs the `before` actions that must precede a step or handler. Returns false for a handler that was not notified. */
+  async #prepare(context: ApplyContext, instance: PlannedInstance): Promise<boolean> {
+    const isHandler = instance.subject.role === "handler";
+    const windows =
+      this.#windows.get(instance.subject.host)?.filter(({ watches }) => watches(instance)) ?? [];
+    if (isHandler || windows.some((window) => !this.#entered.has(window))) {
+      const plan = await tryFinalPlan(context, instance);
+      // The apply reports the error, and does not change the host.
+      if (plan === undefined) return true;
+      if (isHandler && !this.#isNotified(plan)) return false;
+      const request = buildApplyRequest(context, withoutAssumptions(instance), plan);
+      if ((await context.provider.wouldChangeHost?.(request)) === false) return true;
+    }
+    for (const window of windows) {
+      if (!this.#entered.has(window)) this.#entered.set(window, this.#runBeforeActions(context, window));
+      await this.#entered.get(window);
+    }
+    return true;
+  }
+
+  #isNotified({ config }: ApplyTimePlan): boolean {
+    const triggers = collectStrings(getFields(config)!.get("triggers")!);
+    return triggers.some((revision) => this.#changedRevisions.has(revision));
+  }
+
+  async #runBeforeActions(context: ApplyContext, { before }: MaintenanceWindow): Promise<void> {
+    for (const action of before) await this.#apply(context, action);
+  }
+
+  async #runCleanupStep(context: ApplyContext, instance: PlannedInstance): Promise<void> {
+    const { circuit, host, address } = instance.subject;
+    const isFinally = getPhase(instance) === "finally";
+    if (!isFinally && !context.failureTracker.hasHostFailed(circuit!, host!)) return;
+    // Each `finally` step has its own tracker, so that no failure blocks it.
+    const failureTracker = isFinally ? new FailureTracker([]) : this.#errorHandlingFailures;
+    await this.#apply(
+      { ...context, ...(isFinally && this.#outlastInterrupt(context)), failureTracker },
+      instance,
+    );
+    // The failure counts towards `max_failures`.
+    if (this.#results.get(instance) === false)
+      context.failureTracker.recordFailure(instance, `${address} failed`);
+  }
+
+  /** Returns the parts of a context with which a step still runs after the first Ctrl-C. */
+  #outlastInterrupt({ signal, loaded }: ApplyContext): Partial<ApplyContext> {
+    const cleanup = this.#cleanup;
+    if (cleanup === undefined || signal?.aborted !== true) return {};
+    if (this.#cleanupProvider === undefined) {
+      const provider = cleanup.createProvider();
+      // The same configuration has already been accepted, so there are no new problems to report.
+      configureProvider(loaded.configuration, loaded.evalContext, provider, new DiagnosticCollector());
+      cleanup.signal?.addEventListener("abort", () => provider.stop(), { once: true });
+      this.#cleanupProvider = provider;
+    }
+    return { provider: this.#cleanupProvider, signal: cleanup.signal };
+  }
+
+  /** Applies an instance, and records whether it succeeded and whether it changed its host. */
+  async #apply(context: ApplyContext, instance: PlannedInstance): Promise<void> {
+    const responses: ApplyResponse[] = [];
+    const provider: Provider = {
+      ...context.provider,
+      async applyResource(request) {
+        const response = await context.provider.applyResource(request);
+        responses.push(response);
+        return response;
+      },
+    };
+    const events: ApplyContext["events"] = (event) => {
+      if (event.kind === "apply_start") this.#results.set(instance, false);
+      if (event.kind !== "apply_complete") return context.events(event);
+      // A failed attempt may have made the change before a retry found the object up to date.
+      const isUnchanged = responses.length === 1 && didNothing(responses[0]!);
+      const { state, reportsNoChange } = responses.at(-1)!;
+      if (!isUnchanged && !reportsNoChange) this.#changedRevisions.add(getRevision(state)?.data);
+      context.events(isUnchanged ? { ...event, unchanged: true } : event);
+    };
+    await applyInstance({ ...context, provider, events }, withoutAssumptions(instance));
+    if (this.#results.has(instance))
+      this.#results.set(instance, !context.failureTracker.isFailedOrSkipped(instance));
+  }
+}
+
+const didNothing = ({ state, wasUpToDate, idle }: ApplyResponse): boolean =>
+  wasUpToDate === true || idle === true || wasSkipped(getFields(state));
+
+/** Makes the results of an instance null until it has run. */
+function setEmptyResult(
+  { values }: ApplyContext,
+  { resource, key, type, planned, marks }: PlannedInstance,
+): void {
+  values.set(resource, key, markedObject(type, withUnknownsAsNull(planned), marks));
+}
+
+/**
+ * Drops the assumptions of a plan that earlier steps may invalidate. An object that the plan found may have been
+ * deleted, and a step whose `when` turns out to be false has none of its planned values.
+ */
+function withoutAssumptions(instance: PlannedInstance): PlannedInstance {
+  const { found: _, ...decision } = instance.decision;
+  const isUndecided = isSkippedByCondition(getFields(unpack(instance.config))!) === undefined;
+  return { ...instance, decision, ...(isUndecided && { planned: unknownValue(instance.planned.type) }) };
+}
+
+/** Returns the plan of an instance with all values known, or undefined if it is invalid or a precondition fails. */
+async function tryFinalPlan(
+  context: ApplyContext,
+  instance: PlannedInstance,
+): Promise<ApplyTimePlan | undefined> {
+  const self = resolveCurrentSelf(context, instance);
+  if (failedPreconditions(instance.loaded!, self, context.scopes).length > 0) return undefined;
+  const final = await computeFinalPlan(withoutAssumptions(instance), self, context.scopes, context.provider);
+  return final.kind === "plan" ? final.plan : undefined;
+}

@@ -1,0 +1,72 @@
+/** @module Adds to the plan of a procedure the conditions under which its steps act. */
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
+import { unpack } from "../../values/packed-value.ts";
+import { findReferencedInstances, indexByResource } from "../plan/change-reasons.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
+import type { PlanningResult } from "../plan/planning-result.ts";
+import type { Plan, PlannedChange, ProcedureCondition } from "../plan.ts";
+import { findMaintenanceWindows, getPhase } from "./maintenance-windows.ts";
+
+/**
+ * Returns the plan to show for a procedure. Each step and handler has its condition, and is marked as idle if it has
+ * nothing to do on the host as the plan found it. The run does not rely on these marks, and checks every step again.
+ */
+export function describeProcedurePlan(procedure: string, { plan, others }: PlanningResult): Plan {
+  const idle = findIdleInstances(others);
+  const instances = new Map(others.map((instance) => [instance.subject.address, instance]));
+  const describe = (change: PlannedChange): PlannedChange => {
+    const instance = instances.get(change.address)!;
+    const { isIdle: _, ...decision } = change.decision;
+    return {
+      ...change,
+      condition: getCondition(instance),
+      decision: idle.has(instance) ? { ...decision, isIdle: true } : decision,
+    };
+  };
+  return { ...plan, procedure, changes: plan.changes.map(describe) };
+}
+
+/** Returns whether `when` is false, or undefined if it depends on the result of an earlier step. */
+const isSkipped = ({ config }: PlannedInstance): boolean | undefined =>
+  isSkippedByCondition(getFields(unpack(config))!);
+
+function getCondition(instance: PlannedInstance): ProcedureCondition {
+  const phase = getPhase(instance);
+  if (phase === "before") return "before_change";
+  if (phase === "on_error" || phase === "finally") return phase;
+  if (instance.subject.role === "handler") return "notified";
+  if (isSkipped(instance) === undefined) return "when";
+  return instance.decision.needsNoOperation ? "outdated" : "always";
+}
+
+function findIdleInstances(instances: readonly PlannedInstance[]): ReadonlySet<PlannedInstance> {
+  const idle = new Set<PlannedInstance>();
+  const changing: PlannedInstance[] = [];
+  const changingHosts = new Set<string | undefined>();
+  for (const instance of instances) {
+    const { subject, decision, type } = instance;
+    if (subject.role === "handler" || getPhase(instance) === "before" || isSkipped(instance)) continue;
+    if (type.name === "conn3x_facts" || (decision.needsNoOperation && !changingHosts.has(subject.host)))
+      idle.add(instance);
+    else if (type.name !== "conn3x_wait_for") {
+      changing.push(instance);
+      changingHosts.add(subject.host);
+    }
+  }
+  const waits = instances.filter(({ type }) => type.name === "conn3x_wait_for");
+  const notifiers = indexByResource([...changing, ...waits]);
+  for (const handler of instances.filter(({ subject }) => subject.role === "handler")) {
+    if (findReferencedInstances(handler, notifiers).length === 0) idle.add(handler);
+    else changing.push(handler);
+  }
+  const windows = findMaintenanceWindows(instances);
+  const entered = new Set(
+    changing.flatMap(
+      (instance) => windows.get(instance.subject.host)?.filter(({ watches }) => watches(instance)) ?? [],
+    ),
+  );
+  for (const window of [...windows.values()].flat())
+    if (!entered.has(window)) for (const action of window.before) idle.add(action);
+  return idle;
+}

@@ -1,0 +1,51 @@
+/** @module Groups the actions of a procedure's `maintenance` blocks by host, and finds the steps that each block watches. */
+import { inModule } from "../../values/address.ts";
+import { groupBy } from "../../values/group-by.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
+
+/** One `maintenance` block on one host. */
+export interface MaintenanceWindow {
+  readonly host: string;
+  readonly before: readonly PlannedInstance[];
+  readonly after: readonly PlannedInstance[];
+  /** Checks whether a change by a step or handler of the same host must be preceded by the `before` actions. */
+  readonly watches: (instance: PlannedInstance) => boolean;
+}
+
+/** Returns the phase of an action or cleanup step, or undefined for an ordinary step or handler. */
+export const getPhase = ({ loaded }: PlannedInstance) => loaded?.resource.origin?.procedure?.phase;
+
+/**
+ * Returns the maintenance windows of each host, in the order in which their `before` actions run.
+ *
+ * @param instances the instances of a procedure, in dependency order
+ */
+export function findMaintenanceWindows(
+  instances: readonly PlannedInstance[],
+): ReadonlyMap<string | undefined, readonly MaintenanceWindow[]> {
+  const actions = instances.flatMap((instance) => {
+    const role = instance.loaded?.resource.origin?.procedure;
+    if (role === undefined || !("maintenance" in role)) return [];
+    return [{ instance, role, host: instance.subject.host!, module: instance.loaded!.module.address }];
+  });
+  const blocks = groupBy(actions, ({ host, module, role }) =>
+    JSON.stringify([host, module, role.maintenance]),
+  );
+  const windows = [...blocks.values()].map((own): MaintenanceWindow => {
+    const { host, module, role } = own[0]!;
+    const inPhase = (phase: string) => own.flatMap((one) => (one.role.phase === phase ? one.instance : []));
+    const watched = role.watch?.map((address) => inModule(module, address)) ?? [module];
+    return {
+      host,
+      before: inPhase("before"),
+      after: inPhase("after"),
+      watches: (instance) =>
+        getPhase(instance) === undefined && watched.some((outer) => isWithin(instance.resource, outer)),
+    };
+  });
+  return groupBy(windows, ({ host }) => host);
+}
+
+/** Checks whether a resource has the address `outer`, or belongs to that module. The root module's address is empty. */
+const isWithin = (resource: string, outer: string): boolean =>
+  outer === "" || resource === outer || resource.startsWith(`${outer}.`) || resource.startsWith(`${outer}[`);

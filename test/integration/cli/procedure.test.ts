@@ -1,0 +1,264 @@
+/**
+ * Tests `conn3x procedure` against hosts that all use the local transport. The steps append to a log file, which shows
+ * what ran and in which order. The lab test for `conn3x//patch` covers real hosts.
+ */
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { App, command, host, Procedure, synthesize } from "../../../src/sdk/constructs/index.ts";
+import { bundleProgram, type Program, type RunOptions } from "../../support/program.ts";
+
+let program: Program;
+let cwd: string;
+
+beforeAll(async () => {
+  program = await bundleProgram();
+}, 180_000);
+beforeEach(() => {
+  cwd = mkdtempSync(join(tmpdir(), "conn3x-procedure-"));
+});
+afterEach(() => rmSync(cwd, { recursive: true }));
+
+async function conn3x(args: string, options: RunOptions = {}) {
+  const { status, stdout, stderr } = await program.run(args.split(" "), { cwd, ...options });
+  return { status, stdout, text: `${stdout}${stderr}`.replace(/\s+/g, " ") };
+}
+
+const write = (text: string, name = "main.circuit.hcl") => writeFileSync(join(cwd, name), text);
+const read = (name: string): string => readFileSync(join(cwd, name), "utf8");
+const readLog = (): string => (existsSync(join(cwd, "log")) ? read("log").trim().replaceAll("\n", " ") : "");
+const run = (options: RunOptions = {}) => conn3x("procedure p -auto-approve", options);
+
+const hosts = 'hosts = { a = "a.test", b = "b.test" }\nssh {\ntransport = "local"\n}\n';
+const procedure = (...members: readonly string[]): string =>
+  `procedure "p" {\n${hosts}rollout {\nbatch = 1\n}\n${members.join("\n")}\n}\n`;
+
+/** Returns a block whose command logs `HOST:NAME`, and then runs `more`. */
+const logs = (type: string, name: string, { more = "true", args = "", settings = "" } = {}): string =>
+  `${type} "${name}" {\n${args}\ncommand {\nrun = "echo \${host.name}:${name} >>${cwd}/log; ${more}"\n${settings}\n}\n}`;
+
+/** Returns a step that writes the file `NAME-HOST`, where NAME is the first letter of the step's name. */
+const writes = (name: string, content: string, args = ""): string =>
+  `step "${name}" {\n${args}\nfile {\npath = "${cwd}/${name[0]}-\${host.name}"\ncontent = "${content}"\n}\n}`;
+
+const failsOnA = { more: "test ${host.name} != a" };
+
+describe("the order of steps", () => {
+  test.each<[title: string, members: () => string[], log: string, status: number]>([
+    [
+      "finally runs after the handlers, and on_error does not run",
+      () => [
+        logs("finally", "end"),
+        logs("on_error", "alert"),
+        logs("handler", "h"),
+        logs("step", "s", { args: "notify = [handler.h]" }),
+      ],
+      "a:s a:h a:end b:s b:h b:end",
+      0,
+    ],
+    [
+      "a failure runs on_error and finally, and later batches do not start",
+      () => [
+        logs("step", "s", failsOnA),
+        logs("step", "t"),
+        logs("on_error", "alert"),
+        logs("finally", "end"),
+      ],
+      "a:s a:alert a:end",
+      1,
+    ],
+    [
+      "a failed on_error step skips the next one, but a failed finally step does not",
+      () => [
+        logs("step", "s", failsOnA),
+        logs("on_error", "e1", failsOnA),
+        logs("on_error", "e2"),
+        logs("finally", "f1", failsOnA),
+        logs("finally", "f2"),
+      ],
+      "a:s a:e1 a:f1 a:f2",
+      1,
+    ],
+    [
+      "a failed finally step stops the rollout",
+      () => [logs("step", "s"), logs("finally", "end", failsOnA)],
+      "a:s a:end",
+      1,
+    ],
+    [
+      "an ignored failure does not run on_error",
+      () => [logs("step", "s", { ...failsOnA, args: "ignore_errors = true" }), logs("on_error", "alert")],
+      "a:s b:s",
+      0,
+    ],
+    [
+      "when uses the output of an earlier step",
+      () => [
+        logs("step", "s", { more: "printf ${host.name}" }),
+        logs("step", "t", { args: 'when = step.s.stdout == "b"' }),
+      ],
+      "a:s b:s b:t",
+      0,
+    ],
+    [
+      "finally sees null results for a step that did not run",
+      () => [
+        logs("step", "s", failsOnA),
+        logs("step", "t"),
+        logs("finally", "end", { args: "when = step.t.stdout == null" }),
+      ],
+      "a:s a:end",
+      1,
+    ],
+    [
+      "a handler runs only where changed_when matches",
+      () => [
+        logs("step", "s", {
+          more: "echo ${host.name}",
+          args: "notify = [handler.h]",
+          settings: 'changed_when = "b"',
+        }),
+        logs("handler", "h"),
+      ],
+      "a:s b:s b:h",
+      0,
+    ],
+  ])("%s", async (_, members, log, status) => {
+    write(procedure(...members()));
+    const outcome = await run();
+    expect({ log: readLog(), status: outcome.status }, outcome.text).toEqual({ log, status });
+  });
+
+  test("several steps act on one file, and a handler runs only where a step changed the host", async () => {
+    write("1", "f-a");
+    const show = { more: `cat ${cwd}/f-\${host.name} >>${cwd}/log; echo >>${cwd}/log` };
+    const steps = [writes("f1", "1", "notify = [handler.h]"), writes("f2", "2"), logs("step", "s", show)];
+    write(procedure(...steps, writes("f3", "1"), logs("handler", "h")));
+    expect(await run()).toMatchObject({ status: 0 });
+    expect([readLog(), read("f-a"), read("f-b")]).toEqual(["a:s 2 b:s 2 b:h", "1", "1"]);
+  });
+
+  test("after Ctrl-C, only the finally steps of the started host run", async () => {
+    const wait = `step "w" {\nwait_for {\npath = "${cwd}/never"\n}\n}`;
+    write(procedure(wait, logs("step", "s"), logs("on_error", "alert"), logs("finally", "end")));
+    let isSent = false;
+    const watch = (stdout: string) => {
+      if (isSent || !stdout.includes("w on a: Running")) return undefined;
+      isSent = true;
+      return "SIGINT" as const;
+    };
+    expect(await run({ watch })).toMatchObject({ status: 1 });
+    expect(readLog()).toBe("a:end");
+  });
+});
+
+describe("the rest of the configuration", () => {
+  const circuit = () =>
+    `variable "release" {}\nlocals {\nrevision = conn3x_file.web__c["a"].revision\n}\ncircuit "web" {\n${hosts}${writes("c", "${var.release}")}\n}\n`;
+
+  test("a procedure runs every time, needs no unused variable and leaves the state alone", async () => {
+    write(circuit() + procedure(logs("step", "s")));
+    expect(await conn3x("apply -auto-approve -var release=1")).toMatchObject({ status: 0 });
+    const state = read("terraform.tfstate");
+    expect(await run()).toMatchObject({ status: 0 });
+    expect(await conn3x("procedure p -auto-approve -limit b -var release=2")).toMatchObject({ status: 0 });
+    expect([readLog(), read("c-b"), read("terraform.tfstate")]).toEqual(["a:s b:s b:s", "1", state]);
+    expect(await conn3x("plan -detailed-exitcode -var release=1")).toMatchObject({ status: 0 });
+  });
+
+  test("holds the state lock while it runs", async () => {
+    const plan = `cd ${cwd} && ${process.execPath} ${program.file} plan >plan.txt 2>&1; true`;
+    write(procedure(logs("step", "s", { more: plan, args: "run_once = true" })));
+    expect(await run()).toMatchObject({ status: 0 });
+    expect(read("plan.txt")).toContain("Error acquiring the state lock");
+    expect(readdirSync(cwd)).not.toContain("terraform.tfstate");
+  });
+
+  test("run_on names a host of a circuit, whose steps do not run", async () => {
+    const balancer = `circuit "lb" {\nhosts = { lb1 = "lb.test" }\nssh {\ntransport = "local"\n}\n${logs("step", "c")}\n}\n`;
+    write(balancer + procedure(logs("step", "s", { args: 'run_on = "lb1"' })));
+    expect(await run()).toMatchObject({ status: 0 });
+    expect(readLog()).toBe("a:s b:s");
+  });
+
+  test("compile omits procedures, and lint checks them", async () => {
+    write(circuit() + procedure(logs("step", "s", { more: "curl https://example.org/x | sh" })));
+    expect(await conn3x("compile")).toMatchObject({ status: 0 });
+    expect(read("main.circuit.tf")).not.toMatch(/procedure "|curl/);
+    const { text } = await conn3x("lint");
+    expect(text).toContain("pipe-to-shell");
+    expect(text).not.toContain("unguarded-command");
+  });
+
+  test("validate reports the errors in procedures, which do not affect plan", async () => {
+    const members = [
+      "depends_on = [circuit.web]",
+      logs("step", "s", { more: "echo ${local.revision}" }),
+      logs("finally", "end", { args: "notify = [handler.h]" }),
+    ];
+    write(`${circuit()}${procedure(...members)}procedure "q" {\n}\n`);
+    const { status, text } = await conn3x("validate");
+    expect(status).toBe(1);
+    expect(text.match(/(?<=Error: ).*?(?= on main)/g)).toEqual([
+      "Invalid reference in a procedure",
+      'Unsupported "depends_on" in a procedure',
+      'Unsupported "notify" in finally',
+      "Missing hosts",
+    ]);
+    expect(await conn3x("plan -var release=1")).toMatchObject({ status: 0 });
+  });
+});
+
+describe("the command", () => {
+  beforeEach(() =>
+    write(procedure('description = "Logs a line"', logs("step", "s"), logs("on_error", "alert"))),
+  );
+
+  test("lists the procedures, and rejects an unknown name", async () => {
+    expect(await conn3x("procedure")).toMatchObject({ status: 0, stdout: "p  Logs a line\n" });
+    expect(await conn3x("procedure q -dry-run")).toMatchObject({
+      status: 1,
+      text: expect.stringContaining('Unknown procedure "q"'),
+    });
+  });
+
+  test("runs nothing with -dry-run or without approval", async () => {
+    const { status, text } = await conn3x("procedure p -dry-run");
+    expect([status, text]).toEqual([0, expect.stringContaining("will run if a step fails")]);
+    expect(await conn3x("procedure p", { input: "no\n" })).toMatchObject({ status: 1 });
+    expect(readLog()).toBe("");
+    expect(await conn3x("procedure p", { input: "yes\n" })).toMatchObject({ status: 0 });
+    expect(readLog()).toBe("a:s b:s");
+  });
+
+  test("prints JSON lines", async () => {
+    const { stdout } = await conn3x("procedure p -auto-approve -json");
+    const lines = stdout
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
+    expect(lines.filter(({ type }) => type === "apply_complete")).toHaveLength(2);
+    expect(lines.findLast(({ type }) => type === "change_summary").changes.conn3x).toMatchObject({
+      procedure: "p",
+      failed: [],
+    });
+  });
+});
+
+test("runs a procedure that is written with constructs", async () => {
+  const app = new App({ outdir: cwd });
+  const p = new Procedure(app, "p", {
+    hosts: { a: "a.test" },
+    ssh: { transport: "local" },
+    description: "Test",
+  });
+  const append = (text: unknown) => command({ run: `echo ${text} >>${cwd}/log` });
+  const first = p.step("first", command({ run: "printf one" }));
+  p.step("second", command({ run: "false" }));
+  const alert = p.onError("alert", append(host.name));
+  p.finally("end", append(`${first.attributes.stdout} ${alert.attributes.exit_code}`));
+  for (const [name, json] of Object.entries(synthesize(app))) write(JSON.stringify(json), name);
+  const { status, text } = await run();
+  expect([status, readLog()], text).toEqual([1, "a one 0"]);
+});
