@@ -40,6 +40,12 @@ const codeByEngineSummary: ReadonlyMap<string, string> = new Map([
   ["Unsupported attribute", "unsupported-attribute"],
 ]);
 
+/** Maps the codes of errors in `run_on` to the code of the error that the generated host lookup causes. */
+const lookupCodeByRunOnCode: ReadonlyMap<string, string> = new Map([
+  ["invalid-run-on", "null-attribute-access"],
+  ["unknown-host", "invalid-index"],
+]);
+
 const formatLocation = ({ range }: Diagnostic): string | undefined =>
   range && `${range.file.name}:${range.file.lineOf(range.start)}`;
 
@@ -48,7 +54,8 @@ export function isSameError(validationError: Diagnostic, engineError: Diagnostic
   // OpenTofu and Terraform pass on errors from the Conn3x provider unchanged, so those errors can be matched by
   // summary.
   const isRelayed = validationError.summary === engineError.summary;
-  const isSameKind = isRelayed || validationError.code === codeByEngineSummary.get(engineError.summary);
+  const code = lookupCodeByRunOnCode.get(validationError.code) ?? validationError.code;
+  const isSameKind = isRelayed || code === codeByEngineSummary.get(engineError.summary);
   return (
     isSameKind &&
     (engineError.range === undefined || formatLocation(validationError) === formatLocation(engineError))
