@@ -1,3 +1,4 @@
+import { withVerification } from "./framework/verification.ts";
 import { absentKind } from "./files/absent/absent.ts";
 import { commandKind } from "./scripts/command/command.ts";
 import { commandActionKind } from "./scripts/command_action/command-action.ts";
@@ -43,6 +44,7 @@ import { downloadKind } from "./software/download/download.ts";
 import { archiveKind } from "./software/archive/archive.ts";
 import { gitKind } from "./software/git/git.ts";
 import { certificateKind } from "./access/certificate/certificate.ts";
+import { waitForActionKind } from "./control/wait_for_action/wait-for-action.ts";
 import { rebootKind } from "./control/reboot/reboot.ts";
 import { serviceKind } from "./services/service/service.ts";
 import { serviceActionKind } from "./services/service_action/service-action.ts";
@@ -91,6 +93,10 @@ function withIdSensitivity<K extends Kind>(kind: K): K {
   const id = { ...schema.attributes.id!, reveals: kind.id.from, ...(concealed && { concealed }) };
   return { ...kind, schema: { ...schema, attributes: { ...schema.attributes, id } } };
 }
+
+/** Adds `verify` blocks to a handler type. Other kinds are returned unchanged. */
+const addVerification = (kind: Kind): Kind =>
+  kind.role === "action" ? withVerification(kind, [waitForActionKind, commandActionKind]) : kind;
 
 const registered = new Map<string, Kind>(
   [
@@ -180,7 +186,7 @@ const registered = new Map<string, Kind>(
     // Handlers
     serviceActionKind,
     commandActionKind,
-  ].map((kind) => [kind.type, withIdSensitivity(kind)]),
+  ].map((kind) => [kind.type, withIdSensitivity(addVerification(kind))]),
 );
 
 /** All built-in and plug-in resource types, keyed by type name (such as `conn3x_file`). */

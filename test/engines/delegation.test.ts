@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
+import { applyWith } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
-import type { Workspace } from "./workspace.ts";
 
 let program: Program;
 let web: DemoHost;
@@ -48,20 +48,8 @@ circuit "web" {
   }
 }`;
 
-const conn3x = ({ directory }: Workspace, ...args: readonly string[]) =>
-  program.run(args, { cwd: directory, env: { TF_CLI_CONFIG_FILE: "/dev/null" } });
-
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
   const exhaustive = { tags: ["exhaustive"] };
-  async function apply(workspace: Workspace, runner: "embedded" | "driven" | "plain", text: string) {
-    workspace.write("main.circuit.hcl", text);
-    if (runner === "plain") await conn3x(workspace, "compile");
-    const option = runner === "driven" ? [`-engine=${engine.program}`] : [];
-    const { status, stdout, stderr } = await (runner === "plain"
-      ? workspace.run(["apply", "-auto-approve", "-no-color"])
-      : conn3x(workspace, "apply", "-auto-approve", ...option));
-    expect(status, stdout + stderr).toBe(0);
-  }
 
   test.each([
     ["embedded", '"lb1"'],
@@ -74,22 +62,22 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     exhaustive,
     async (runner, runOn) => {
       const workspace = open(engine, {});
+      const apply = applyWith(program, engine, workspace, runner);
       const listMembers = () => ["web1", "web2"].filter((name) => existsSync(join(balancer.root, name)));
-      await apply(workspace, runner, configuration(["web1", "web2"], runOn));
+      await apply(configuration(["web1", "web2"], runOn));
       expect(listMembers()).toEqual(["web1", "web2"]);
       expect(readFileSync(join(workspace.directory, "terraform.tfstate"), "utf8")).not.toContain("-secret");
-      await apply(workspace, runner, configuration(["web1"], runOn));
+      await apply(configuration(["web1"], runOn));
       expect(listMembers()).toEqual(["web1"]);
     },
   );
 
   test("requires the circuit's name if other circuits define the host differently", async () => {
-    const workspace = open(engine, { "main.circuit.hcl": configuration(["web1"], '"lb1"', "become = true") });
-    const { status, stderr } = await conn3x(workspace, "plan");
-    expect(status).toBe(1);
-    expect(stderr).toContain('Ambiguous host "lb1"');
-    expect(stderr.replace(/\s+/g, " ")).toContain('"balancer/lb1" or "base/lb1"');
-    await apply(workspace, "driven", configuration(["web1"], '"balancer/lb1"', "become = true"));
+    const apply = applyWith(program, engine, open(engine, {}), "driven");
+    const output = await apply(configuration(["web1"], '"lb1"', "become = true"), 1);
+    expect(output).toContain('Ambiguous host "lb1"');
+    expect(output.replace(/\s+/g, " ")).toContain('"balancer/lb1" or "base/lb1"');
+    await apply(configuration(["web1"], '"balancer/lb1"', "become = true"));
     expect(existsSync(join(balancer.root, "web1"))).toBe(true);
   });
 });

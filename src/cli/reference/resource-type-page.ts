@@ -67,6 +67,9 @@ export function renderKindPage(kind: KindReference): string {
     ...("ssh" in schema.blocks
       ? [`The [\`ssh\`](${root}ssh.md) block configures the connection to the host.`]
       : []),
+    ...("verify" in schema.blocks
+      ? [`[\`verify\`](${root}language.md#verifying-a-handler) blocks check the result of the action.`]
+      : []),
     ...("drift" in schema.blocks
       ? [`The [\`drift\`](${root}drift.md) block controls how changes made outside Conn3x are handled.`]
       : []),

@@ -137,7 +137,10 @@ export interface StepDeclaration extends StepOrHandlerDeclaration {
   readonly procedure?: ProcedureStepRole;
 }
 
-export type HandlerDeclaration = StepOrHandlerDeclaration;
+export interface HandlerDeclaration extends StepOrHandlerDeclaration {
+  /** The `verify` blocks, and the `dynamic` blocks that generate them, in source order. */
+  readonly verify: readonly Block[];
+}
 
 /** A `module` block that is nested in a `circuit` block. */
 export interface ModuleCallDeclaration

@@ -11,6 +11,7 @@ import type { HandlerDeclaration, KindRegistry } from "./declaration.ts";
 import { readNameLabel } from "./labels.ts";
 import { declareKind } from "./resource-type-block.ts";
 import { declareSsh } from "./ssh.ts";
+import { declareVerification, isVerifyBlock } from "./verify.ts";
 
 /** Reads a `handler` block. Returns undefined if the block has no valid name. */
 export function declareHandler(
@@ -26,7 +27,7 @@ export function declareHandler(
       where: "a handler",
       attributes: ["ssh", "allow_findings"],
       nullable: ["ssh", "allow_findings"],
-      blocks: ["ssh"],
+      blocks: ["ssh", "verify"],
       otherBlocks: true,
       advice: getArgumentAdvice,
     },
@@ -34,7 +35,9 @@ export function declareHandler(
   );
   const logins = blocks.filter((item) => item.type === "ssh");
   for (const item of blocks) if (stepOnlyBlocks.includes(item.type)) reportStepOnlyBlock(item, report);
-  const others = blocks.filter((item) => item.type !== "ssh" && !stepOnlyBlocks.includes(item.type));
+  const others = blocks.filter(
+    (item) => item.type !== "ssh" && !isVerifyBlock(item) && !stepOnlyBlocks.includes(item.type),
+  );
   return {
     name: name.value,
     nameRange: name,
@@ -43,6 +46,7 @@ export function declareHandler(
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes.get("ssh"), logins, "a handler", report),
     runOn: undefined,
+    verify: declareVerification(blocks, report),
   };
 }
 

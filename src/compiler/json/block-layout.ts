@@ -85,8 +85,7 @@ export function getBlockLayout(
     case "finally":
     case "step":
     case "handler":
-      return (name, value) =>
-        value.kind === "string" || objectArguments.includes(name) || !mayBeBlock(value) ? undefined : 0;
+      return memberLayout;
     case "provider":
       return path[1] === "conn3x" ? layoutFromLabelCounts({ ssh: 0 }) : argumentsOnly;
     case "resource":
@@ -95,6 +94,10 @@ export function getBlockLayout(
       return path.at(-2)?.startsWith("conn3x_")
         ? layoutFromLabelCounts({ ...resourceBlocks, ssh: 0 })
         : argumentsOnly;
+    case "verify":
+      return verifyLayout;
+    case "content":
+      return verifyContentPaths.test(path.join(" ")) ? verifyLayout : argumentsOnly;
     case "ssh":
       return (name, value) =>
         name === "dynamic" ? 1 : name === "bastion" && mayBeBlock(value) ? 0 : undefined;
@@ -104,6 +107,15 @@ export function getBlockLayout(
 }
 
 const argumentsOnly: BlockLabelCountLookup = () => undefined;
+
+/** Treats each property of a step or handler as a block if it can be one, because the kind's name is not known. */
+const memberLayout: BlockLabelCountLookup = (name, value) => {
+  if (value.kind === "string" || objectArguments.includes(name) || !mayBeBlock(value)) return undefined;
+  return name === "dynamic" ? 1 : 0;
+};
+
+const verifyLayout = layoutFromLabelCounts({ wait_for: 0, command: 0, dynamic: 1 });
+const verifyContentPaths = / dynamic verify content$/;
 const circuitBlocks = new Map([
   ["step", 1],
   ["module", 1],

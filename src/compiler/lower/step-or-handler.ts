@@ -211,9 +211,14 @@ export function lowerHandler(
   if (kind === undefined || settings === undefined) return undefined;
   const { circuit, report } = context;
   const scope = createHostScope(createScopeBase(context, `handler "${handler.name}"`, position));
-  const advice = { ...misplacedAdvice, triggers: "A handler is triggered by the steps that notify it." };
+  const advice = {
+    ...misplacedAdvice,
+    triggers: "A handler is triggered by the steps that notify it.",
+    verify: 'The "verify" block belongs directly in the handler. Move it up one level.',
+  };
   const setting = { blockName: kind.name, block: settings, misplacedAdvice: advice };
-  const written = checkSettings(settings.body, kind.schema, setting, report);
+  const action = checkSettings(settings.body, kind.schema, setting, report);
+  const written = { ...action, items: [...action.items, ...checkVerification(handler, kind, report)] };
   const build = buildAt(handler.nameRange);
   const triggers = build.attribute(
     "triggers",
@@ -230,6 +235,17 @@ export function lowerHandler(
     dependsOn: position.dependsOn,
     lifecycle: undefined,
   };
+}
+
+/** Validates the `verify` blocks of a handler, and returns the valid ones. */
+function checkVerification(
+  { block, verify }: HandlerDeclaration,
+  { schema }: ResourceTypeDeclaration,
+  report: DiagnosticCallback,
+): HclBody["items"] {
+  const blocksOnly = { ...schema, attributes: {} };
+  return checkSettings({ ...block.body, items: verify }, blocksOnly, { blockName: "handler", block }, report)
+    .items;
 }
 
 const createScopeBase = (

@@ -25,6 +25,7 @@ import { performOperations } from "./perform-operations.ts";
 import { assertWritesAllowed, beginWriting } from "./preflight-check.ts";
 import { removeStep } from "./remove-step.ts";
 import { waitForEarlierCommands } from "./still-running-commands.ts";
+import { verifyAction } from "./verify-action.ts";
 
 /** Applies the planned change of one instance. Failures are returned as diagnostics in the response. */
 export async function applyResource(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {
@@ -90,9 +91,15 @@ async function runAction(
   assertWritesAllowed(context.writes.refusal(host));
   const renewal = kind.renewal?.(desired);
   const fresh = renewals.recentStart(host, renewal);
+  const checks = kind.verify?.(desired) ?? [];
+  // The next handler must not start before the verification has succeeded.
+  const mayOverlap = onWatching !== undefined && checks.length === 0;
   const { run, watch } = renewals.isRedundant(host, renewal)
     ? { run: [], watch: [] }
-    : ((onWatching && kind.runInParts?.(desired, fresh)) ?? { run: kind.run(desired, fresh), watch: [] });
+    : ((mayOverlap ? kind.runInParts?.(desired, fresh) : undefined) ?? {
+        run: kind.run(desired, fresh),
+        watch: [],
+      });
   await waitForEarlierCommands(session, run, {
     instance,
     stopping,
@@ -104,4 +111,5 @@ async function runAction(
   await renewals.track(host, renewal, () => performOperations(session, run, progress));
   if (watch.length > 0) onWatching?.();
   await performOperations(session, watch, progress);
+  await verifyAction(session, checks, progress);
 }

@@ -502,6 +502,8 @@ export interface ActionKind extends ResourceTypeBase {
     desired: PlainObject,
     started: ServiceStart | undefined,
   ) => Readonly<Record<"run" | "watch", readonly Operation[]>> | undefined;
+  /** Returns the operations of the handler's `verify` blocks, which run after the action. */
+  readonly verify?: (desired: PlainObject) => readonly Operation[];
 }
 
 /** Any resource type that implements a step or a handler. */

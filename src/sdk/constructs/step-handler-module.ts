@@ -13,9 +13,24 @@ import type { CommonAttributes, Drift, Ssh } from "./kinds.generated.ts";
 import type { CheckedModuleSource, ModuleOutputs, ModuleVariables } from "./ready-made-circuit-types.ts";
 import { pathFromTarget, SynthesisError } from "./synthesis-target.ts";
 
-export interface HandlerOptions extends CommonCircuitBlockOptions {
+interface StepAndHandlerOptions extends CommonCircuitBlockOptions {
   /** SSH connection settings for this step or handler. They override the defaults in the enclosing `circuit` block. */
   ssh?: Input<Ssh>;
+}
+
+/** A check of a handler's result, as returned by `waitFor({ … })` or `command({ … })`. */
+type HandlerCheck = Pick<Definition<"step" | "handler", unknown, unknown>, "kind" | "role"> & {
+  readonly settings: object;
+};
+
+export interface HandlerOptions extends StepAndHandlerOptions {
+  /**
+   * Checks that run in order after the action. If one fails, the handler stays pending. An entry with `for_each` is
+   * repeated for each element of a collection, which its settings can refer to as `verify.key` and `verify.value`.
+   */
+  verify?: readonly (HandlerCheck & {
+    readonly for_each?: Input<Record<string, unknown> | readonly unknown[]>;
+  })[];
 }
 
 interface StepAndModuleOptions extends CommonCircuitBlockOptions {
@@ -46,7 +61,7 @@ export interface Condition {
 
 export interface StepOptions<Settings = Record<string, unknown>>
   extends StepAndModuleOptions,
-    HandlerOptions {
+    StepAndHandlerOptions {
   /**
    * Runs the step on a different host, like Ansible's `delegate_to`. Accepts a host name or SSH connection settings.
    */
@@ -233,7 +248,15 @@ export class Handler<
   }
 
   toBody(): object {
-    return { [this.kind]: this.settings, ...this.options };
+    const { verify = [], ...options } = this.options;
+    const checks = verify.map(({ kind, settings, for_each }) =>
+      for_each === undefined
+        ? { verify: { [kind]: settings } }
+        : { dynamic: { verify: { for_each, content: { [kind]: settings } } } },
+    );
+    const body = { [this.kind]: this.settings, ...options };
+    // An array keeps the order of literal and dynamic blocks.
+    return checks.length === 0 ? body : [[body, ...checks]];
   }
 }
 

@@ -111,13 +111,22 @@ function defineMember(app: ts.App, circuit: ts.Circuit, { type, labels, body }: 
       source: source.startsWith(".") ? resolve(app.outdir, source) : source,
     });
   }
+  const checks = listBlocks(body).filter((block) => ["verify", "dynamic"].includes(block.type));
   const kind = listBlocks(body).find(
-    (block) => !["ssh", "drift", "retries", "lifecycle"].includes(block.type),
+    (block) => !["ssh", "drift", "retries", "lifecycle", "verify", "dynamic"].includes(block.type),
   )!;
-  const options = { ...toProps(body.items.filter((item) => item !== kind)), ...common };
+  const others = body.items.filter((item) => item !== kind && !checks.includes(item as Block));
+  const options = { ...toProps(others), ...common };
   const definition = { kind: kind.type, settings: toProps(kind.body.items) };
   if (type === "step") return circuit.step(id, { role: "step", ...definition }, options);
-  return circuit.handler(id, { role: "handler", ...definition }, options);
+  return circuit.handler(id, { role: "handler", ...definition }, { ...options, verify: checks.map(toCheck) });
+}
+
+/** Converts a `verify` block, or a `dynamic` block that generates one, to an entry of a handler's `verify` option. */
+function toCheck({ type, body }: Block) {
+  const check = listBlocks(type === "dynamic" ? listBlocks(body)[0]!.body : body)[0]!;
+  const attributes = toProps(body.items.filter((item) => item.kind === "attribute"));
+  return { role: "step", kind: check.type, settings: toProps(check.body.items), ...attributes } as const;
 }
 
 /**
@@ -218,6 +227,15 @@ circuit "web" {
   }
   handler "reload" {
     command { run = "true" }
+    verify {
+      command { run = "check" }
+    }
+    dynamic "verify" {
+      for_each = [80, 443]
+      content {
+        wait_for { port = verify.value }
+      }
+    }
   }
 }
 circuit "after" {
@@ -234,7 +252,12 @@ circuit "after" {
       ssh: { password: new ts.Variable<string>(app, "password").value, bastion: [{ address: "gate" }] },
       moved: [{ from: "step.old", to: "step.sites" }],
     });
-    const reload = web.handler("reload", ts.commandAction({ run: "true" }));
+    const reload = web.handler("reload", ts.commandAction({ run: "true" }), {
+      verify: [
+        ts.command({ run: "check" }),
+        { ...ts.waitFor({ port: ts.expr`verify.value` }), for_each: [80, 443] },
+      ],
+    });
     const sites = web.step("sites", ts.directory({ path: `/srv/${ts.each.key}` }), {
       for_each: ["blog", "shop"],
       when: ts.expr`contains(${ts.host.groups}, ${"canary"})`,

@@ -30,9 +30,10 @@ export const waitDefaults = { timeout: 300, interval: 1 };
 const isSameUrl = (a: string, b: string): boolean =>
   URL.canParse(a) && URL.canParse(b) && new URL(a).href === new URL(b).href;
 
-export type WaitForSettings = typeof waitForSettings;
+export type WaitConditionSettings = typeof waitConditionSettings;
 
-export const waitForSettings = {
+/** The settings that describe a condition and how long to wait for it. */
+export const waitConditionSettings = {
   port: number({
     optional: true,
     oneOf: "what",
@@ -91,7 +92,8 @@ export const waitForSettings = {
     description:
       "The state to wait for: `present` (the default) or `absent`. With `absent`, the step waits until the port is closed, the path no longer exists, the command fails, or the URL no longer returns a status in `http_status`.",
   }),
-  triggers: stepTriggers,
   timeout: secondsSetting(waitDefaults.timeout, "The number of seconds to wait before the step fails."),
   interval: secondsSetting(waitDefaults.interval, "The number of seconds between checks."),
 };
+
+export const waitForSettings = { ...waitConditionSettings, triggers: stepTriggers };

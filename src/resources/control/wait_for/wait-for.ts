@@ -25,9 +25,9 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { buildHttpCheckScript, noHttpClientStatus } from "./http.ts";
-import { type WaitForSettings, waitDefaults, waitForSettings } from "./schema.ts";
+import { type WaitConditionSettings, waitDefaults, waitForSettings } from "./schema.ts";
 
-type DesiredWaitForSettings = Desired<WaitForSettings>;
+type DesiredWaitForSettings = Desired<WaitConditionSettings>;
 
 const runCondition = runsWhenChanged(waitForSettings, []);
 
@@ -50,7 +50,8 @@ export const waitForKind = defineStep({
   apply: (request) => (runCondition.hasToRun(request) ? [buildWaitOperation(request.desired)] : []),
 });
 
-function validateCondition({ config, isSet }: ValidateRequest<WaitForSettings>): Problems {
+/** Checks that the settings describe a condition, and that the HTTP settings are used only with a URL. */
+export function validateCondition({ config, isSet }: ValidateRequest<WaitConditionSettings>): Problems {
   const { port, path, command, http } = config;
   if (port === null && path === null && command === null && http === null) {
     const detail =
@@ -75,13 +76,15 @@ function validateCondition({ config, isSet }: ValidateRequest<WaitForSettings>):
   ];
 }
 
-function describeTarget({ port, path, http }: DesiredWaitForSettings): string {
+/** Returns the port, URL or path of a condition without any credentials, for use as an ID. */
+export function describeTarget({ port, path, http }: DesiredWaitForSettings): string {
   if (port !== null) return `TCP port ${port}`;
   if (http !== null) return redactUrl(http);
   return path !== null ? path : "command";
 }
 
-function buildWaitOperation(desired: DesiredWaitForSettings): Operation {
+/** Returns the operation that polls a condition until it is met. */
+export function buildWaitOperation(desired: DesiredWaitForSettings): Operation {
   return {
     do: "wait",
     probe: buildProbe(desired),

@@ -1,0 +1,88 @@
+/** Tests `verify` and `when` in handlers under every engine. A local directory acts as the host. */
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, test } from "vitest";
+import { bundleProgram, type Program } from "../support/program.ts";
+import { applyWith, type Runner } from "./apply-with.ts";
+import { findEngines, withTitles } from "./engine.ts";
+import { providerWorkspaces } from "./provider-workspaces.ts";
+
+let program: Program;
+beforeAll(async () => {
+  program = await bundleProgram();
+}, 120_000);
+const open = providerWorkspaces();
+
+const circuit = (handler: string, content = "1") => `circuit "web" {
+  hosts = { web1 = "a" }
+  ssh {
+    transport = "local"
+  }
+  step "config" {
+    for_each = toset(${JSON.stringify([...content])})
+    file {
+      path    = "\${path.cwd}/config-\${each.key}"
+      content = "x"
+    }
+    notify = [handler.reload]
+  }
+  handler "reload" {
+    command {
+      run = "echo reload >>\${path.cwd}/log"
+    }
+    ${handler}
+  }
+}`;
+
+const verification = (paths: readonly string[]) => `verify {
+  command {
+    run                = "echo check >>\${path.cwd}/log; echo $TOKEN; test -e \${path.cwd}/healthy"
+    secret_environment = { TOKEN = "hush-hush" }
+  }
+}
+dynamic "verify" {
+  for_each = ${JSON.stringify(paths)}
+  content {
+    wait_for {
+      path    = "\${path.cwd}/\${verify.value}"
+      timeout = 0.2
+    }
+  }
+}`;
+
+describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
+  function setUp(runner: Runner) {
+    const workspace = open(engine, {});
+    const log = join(workspace.directory, "log");
+    const takeLog = (): readonly string[] => {
+      const lines = existsSync(log) ? readFileSync(log, "utf8").trim().split("\n") : [];
+      rmSync(log, { force: true });
+      return lines;
+    };
+    return { workspace, takeLog, apply: applyWith(program, engine, workspace, runner) };
+  }
+
+  describe.each(["embedded", "driven", "plain"] as const)("%s", (runner) => {
+    const options = runner === "embedded" ? {} : { tags: ["exhaustive"] };
+
+    test(
+      "repeats the action until every check succeeds, but not when only a check changes",
+      options,
+      async () => {
+        const { workspace, takeLog, apply } = setUp(runner);
+        const text = circuit(verification(["config-1", "second"]));
+        const output = await apply(text, 1);
+        expect(output.replace(/[\s│]+/g, " ")).toContain("The handler stays pending");
+        expect(output).not.toContain("hush-hush");
+        workspace.write("healthy", "");
+        expect(await apply(text, 1)).toContain("Timed out");
+        workspace.write("second", "");
+        await apply(text);
+        expect(takeLog()).toEqual(["reload", "check", "reload", "check", "reload", "check"]);
+        await apply(circuit(verification(["missing"])));
+        await apply(circuit(""));
+        expect(takeLog()).toEqual([]);
+      },
+    );
+  });
+});
