@@ -79,6 +79,14 @@ circuit "chrony" {
       name   = "chrony"
       action = "restart"
     }
+
+    # Synchronisation is a separate step, because another restart would only delay it.
+    verify {
+      wait_for {
+        command = "chronyc -n tracking"
+        timeout = 30
+      }
+    }
   }
 
   step "synchronised" {

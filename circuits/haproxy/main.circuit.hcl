@@ -46,16 +46,16 @@ circuit "haproxy" {
       name   = "haproxy"
       action = "reload"
     }
-  }
 
-  # Check each port, because a reload reports success even if another program is using the port.
-  step "listening" {
-    for_each   = var.services
-    depends_on = [handler.reload]
-    wait_for {
-      command  = "ss -Hltnp sport = :${each.value.port} | grep -q haproxy"
-      timeout  = 30
-      triggers = { config = step.config.revision }
+    # Check each port, because a reload reports success even if another program is using the port.
+    dynamic "verify" {
+      for_each = var.services
+      content {
+        wait_for {
+          command = "ss -Hltnp sport = :${verify.value.port} | grep -q haproxy || { echo 'HAProxy is not listening on port ${verify.value.port}. Check whether another program uses it.' >&2; exit 1; }"
+          timeout = 30
+        }
+      }
     }
   }
 }

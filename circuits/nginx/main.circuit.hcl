@@ -39,16 +39,16 @@ circuit "nginx" {
       name   = "nginx"
       action = "reload"
     }
-  }
 
-  # Check each port, because a reload reports success even if another program is using the port.
-  step "listening" {
-    for_each   = toset([for port in local.ports : tostring(port)])
-    depends_on = [handler.reload]
-    wait_for {
-      command  = "ss -Hltnp sport = :${each.key} | grep -q nginx"
-      timeout  = 30
-      triggers = { config = step.config.revision }
+    # Check each port, because a reload reports success even if another program is using the port.
+    dynamic "verify" {
+      for_each = local.ports
+      content {
+        wait_for {
+          command = "ss -Hltnp sport = :${verify.value} | grep -q nginx || { echo 'nginx is not listening on port ${verify.value}. Check whether another program uses it.' >&2; exit 1; }"
+          timeout = 30
+        }
+      }
     }
   }
 }

@@ -60,14 +60,12 @@ circuit "node_exporter" {
       name   = "prometheus-node-exporter"
       action = "restart"
     }
-  }
 
-  step "listening" {
-    depends_on = [handler.restart]
-    wait_for {
-      port     = var.port
-      timeout  = 30
-      triggers = { arguments = step.arguments.revision, service = step.service.revision }
+    verify {
+      wait_for {
+        port    = var.port
+        timeout = 30
+      }
     }
   }
 }

@@ -99,6 +99,14 @@ circuit "postgresql" {
       name   = local.unit
       action = "reload"
     }
+
+    # PostgreSQL keeps its old access rules if the new ones are invalid, and the reload still reports success.
+    verify {
+      wait_for {
+        command = "cd / && errors=$(${local.query} \"SELECT 'pg_hba.conf line ' || line_number || ': ' || error FROM pg_hba_file_rules WHERE type IS NULL\") && echo \"$errors\" && [ -z \"$errors\" ]"
+        timeout = 30
+      }
+    }
   }
 
   # After a reload, pg_settings shows which changed settings require a restart.

@@ -127,14 +127,12 @@ circuit "redis" {
       name   = "redis-server"
       action = "restart"
     }
-  }
 
-  step "answers" {
-    depends_on = [handler.restart]
-    wait_for {
-      command  = "${local.client}client ping"
-      timeout  = 120
-      triggers = { settings = step.settings.revision, password = step.password.revision }
+    verify {
+      wait_for {
+        command = "${local.client}client ping"
+        timeout = 120
+      }
     }
   }
 }

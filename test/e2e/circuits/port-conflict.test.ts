@@ -1,0 +1,45 @@
+/** Tests that a ready-made circuit converges after another program has held its port. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { findEngines, withTitles } from "../../engines/engine.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { exhaustive } from "./circuit-scenarios.ts";
+import { createLabProject } from "./lab-project.ts";
+
+describeLab("conn3x//haproxy", { timeout: 600_000, ...exhaustive }, () => {
+  const lab = labHosts(1);
+  const engines = [["the embedded engine", undefined] as const, ...withTitles(findEngines())];
+
+  test.each(engines.map(([title, engine], index) => [title, engine, 8000 + index] as const))(
+    "%s converges after a port conflict",
+    async (_, engine, port) => {
+      const [host] = lab.hosts;
+      const project = createLabProject(mkdtempSync(join(tmpdir(), "conn3x-conflict-")), lab.lab);
+      onTestFinished(() => rmSync(project.directory, { recursive: true, force: true }));
+      const option = engine ? [`-engine=${engine.program}`] : [];
+      project.write(
+        "main.circuit.hcl",
+        `circuit "balancer" {
+          hosts = { lb1 = { address = "${host.address}", user = "deploy", become = true } }
+          module "haproxy" {
+            source   = "conn3x//haproxy"
+            services = { shop = { port = ${port}, servers = { web1 = "127.0.0.1:8080" } } }
+          }
+        }`,
+      );
+      const listListeners = async () => (await host.exec(`ss -Hltnp sport = :${port}`)).stdout;
+      await host.must(`systemd-run --unit=other-${port} busybox httpd -f -p ${port}`);
+      await expect.poll(listListeners, { timeout: 30_000 }).toContain("busybox");
+
+      const output = await project.run(1, "apply", "-auto-approve", ...option);
+      expect(output).toContain(`HAProxy is not listening on port ${port}`);
+
+      await host.must(`systemctl stop other-${port}`);
+      await project.apply(...option);
+      expect(await listListeners()).toContain("haproxy");
+      await project.expectSettled(...option);
+    },
+  );
+});
