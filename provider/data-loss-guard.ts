@@ -6,6 +6,7 @@
  * `conn3x apply` can keep such an object, but the provider cannot. OpenTofu starts a new provider process for the apply
  * and does not call it for unchanged resources, so failing the plan is the only way to prevent the deletion.
  */
+
 import {
   describeDataLoss,
   isAliasOnlyChange,
@@ -30,14 +31,16 @@ import { isNull, type Value } from "../src/values/value.ts";
 import { valueKey } from "../src/values/value-lookup-key.ts";
 import { hostObjectKey } from "./conflict-checks.ts";
 import { createMemberCheck } from "./list-item-removal-warnings.ts";
+import { createWeakeningCheck } from "./weakening-warnings.ts";
 
 /**
- * Wraps a provider so that its plans report two hazards: changes that delete data, and the removal of a host object
+ * Wraps a provider so that its plans report these hazards: changes that delete data or weaken a host, and the removal of a host object
  * that another resource instance still declares.
  */
 export function guardRemovals(provider: Provider): Provider {
   let claims = new ManagedObjectRegistry();
   let checkMembers = createMemberCheck();
+  let checkWeakening = createWeakeningCheck();
   const namesFromReads = new Map<string, RealNames>();
   const managedObject = (request: PlanRequest, object: Value, reported?: RealNames): ManagedObject => {
     const { type, config } = request;
@@ -80,7 +83,7 @@ export function guardRemovals(provider: Provider): Provider {
     const memberDiagnostics = checkMembers(change);
     // If the resource as a whole already has a diagnostic, omit the warnings about its list entries, such as authorized
     // keys.
-    return diagnostics.length > 0 ? diagnostics : memberDiagnostics;
+    return [...(diagnostics.length > 0 ? diagnostics : memberDiagnostics), ...checkWeakening(change)];
   };
   return {
     ...provider,
@@ -89,6 +92,7 @@ export function guardRemovals(provider: Provider): Provider {
       // recorded in the previous phase.
       claims = new ManagedObjectRegistry();
       checkMembers = createMemberCheck();
+      checkWeakening = createWeakeningCheck();
       return provider.configure(config);
     },
     async readResource(request) {

@@ -19,6 +19,8 @@ locals {
 }
 
 circuit "firewall" {
+  keep_on_removal = var.keep_on_removal
+
   step "package" {
     package {
       name = var.backend
@@ -33,6 +35,8 @@ circuit "firewall" {
       protocol = each.value.protocol
       source   = each.value.source
     }
+    # Revoke the rule even if it was adopted, as it is when the module is removed and added again.
+    on_remove = var.keep_on_removal ? "delete" : null
   }
 
   step "block" {
@@ -42,6 +46,7 @@ circuit "firewall" {
       source  = each.key
       action  = "deny"
     }
+    on_remove = var.keep_on_removal ? "delete" : null
   }
 
   step "deny_the_rest" {

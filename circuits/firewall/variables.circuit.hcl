@@ -68,3 +68,10 @@ variable "backend" {
     error_message = "The backend must be \"nftables\" or \"ufw\"."
   }
 }
+
+variable "keep_on_removal" {
+  description = "Whether the rules stay in place when the module or the host is removed. If false, Conn3x deletes them, which opens all ports. Apply a change of this variable before the removal."
+  type        = bool
+  default     = true
+  nullable    = false
+}

@@ -4,6 +4,15 @@ locals {
 }
 
 circuit "kernel" {
+  keep_on_removal = var.keep_on_removal
+
+  # keep_on_removal requires a first step without for_each.
+  step "managed" {
+    assert {
+      condition = true
+    }
+  }
+
   # Load modules first, because some kernel parameters only exist while their module is loaded.
   step "module" {
     for_each = var.modules

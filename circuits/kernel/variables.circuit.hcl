@@ -41,3 +41,10 @@ variable "reboot" {
   default     = false
   nullable    = false
 }
+
+variable "keep_on_removal" {
+  description = "Whether the kernel settings stay in place when the module or the host is removed. If false, Conn3x deletes them. Apply a change of this variable before the removal."
+  type        = bool
+  default     = true
+  nullable    = false
+}

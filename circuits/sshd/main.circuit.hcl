@@ -27,6 +27,15 @@ locals {
 }
 
 circuit "sshd" {
+  keep_on_removal = var.keep_on_removal
+
+  # keep_on_removal requires a first step without for_each.
+  step "managed" {
+    assert {
+      condition = true
+    }
+  }
+
   # Apply the Match blocks first, because the login that Conn3x uses may depend on one of these exceptions.
   step "match" {
     for_each = var.matches
@@ -35,6 +44,8 @@ circuit "sshd" {
       match    = each.value.match
       settings = each.value.settings
     }
+    # Revoke the exception even if it was adopted, as it is when the module is removed and added again.
+    on_remove = var.keep_on_removal ? "delete" : null
   }
 
   step "hardening" {

@@ -61,11 +61,18 @@ variable "settings" {
 }
 
 variable "matches" {
-  description = "Match blocks that override settings for specific connections, keyed by a name of your choice."
+  description = "Match blocks that override settings for specific connections, keyed by a name of your choice. sshd reads them in the order of their names and uses the first matching value, so give overlapping blocks names such as 10-admin and 20-sftp."
   type = map(object({
     match    = string # Group sftp
     settings = map(string)
   }))
   default  = {}
   nullable = false
+}
+
+variable "keep_on_removal" {
+  description = "Whether the SSH server settings stay in place when the module or the host is removed. If false, Conn3x restores the distribution's settings. Apply a change of this variable before the removal."
+  type        = bool
+  default     = true
+  nullable    = false
 }

@@ -1,4 +1,6 @@
 circuit "unattended_upgrades" {
+  keep_on_removal = var.keep_on_removal
+
   step "supported" {
     assert {
       condition = host.facts.os.family == "debian"

@@ -56,3 +56,10 @@ variable "reboot_windows" {
     error_message = "The length of a reboot window must be between 1 and 1440 minutes."
   }
 }
+
+variable "keep_on_removal" {
+  description = "Whether automatic upgrades and reboots stay configured when the module or the host is removed. If false, Conn3x deletes their configuration. Apply a change of this variable before the removal."
+  type        = bool
+  default     = true
+  nullable    = false
+}

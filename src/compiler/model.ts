@@ -136,6 +136,10 @@ export interface Circuit extends AnalyzerAnnotations {
    * removes its resources from the state.
    */
   readonly onHostGone: "fail" | "forget";
+  /** Whether `on_host_removed = "forget"` is set, which leaves a host untouched when it is removed from `hosts`. */
+  readonly forgetsRemovedHosts?: boolean;
+  /** Set if plain OpenTofu cannot apply `on_host_removed`, because the provider's configuration cannot list the hosts. */
+  readonly hidesHostsFromProvider?: boolean;
   /** Whether `on_unreachable = "skip"` is set, which excludes hosts that are unreachable at the start of a run. */
   readonly skipsUnreachable?: boolean;
 }

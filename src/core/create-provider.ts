@@ -27,6 +27,7 @@ import { checkProviderEnvironment, readProviderSettings } from "./login/provider
 import { refreshInstance } from "./login/refresh-instance.ts";
 import { recordPlannedMembers } from "./members/track-list-items.ts";
 import { recordPeer } from "./objects/object-peers.ts";
+import { RemovalScopes } from "./objects/removal-scopes.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
 import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
@@ -97,6 +98,7 @@ export interface ProviderOptions {
 const createRunProgress = (): RunProgress => ({
   hasRefreshed: false,
   hostIds: new HostIdRegistry(),
+  removalScopes: new RemovalScopes(),
   hostWarnings: new Set(),
   corrections: new Map(),
 });

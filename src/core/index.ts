@@ -96,3 +96,6 @@ export {
   toSshBlock,
   withSshSettings,
 } from "../host/login/index.ts";
+export { isDelegated } from "./login/forget-removed-host.ts";
+export { RemovalScopes } from "./objects/removal-scopes.ts";
+export { describeWeakening } from "./objects/weakened-security.ts";

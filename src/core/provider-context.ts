@@ -19,6 +19,7 @@ import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
 import type { HostIdRegistry } from "./login/host-id-registry.ts";
 import type { PriorCorrection } from "./login/prior-correction.ts";
 import type { ProviderSettings } from "./login/provider-settings.ts";
+import type { RemovalScopes } from "./objects/removal-scopes.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
 import type { ApplyPhase } from "./provider.ts";
 import type { CanonicalNameCache } from "./read/canonical-names.ts";
@@ -94,6 +95,7 @@ export interface ProviderContext {
 export interface RunProgress {
   hasRefreshed: boolean;
   readonly hostIds: HostIdRegistry;
+  readonly removalScopes: RemovalScopes;
   /** The code and the login of each failed connection that the refresh has reported. */
   readonly hostWarnings: Set<string>;
   /** The corrections of prior states, keyed by the resource type and the prior state. */

@@ -112,6 +112,10 @@ export type KeepOnHostReason =
   | "not_empty"
   /** The host is unreachable, and `on_host_gone` is set to "forget". */
   | "host_gone"
+  /** The host was removed from `hosts`, and `on_host_removed` is set to "forget". */
+  | "host_removed"
+  /** The step, its module or its host was removed, and the circuit sets `keep_on_removal`. */
+  | "keep_on_removal"
   /** The host's `host_id` has changed, so the object is on a machine that is no longer managed. */
   | "host_replaced"
   /** A `removed` block removes the resource from the state without destroying it. */

@@ -18,6 +18,7 @@ export const explainedCodes = [
   "count-not-yet-known",
   "cross-host-reference",
   "data-will-be-deleted",
+  "removal-weakens-host",
   "declared-object-deletion",
   "declared-object-may-be-deleted",
   "dependency-cycle",

@@ -38,7 +38,12 @@ export const compilerSettings = [
   "removed_later",
   "pinned_by_steps",
   "later_edits",
+  "delegated",
+  "removal_scopes",
 ];
+
+/** The generated settings of all kinds. The language reference describes them once, instead of each kind's page. */
+const sharedGeneratedSettings = ["ssh_settings", "delegated", "removal_scopes"];
 
 /** Splits a kind's schema into the part that its block accepts and the settings that only its resource has. */
 export function splitSettings(kind: KindReference): Record<"block" | "resourceOnly", ResourceSchema> {
@@ -47,9 +52,8 @@ export function splitSettings(kind: KindReference): Record<"block" | "resourceOn
   const select = (isResourceOnly: boolean): ResourceSchema => ({
     ...schema,
     attributes: Object.fromEntries(
-      // Only compiled modules set `ssh_settings`, so the language reference describes it.
       Object.entries(schema.attributes).filter(
-        ([name]) => name !== "ssh_settings" && names.includes(name) === isResourceOnly,
+        ([name]) => !sharedGeneratedSettings.includes(name) && names.includes(name) === isResourceOnly,
       ),
     ),
   });

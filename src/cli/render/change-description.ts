@@ -106,6 +106,8 @@ export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, str
   managed_contents: "another step manages a path inside it",
   not_empty: "the directory is not empty",
   host_gone: 'the host is unreachable and on_host_gone is "forget"',
+  host_removed: 'on_host_removed is "forget"',
+  keep_on_removal: "keep_on_removal is set",
   host_replaced: "it is on the previous machine",
   forgotten: 'a "removed" block keeps it',
 };
@@ -116,6 +118,8 @@ const describeKeptOldObject = ({ decision: { keeps } }: PlannedChange): string =
     : `; the old object stays on the host (${keepReasonTexts[keeps]})`;
 
 function describeRemoval({ decision }: PlannedChange): string {
+  if (decision.keeps === "host_removed")
+    return `will be forgotten without connecting to the host (${keepReasonTexts.host_removed})`;
   if (decision.keeps === "no_object" || (decision.keeps === undefined && decision.removesNothing))
     return "will be removed from the state (no effect on the host)";
   if (decision.keeps !== undefined)

@@ -248,7 +248,9 @@ function renderResourceSummary(plan: Plan, colors: Colors): string {
  * `command` step).
  */
 export const hasNoHostObject = ({ decision }: PlannedChange): boolean =>
-  decision.keeps === "no_object" || (decision.keeps === undefined && decision.removesNothing === true);
+  decision.keeps === "no_object" ||
+  decision.keeps === "host_removed" ||
+  (decision.keeps === undefined && decision.removesNothing === true);
 
 /** Renders the "Changes to outputs" section. Returns an empty string if all outputs are unchanged. */
 export function renderOutputChanges(outputs: readonly OutputChange[], colors: Colors): string {

@@ -25,6 +25,7 @@ import {
 } from "../render/progress.ts";
 import { applyReport, planReport } from "../render/report.ts";
 import { outputText } from "../render/state.ts";
+import { listWeakeningWarnings } from "../render/weakening-warnings.ts";
 import { createReporter, type DeduplicatingDiagnosticReporter } from "./diagnostic-reporter.ts";
 import { openLiveDisplay } from "./progress-display.ts";
 import type { ReportBuilderRegistrar } from "./report-output.ts";
@@ -105,6 +106,8 @@ function openTextView(
           replaceSteps: options.flag("show-replace-steps"),
         }),
       );
+      // Unlike other warnings, these follow the plan, so that they are next to the summary and the approval prompt.
+      report(listWeakeningWarnings(plan));
     },
     startApply(plan) {
       if (planHasChanges(plan)) terminal.out("\n");
@@ -158,7 +161,10 @@ function openJsonView({ terminal, engine }: RunViewContext): RunOutputView {
       const line = lines.event(event);
       if (line !== undefined) terminal.json(line);
     },
-    planned: (plan) => terminal.json(lines.plan(plan)),
+    planned(plan) {
+      report(listWeakeningWarnings(plan));
+      terminal.json(lines.plan(plan));
+    },
     startApply: () => {},
     applied: (plan, outcome) => terminal.json(lines.outcome(plan, outcome)),
     close: still.close,

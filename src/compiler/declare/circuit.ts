@@ -22,8 +22,8 @@ import { declareStep } from "./step.ts";
 
 const rules: BlockBodySchema = {
   where: "a circuit",
-  attributes: ["hosts", "ssh", "depends_on", "allow_findings", ...fleetAttributes],
-  nullable: ["ssh", "depends_on", "allow_findings", ...fleetAttributes],
+  attributes: ["hosts", "ssh", "depends_on", "allow_findings", "keep_on_removal", ...fleetAttributes],
+  nullable: ["ssh", "depends_on", "allow_findings", "keep_on_removal", ...fleetAttributes],
   blocks: ["ssh", "step", "module", "handler", "rollout", "moved", "locals"],
   advice: (name) => playKeywordAdvice.get(name),
 };
@@ -63,6 +63,7 @@ export function declareCircuit(
     ssh: declareSsh(attributes.get("ssh"), ofType("ssh"), "a circuit", report),
     dependsOn: dependsOn === undefined ? [] : readReferenceList(dependsOn, report),
     fleet: declareFleet(content, report),
+    keepOnRemoval: attributes.get("keep_on_removal")?.expression,
     moves: ofType("moved").flatMap((moved) => declareCircuitMove(moved, report) ?? []),
     locals: ofType("locals").flatMap((locals) => declareLocals(locals, report)),
     steps: removeDuplicateNames(steps, "step", report),

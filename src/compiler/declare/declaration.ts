@@ -30,6 +30,8 @@ export interface CircuitDeclaration {
   /** The elements of the circuit's `depends_on` argument. */
   readonly dependsOn: readonly Expression[];
   readonly fleet: HostExecutionSettings;
+  /** The value of `keep_on_removal`. */
+  readonly keepOnRemoval?: Expression | undefined;
   readonly allowances: AnalyzerAnnotations["allowances"];
   readonly moves: readonly CircuitMovedBlock[];
   /** The values in the circuit's own `locals` blocks. */
@@ -46,7 +48,7 @@ export interface CircuitDeclaration {
 /** The settings that control how changes are rolled out across hosts and how host failures are handled. */
 export type HostExecutionSettings = Pick<
   Circuit,
-  "rollout" | "order" | "onFailure" | "onHostGone" | "skipsUnreachable"
+  "rollout" | "order" | "onFailure" | "onHostGone" | "forgetsRemovedHosts" | "skipsUnreachable"
 >;
 
 /** A `moved` block nested in a `circuit` block. It renames a step, handler, module, host or the enclosing block. */

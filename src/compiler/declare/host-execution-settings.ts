@@ -1,6 +1,6 @@
 /**
  * @module Reads the settings that control how changes are rolled out across hosts: `rollout`, `order`, `on_failure`,
- * `on_host_gone` and `on_unreachable`.
+ * `on_host_gone`, `on_host_removed` and `on_unreachable`.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -14,7 +14,13 @@ import type { HostExecutionSettings } from "./declaration.ts";
 
 const rolloutSettings = ["batch", "max_failures", "pause", "first"];
 
-export const fleetAttributes: readonly string[] = ["order", "on_failure", "on_host_gone", "on_unreachable"];
+export const fleetAttributes: readonly string[] = [
+  "order",
+  "on_failure",
+  "on_host_gone",
+  "on_host_removed",
+  "on_unreachable",
+];
 
 export function declareFleet(
   { attributes, blocks }: BlockBodyContent,
@@ -30,6 +36,9 @@ export function declareFleet(
     order: readKeyword(attributes.get("order"), ["step", "host"], report) ?? "step",
     onFailure: readKeyword(attributes.get("on_failure"), ["host", "stop"], report) ?? "host",
     onHostGone: readKeyword(attributes.get("on_host_gone"), ["fail", "forget"], report) ?? "fail",
+    ...(readKeyword(attributes.get("on_host_removed"), ["destroy", "forget"], report) === "forget" && {
+      forgetsRemovedHosts: true,
+    }),
     ...(readKeyword(attributes.get("on_unreachable"), ["fail", "skip"], report) === "skip" && {
       skipsUnreachable: true,
     }),

@@ -21,6 +21,11 @@ export interface CurrentHostSettings {
   readonly files: readonly Expression[];
   /** The map for `circuit_hosts`. It is missing unless the circuit sets `on_host_gone = "forget"`. */
   readonly addresses?: Expression;
+  /**
+   * The entry for `circuit_inventory`. It is missing unless some circuit sets `on_host_removed = "forget"`, and the
+   * provider's configuration can depend on the hosts.
+   */
+  readonly inventory?: Expression;
 }
 
 /** Builds the maps of a circuit. Values that depend on a resource or a provider function are left out. */
@@ -40,7 +45,6 @@ export function describeCurrentHosts(context: CircuitContext): CurrentHostSettin
       : []),
     ...(isPerHost ? [buildHostEntries(context)] : []),
   ];
-  if (circuit.fleet.onHostGone !== "forget") return { files };
   const addresses = build.forObject({
     valueName: "host",
     collection: build.path("local", hostsLocalName(circuit.name)),
@@ -49,7 +53,11 @@ export function describeCurrentHosts(context: CircuitContext): CurrentHostSettin
   });
   return {
     files,
-    addresses: build.object({ [circuit.name]: hasStaticHosts ? addresses : build.nullValue() }),
+    ...(circuit.fleet.onHostGone === "forget" && {
+      addresses: build.object({ [circuit.name]: hasStaticHosts ? addresses : build.nullValue() }),
+    }),
+    ...(context.namesHosts === true &&
+      hasStaticHosts && { inventory: build.object({ [circuit.name]: addresses }) }),
   };
 }
 

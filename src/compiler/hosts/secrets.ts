@@ -73,6 +73,8 @@ export interface SshSecretsContext {
   readonly hosts: NormalisedHosts;
   readonly locals: LocalValues;
   readonly isModule: boolean;
+  /** Whether every login must name its circuit and host, because some circuit sets `on_host_removed = "forget"`. */
+  readonly namesHosts?: boolean;
   /** Checks whether a step or handler takes its whole login, including the secrets, from the host that `run_on` names. */
   readonly usesTargetLogin?: (member: StepOrHandler) => boolean;
   readonly report: DiagnosticCallback;
@@ -106,7 +108,9 @@ export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
   const own = new Set<StepOrHandler>(members);
   // The provider needs the key to recognise a removed or replaced host. Without an entry, it would report that secrets are missing.
   const isKeyOnly =
-    (circuit.fleet.onHostGone === "forget" || mayHaveHostId(context)) && !inCircuit && !inHosts;
+    (context.namesHosts || circuit.fleet.onHostGone === "forget" || mayHaveHostId(context)) &&
+    !inCircuit &&
+    !inHosts;
   const build = buildAt(circuit.nameRange);
   return {
     entries: [

@@ -43,6 +43,7 @@ import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "
 import { declareFacts, lowerFacts } from "./facts.ts";
 import { usesTargetLogin } from "./member-login.ts";
 import { lowerMoves } from "./moved-blocks.ts";
+import { checkKeepOnRemoval } from "./removal-settings.ts";
 import { createHostScope } from "./scope.ts";
 import { lowerHandler, lowerStep, type StepCompileContext } from "./step-or-handler.ts";
 import { buildAt } from "./syntax-builder.ts";
@@ -91,7 +92,9 @@ export function lowerCircuit(
   const facts = declareFacts(circuit, kinds);
   const listCircuits = () => [...circuits.values()].map((other) => withLoginShapes(other, values));
   const delegation = findDelegationHosts({ circuit, hosts }, listCircuits, values, isModule);
+  const namesHosts = [...circuits.values()].some(({ fleet }) => fleet.forgetsRemovedHosts);
   const secrets = planSecrets({
+    namesHosts,
     circuit,
     hosts,
     locals: values.locals,
@@ -122,6 +125,7 @@ export function lowerCircuit(
   checkCircuitLogin(circuit.ssh, loginScope, report);
   checkNotifications(circuit, report);
   checkLateNotifications(circuit, report);
+  checkKeepOnRemoval(circuit, report);
   const moves = checkMoves(circuit, circuits, report);
   const before = resolveCircuitDependencies(circuit, circuits, report);
   const factsResource = facts.range === undefined ? undefined : lowerFacts(facts.range, before, context);
@@ -136,6 +140,7 @@ export function lowerCircuit(
     factsResource === undefined ? members : [factsResource, ...members],
     circuit,
   );
+  const current = describeCurrentHosts({ circuit, hosts, locals: values.locals, isModule, namesHosts });
   const resources = all.filter(isResource);
   const calls = all.flatMap((member) => (isResource(member) ? [] : [member]));
   return {
@@ -151,13 +156,15 @@ export function lowerCircuit(
       locals: ownLocals.map(({ name }) => name),
       moved: lowerMoves(moves, circuit, resources, calls),
       ...circuit.fleet,
+      ...(circuit.fleet.forgetsRemovedHosts &&
+        current.inventory === undefined && { hidesHostsFromProvider: true }),
       ...getAnnotations(circuit),
     },
     hosts: { name: hostsLocalName(circuit.name), expression: hosts.expression, range: expression },
     callLocals: [...buildCallLocals(context), ...delegation.buildLocals(secrets)],
     ownLocals,
     logins: secrets.entries,
-    current: describeCurrentHosts({ circuit, hosts, locals: values.locals, isModule }),
+    current,
     resources,
     calls,
   };

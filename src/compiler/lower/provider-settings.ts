@@ -11,17 +11,23 @@ import type { Configuration } from "../model.ts";
 import type { CircuitCompileResult } from "./circuit.ts";
 import { buildAt } from "./syntax-builder.ts";
 
-/** Builds the provider's `circuit_logins`, `circuit_files` and `circuit_hosts` arguments, omitting the empty ones. */
+/** Builds the provider's arguments whose names start with `circuit_`, omitting the empty ones. */
 export function buildProviderSettings(
   circuits: readonly CircuitCompileResult[],
   declared: Pick<Configuration, "resources" | "modules">,
 ): readonly Attribute[] {
   const hosts = circuits.flatMap(({ current }) => current.addresses ?? []);
-  const isEveryResourceCovered =
-    hosts.length > 0 &&
-    hosts.length === circuits.length &&
+  const inventories = circuits.flatMap(({ current }) => current.inventory ?? []);
+  const hasOnlyCircuits =
     declared.resources.every(({ origin, type }) => origin !== undefined || !type.startsWith("conn3x_")) &&
     declared.modules.size === circuits.flatMap(({ calls }) => calls).length;
+  const withCoverage = (maps: readonly Expression[]) =>
+    hasOnlyCircuits && maps.length > 0 && maps.length === circuits.length
+      ? [...maps, buildAllCircuits(maps[0]!)]
+      : maps;
+  const forgetting = circuits.filter(
+    ({ circuit, current }) => circuit.forgetsRemovedHosts && current.inventory,
+  );
   return [
     ...buildMergedMap(
       "circuit_logins",
@@ -31,11 +37,22 @@ export function buildProviderSettings(
       "circuit_files",
       circuits.flatMap(({ current }) => current.files),
     ),
-    ...buildMergedMap(
-      "circuit_hosts",
-      isEveryResourceCovered ? [...hosts, buildAllCircuits(hosts[0]!)] : hosts,
-    ),
+    ...buildMergedMap("circuit_hosts", withCoverage(hosts)),
+    ...(forgetting.length === 0
+      ? []
+      : [
+          ...buildMergedMap("circuit_inventory", withCoverage(inventories)),
+          buildForgettingCircuits(forgetting),
+        ]),
   ];
+}
+
+function buildForgettingCircuits(circuits: readonly CircuitCompileResult[]): Attribute {
+  const build = buildAt(circuits[0]!.circuit.range);
+  return build.attribute(
+    "circuit_forgets",
+    build.tuple(circuits.map(({ circuit }) => build.string(circuit.name))),
+  );
 }
 
 function buildAllCircuits(origin: Expression): Expression {

@@ -27,6 +27,7 @@ import { buildLaterEdits } from "./later-edits.ts";
 import { buildManagedPaths, type CircuitWithHostFacts } from "./managed-paths.ts";
 import { buildMemberLogin } from "./member-login.ts";
 import { buildPackagePins, buildPackageRemovals } from "./package-removals.ts";
+import { buildDelegated, buildRemovalScopes } from "./removal-settings.ts";
 import { resolveBody, resolveExpression } from "./resolve-references.ts";
 import {
   type CircuitNameScope,
@@ -77,6 +78,8 @@ const misplacedAdvice = {
     'Use "exclude" instead. Conn3x sets this setting automatically to the list of packages that other steps pin.',
   later_edits:
     "Remove this setting. Conn3x sets it automatically to the later steps that edit the files of this step.",
+  delegated: 'Remove this setting. Conn3x sets it automatically if the step has "run_on".',
+  removal_scopes: 'Remove this setting. Conn3x sets it automatically if the circuit has "keep_on_removal".',
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
 };
@@ -157,6 +160,7 @@ function buildStepCondition(
 /**
  * Adds the arguments that are derived from other steps: either `managed` (the paths that `purge` and `recurse` must
  * skip), `removed_earlier` and `removed_later` (the packages that other steps remove), or `pinned_by_steps`.
+ * It also adds `removal_scopes`.
  */
 function withCrossStepArguments(
   body: HclBody,
@@ -169,7 +173,11 @@ function withCrossStepArguments(
     managed === undefined
       ? [buildPackageRemovals, buildPackagePins].flatMap((build) => build(step, scope, context.circuit))
       : [managed];
-  return found.reduce((result, attribute) => withAttribute(result, attribute), body);
+  const scopes = buildRemovalScopes(step, scope);
+  return [...found, ...(scopes ? [scopes] : [])].reduce(
+    (result, attribute) => withAttribute(result, attribute),
+    body,
+  );
 }
 
 /** Builds the `for_each` of a step's resource, with one element for each host or for each pair of host and key. */
@@ -346,7 +354,11 @@ function withLogin(
   context: StepCompileContext,
 ): HclBody {
   const login = buildMemberLogin(member, scope, context);
-  return login.kind === "block" ? { ...body, items: [...body.items, login] } : withAttribute(body, login);
+  const { runOn } = member;
+  const marked = runOn === undefined ? body : withAttribute(body, buildDelegated(runOn, scope));
+  return login.kind === "block"
+    ? { ...marked, items: [...marked.items, login] }
+    : withAttribute(marked, login);
 }
 
 const unsupportedOnRemoveError = (onRemove: Attribute, kind: ResourceTypeDeclaration): Diagnostic =>

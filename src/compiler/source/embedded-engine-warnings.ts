@@ -40,7 +40,13 @@ export const findSettingsIgnoredByExternalEngines = ({
   resources,
 }: Pick<Configuration, "circuits" | "resources">): readonly Diagnostic[] => [
   ...circuits.flatMap((circuit) =>
-    checkCircuit({ ...circuit, rollout: undefined, onHostGone: "fail", skipsUnreachable: false }),
+    checkCircuit({
+      ...circuit,
+      rollout: undefined,
+      onHostGone: "fail",
+      hidesHostsFromProvider: false,
+      skipsUnreachable: false,
+    }),
   ),
   ...circuits.flatMap(checkHostMoves),
   ...resources.flatMap(checkStep),
@@ -52,12 +58,14 @@ function checkCircuit({
   rollout,
   order,
   onHostGone,
+  hidesHostsFromProvider,
   skipsUnreachable,
 }: Circuit): readonly Diagnostic[] {
   const settings = [
     ...(rollout === undefined ? [] : ["rollout"]),
     ...(order === "host" ? ["order"] : []),
     ...(onHostGone === "forget" ? ["on_host_gone"] : []),
+    ...(hidesHostsFromProvider ? ["on_host_removed"] : []),
     ...(skipsUnreachable ? ["on_unreachable"] : []),
   ];
   // External engines always stop after a failure, so on_failure = "stop" needs no warning.

@@ -4,7 +4,7 @@ import { compareHostIds } from "../../host/login/index.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { applyResource } from "../apply/apply-resource.ts";
-import { getSshBlock, prependDiagnostics } from "../apply/apply-response.ts";
+import { deletedResponse, getSshBlock, prependDiagnostics } from "../apply/apply-response.ts";
 import { planResource } from "../plan/plan-resource.ts";
 import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
@@ -13,11 +13,14 @@ import type { PrivateData } from "../stored/private-data.ts";
 import { correctPrior } from "./correct-prior.ts";
 import { getCurrentLogin } from "./current-login.ts";
 import { findGoneHost, withGoneHostAdvice } from "./forget-gone-host.ts";
+import { isOnForgottenHost, warnAboutForgottenHost } from "./forget-removed-host.ts";
 
 /** Plans an instance against the machine that its configuration names. */
 export async function planInstance(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
   const response = await planOnConfiguredMachine(context, request);
-  if (context.engine !== "embedded") context.run.hostIds.record(request.type, response.planned);
+  if (context.engine === "embedded") return response;
+  context.run.hostIds.record(request.type, response.planned);
+  context.run.removalScopes.record(response.planned);
   return response;
 }
 
@@ -30,6 +33,18 @@ async function planOnConfiguredMachine(
   const login = original.login ?? getCurrentLogin(context, type, prior, priorPrivate);
   const request = login === undefined ? original : { ...original, login };
   if (isNull(config)) {
+    if (request.forgets) return planResource(context, request);
+    if (isOnForgottenHost(context, prior))
+      return prependDiagnostics(
+        warnAboutForgottenHost(context, prior),
+        await planResource(context, { ...abandon(context, request, "host_removed"), forgets: true }),
+      );
+    // When Conn3x runs the engine, it decides whether to keep the object once the plan is complete.
+    if (context.engine !== "embedded" && context.run.removalScopes.keeps(prior))
+      return planResource(context, {
+        ...(context.engine === "standalone" ? abandon(context, request, "keep_on_removal") : request),
+        forgets: true,
+      });
     if (context.run.hostIds.isReplaced(type, prior))
       return planResource(context, abandon(context, request, "host_replaced"));
     const warning = await findGoneHost(context, login ?? getSshBlock(prior));
@@ -61,6 +76,7 @@ async function planOnConfiguredMachine(
 export async function applyInstance(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {
   const { type, prior, planned, plannedPrivate } = request;
   if (isNull(prior) || context.engine === "embedded") return applyResource(context, request);
+  if (isNull(planned) && isOnForgottenHost(context, prior)) return deletedResponse(request);
   const { corrections } = context.run;
   const { refreshed, isMissing } = (corrections.size > 0 && corrections.get(toKey(type, prior))) || {};
   const login =

@@ -2,6 +2,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
+  createForgottenHostCheck,
   createGoneHostRules,
   type GoneHostRules,
   indexLoginFiles,
@@ -17,6 +18,8 @@ import type { ProviderSshSettings } from "../hosts/resolve-ssh-settings.ts";
 export interface ProviderSettings extends ProviderSshSettings {
   readonly loginFiles: LoginFiles;
   readonly goneHosts: GoneHostRules;
+  /** Checks whether the host of a stored `ssh` block was removed from a circuit with `on_host_removed = "forget"`. */
+  readonly isHostForgotten: (ssh: Value | undefined) => boolean;
   /** Whether an object that the refresh cannot read is an error instead of a warning. */
   readonly isRefreshStrict: boolean;
   /** The session for each `ssh` block. It is cached because a run uses each block several times. */
@@ -45,6 +48,10 @@ export function readProviderSettings(
     circuitLogins: fields?.get("circuit_logins"),
     loginFiles: indexLoginFiles(fields?.get("circuit_files")),
     goneHosts: createGoneHostRules(fields?.get("circuit_hosts"), forgotten),
+    isHostForgotten: createForgottenHostCheck(
+      fields?.get("circuit_inventory"),
+      fields?.get("circuit_forgets"),
+    ),
     isRefreshStrict: typeof strict === "boolean" ? strict : parseStrictRefresh(environment) === true,
     sessions: new WeakMap(),
   };

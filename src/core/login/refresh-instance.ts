@@ -10,12 +10,15 @@ import { readResource } from "../read/read-resource.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
 import { getCurrentLogin } from "./current-login.ts";
 import { willBeForgotten } from "./forget-gone-host.ts";
+import { isOnForgottenHost } from "./forget-removed-host.ts";
 import { toStrictRefreshError } from "./strict-refresh.ts";
 
 /** Refreshes one instance. If the caller has no login for it, the stored login is used with the current file paths. */
 export async function refreshInstance(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
   // The provider also reads objects that it is about to destroy, which is not part of the engine's refresh.
   context.run.hasRefreshed ||= !request.isEnding;
+  if (isOnForgottenHost(context, request.current))
+    return { state: request.current, private: request.private, diagnostics: [] };
   const response = await (request.login === undefined
     ? readWithStoredLogin(context, request)
     : readResource(context, request));

@@ -16,6 +16,8 @@ import { type DirectoryRecords, directoriesFromJson, directoriesToJson } from ".
 import { type EditedFileRecords, editedFilesFromJson, editedFilesToJson } from "./edited-file-records.ts";
 import type { MachineId } from "./machine-id.ts";
 
+const abandonReasons = ["host_gone", "host_removed", "host_replaced", "keep_on_removal"] as const;
+
 /**
  * The provider's private state for one instance. It records whether Conn3x created the object, and which values were
  * last applied.
@@ -45,7 +47,7 @@ export interface PrivateData {
   /** Whether the last refresh failed with the stored login. A plan then reads the object with a changed login. */
   readonly unread?: boolean;
   /** The reason why the planned destroy must not connect to the host. It is only set between a plan and its apply. */
-  readonly abandoned?: "host_gone" | "host_replaced";
+  readonly abandoned?: (typeof abandonReasons)[number];
   /**
    * The address and port used for the last refresh. Only set if the host's address has changed since the last apply.
    */
@@ -155,12 +157,13 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
 
 function decodeHostFields(json: JsonObject): Partial<PrivateData> {
   const { machine: id, host_key: hostKey, login_files: loginFiles, unread, abandoned } = json;
+  const abandonReason = abandonReasons.find((reason) => reason === abandoned);
   const machine = { ...(typeof id === "string" && { id }), ...(typeof hostKey === "string" && { hostKey }) };
   return {
     ...(Object.keys(machine).length > 0 && { machine }),
     ...(typeof loginFiles === "string" && { loginFiles }),
     ...(unread === true && { unread }),
-    ...((abandoned === "host_gone" || abandoned === "host_replaced") && { abandoned }),
+    ...(abandonReason !== undefined && { abandoned: abandonReason }),
   };
 }
 

@@ -32,7 +32,9 @@ export async function runPreflightCheck(
   instances: readonly PlannedInstance[],
   provider: Provider,
 ): Promise<readonly PreflightFailure[]> {
-  const changing = instances.filter(({ decision }) => decision.action !== "none");
+  const changing = instances.filter(
+    ({ decision }) => decision.action !== "none" && decision.keeps !== "host_removed",
+  );
   const window = createHostLimiter();
   const failures = await Promise.all(
     changing.map((instance) =>

@@ -4,7 +4,7 @@
  * https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 
-import { describeDataLoss } from "../../core/index.ts";
+import { describeDataLoss, describeWeakening } from "../../core/index.ts";
 import type { FileDiff } from "../../revision/file-diff.ts";
 import type { InstancePlanAction, Reason } from "../../revision/plan-decision.ts";
 import { listFileDiffs } from "../../revision/plan-decision.ts";
@@ -24,7 +24,7 @@ export const uiActionNames: Record<InstancePlanAction, string> = {
 export function getPlanActions({
   decision: { action, keeps, createFirst },
 }: PlannedChange): readonly string[] {
-  if (action === "delete" && keeps === "forgotten") return ["forget"];
+  if (action === "delete" && (keeps === "forgotten" || keeps === "host_removed")) return ["forget"];
   return action === "replace" && createFirst ? ["create", "delete"] : planActions[action];
 }
 
@@ -73,10 +73,12 @@ export const getUiReason = (change: PlannedChange): string | undefined =>
 /** Returns the Conn3x-specific JSON fields that explain why a change is planned and whether it loses data. */
 export function reasonData(change: PlannedChange) {
   const dataLoss = describeDataLoss(change);
+  const weakens = describeWeakening(change);
   const fileDiffs = listFileDiffs(change.decision).map(fileDiffData);
   return {
     ...decisionData(change),
     ...(dataLoss === undefined ? {} : { data_loss: dataLoss }),
+    ...(weakens.length === 0 ? {} : { weakens: [...weakens] }),
     ...(fileDiffs.length === 0 ? {} : { file_diffs: fileDiffs }),
   };
 }

@@ -17,7 +17,7 @@ import type { PlannedChange } from "../plan.ts";
  * - `adopted`: an existing object is adopted and is already up to date.
  * - `runs`: a command, a handler or another step without a readable object runs.
  * - `kept`: the instance is removed from the state, and its object stays on the host.
- * - `forgotten`: the instance is removed from the state, and has no object on the host.
+ * - `forgotten`: the instance is removed from the state, and has no object on the host or its whole host is forgotten.
  * - `recorded`: only the state changes.
  * - `left_out`: the `when` condition is false, or no step that changes the host notifies the handler.
  * - `none`: nothing changes.
@@ -77,7 +77,12 @@ function classifyProcedureStep({ decision, type, after, condition }: PlannedChan
  * never existed.
  */
 function classifyRemoval({ decision: { keeps, removesNothing }, role }: PlannedChange): ChangeEffect {
-  if (keeps === "no_object" || role === "handler" || (keeps === undefined && removesNothing))
+  if (
+    keeps === "no_object" ||
+    keeps === "host_removed" ||
+    role === "handler" ||
+    (keeps === undefined && removesNothing)
+  )
     return "forgotten";
   return keeps === undefined ? "removed" : "kept";
 }

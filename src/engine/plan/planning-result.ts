@@ -30,6 +30,7 @@ import type { PlannerWorkingState } from "./planning-state.ts";
 import { hideSensitiveFileDiffs } from "./sensitive-file-diffs.ts";
 import { sequenceFileDiffs } from "./sequenced-file-diffs.ts";
 import type { MovedInstancesByAddress } from "./stored/moved-blocks.ts";
+import { isLeftUntouched } from "./stored/plan-deletions.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./stored/refresh.ts";
 
 /** The result of planning: the plan that is shown to the user, and the internal data needed to apply it. */
@@ -117,7 +118,7 @@ export function assemblePlan(
   );
   for (const warning of retainedObjectWarnings(staying)) problems.report(warning);
   problems.reportAll(others.flatMap((one) => previousObjectWarning(one.subject.address, getKeptParts(one))));
-  const left = deletes.filter(({ decision: { keeps } }) => keeps === "host_gone" || keeps === "forgotten");
+  const left = deletes.filter(({ decision }) => isLeftUntouched(decision));
   const dependants = findDependantsOfReplaced(others);
   const deferredReads = reads.flatMap(({ instance, object }) =>
     object === undefined ? [instance.subject.address] : [],

@@ -12,7 +12,7 @@ import { getEndpoint } from "./endpoint.ts";
 import { parseEntryName } from "./login-secrets-map-key.ts";
 
 /**
- * The key of `circuit_hosts` that is present if every resource belongs to a circuit with `on_host_gone = "forget"`.
+ * The key of `circuit_hosts` and `circuit_inventory` that is present if every resource belongs to a listed circuit.
  * The setting then also covers instances that were last applied without it, and therefore have no `login`.
  */
 export const allCircuitsKey = "*";

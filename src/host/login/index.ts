@@ -79,3 +79,4 @@ export {
 } from "./login-files.ts";
 export { getHostIdentity } from "./endpoint.ts";
 export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.ts";
+export { createForgottenHostCheck } from "./forgotten-hosts.ts";

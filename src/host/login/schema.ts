@@ -285,7 +285,7 @@ export const sshBlock: BlockSchema = {
       optional: true,
       hostEffect: false,
       description:
-        "The key of the entry in the provider's `circuit_logins` that contains the secrets for this login, in the form `CIRCUIT/HOST` or `CIRCUIT/HOST/STEP`. It also identifies the host for `on_host_gone`. Conn3x sets it when it compiles a circuit.",
+        "The key of the entry in the provider's `circuit_logins` that contains the secrets for this login, in the form `CIRCUIT/HOST` or `CIRCUIT/HOST/STEP`. It also identifies the host for `on_host_gone` and `on_host_removed`. Conn3x sets it when it compiles a circuit.",
     }),
   },
   blocks: { bastion: bastionBlock },
@@ -314,6 +314,16 @@ export const providerBlock: BlockSchema = {
       optional: true,
       description:
         'The addresses of the current hosts of each circuit that sets `on_host_gone = "forget"`. Conn3x generates this map when it compiles circuits.',
+    }),
+    circuit_inventory: ofType(mapOf(mapOf(stringType)), {
+      optional: true,
+      description:
+        'The addresses of the current hosts of each circuit. Conn3x generates this map if a circuit sets `on_host_removed = "forget"`.',
+    }),
+    circuit_forgets: ofType(listOf(stringType), {
+      optional: true,
+      description:
+        'The names of the circuits that set `on_host_removed = "forget"`. Conn3x generates this list when it compiles circuits.',
     }),
     circuit_logins: ofType(mapOf(mapOf(stringType)), {
       optional: true,

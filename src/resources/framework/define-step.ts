@@ -394,7 +394,7 @@ function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { removal = {} }: StepDefinition<S, F, Q, A>,
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
-  const { keepsByDefault, asSettings, checkLeftovers, describe, dataLoss } = removal;
+  const { keepsByDefault, asSettings, checkLeftovers, describe, dataLoss, weakens } = removal;
   const { onDelete, onApply } = dataLoss ?? {};
   return {
     keepsByDefault: keepsByDefault,
@@ -407,6 +407,7 @@ function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       describe &&
       ((prior, facts, createdContainer) =>
         describe({ prior: requests.stored(prior), facts, createdContainer })),
+    weakens: weakens && ((prior) => weakens({ prior: requests.stored(prior) })),
     dataLoss: dataLoss && {
       location: dataLoss.location,
       ...(onDelete && { onRemoval: (prior) => onDelete({ prior: requests.stored(prior) }) }),

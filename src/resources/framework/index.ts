@@ -228,3 +228,9 @@ export {
 export { getDeliveredName } from "../../values/schema/file-roles.ts";
 export { claimUnitState, getUnitKey } from "./system/unit-claims.ts";
 export { hiddenContentReason } from "./paths/path-facts.ts";
+export {
+  describeLostConfiguration,
+  describeLostKernelParameters,
+  describeLostPrograms,
+  describeLostSshdSettings,
+} from "./system/protections.ts";

@@ -244,6 +244,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * and volumes.
    */
   readonly dataLoss?: DataLossDeclaration<F>;
+  /** Returns the ways in which deleting a stored object makes its host less secure. See `RemovalHooks.weakens`. */
+  readonly weakens?: (prior: PlainObject) => readonly string[];
   /**
    * Returns a content change for the plan to show as a diff, if the content is not stored in a setting. Returns
    * undefined if there is no change or it cannot be shown.

@@ -63,6 +63,18 @@ export function buildHostResourceSchema(
         description:
           "Whether the step has been applied on this host. It stays true if `when` later becomes false. It is null if `when` is not set.",
       }),
+      delegated: bool({
+        optional: true,
+        hostEffect: false,
+        description:
+          "Whether the step has `run_on`, so that it may act on another host than its own. Conn3x sets it when it compiles a circuit.",
+      }),
+      removal_scopes: stringList({
+        optional: true,
+        hostEffect: false,
+        description:
+          "The steps for which this instance shows that they are still configured, starting with its own step. Conn3x sets it when it compiles a circuit with `keep_on_removal`.",
+      }),
       ssh_settings: sshSettingsAttribute,
       id: string({ computed: true, description: "The identifier of the object on its host." }),
       revision: string({

@@ -496,6 +496,11 @@ export interface RemovalHooks<S, F, N extends string = never> {
   readonly forecast?: boolean;
   /** Declares when deleting the object loses data. Set it for objects such as databases and volumes. */
   readonly dataLoss?: DataLossHooks<S, F>;
+  /**
+   * Returns the ways in which deleting the object makes its host less secure, each as a sentence such as `Password
+   * logins may be accepted again.` Plans group them into one warning. A sentence must not contain a setting's value.
+   */
+  readonly weakens?: (request: { readonly prior: Stored<S> }) => readonly string[];
 }
 
 /** The hooks that convert an import ID into settings. */

@@ -55,6 +55,13 @@ export interface CircuitProps extends CommonCircuitBlockOptions {
    * for cleanup.
    */
   on_host_gone?: "fail" | "forget";
+  /** Whether to destroy the objects of a host that was removed from `hosts` (the default), or to leave the host untouched. */
+  on_host_removed?: "destroy" | "forget";
+  /**
+   * Whether objects stay on their host when their step, module or host is removed. Removing a `for_each` key still
+   * deletes its object. Defaults to false.
+   */
+  keep_on_removal?: Input<boolean>;
   /** Whether to fail (the default) or skip a host in `hosts` if it is unreachable. */
   on_unreachable?: "fail" | "skip";
   /**

@@ -26,6 +26,8 @@ export interface CircuitScenario {
   readonly drift: string;
   readonly upgrade: CallEdits;
   readonly upgraded: HostChecks;
+  /** Whether the circuit keeps its settings by default. `removed` then describes `keep_on_removal = false`. */
+  readonly keepsSettings?: boolean;
   readonly removed: HostChecks;
 }
 
@@ -161,6 +163,12 @@ export function defineUpgradeAndRemovalTests({ stories, configure, checkAll, pla
   });
 
   test("removing the circuits has the effect that their READMEs describe", async () => {
+    const hardening = Object.entries(stories).filter(([, { keepsSettings }]) => keepsSettings);
+    const edits = Object.entries(stories).map(([name, { upgrade, keepsSettings }]) => [
+      name,
+      { ...upgrade, ...(keepsSettings && { source: "keep_on_removal = false\nsource" }) },
+    ]);
+    if (hardening.length > 0) await configure(Object.fromEntries(edits)).apply();
     await configure({}, []).apply();
     await checkAll("removed");
   });

@@ -44,6 +44,7 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
     drift: "echo bob >>/etc/cron.allow",
     upgrade: { '"deploy"': '"alice"' },
     upgraded: { "runuser -u alice -- crontab -l": "no crontab for alice" },
+    keepsSettings: true,
     removed: { "runuser -l plain -c 'umask; crontab -l'": "0022\nno crontab for plain" },
   },
   accounts: {
@@ -64,6 +65,7 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
     drift: "nft flush ruleset",
     upgrade: { "80, ": "", "192.0.2.0/24": "198.51.100.0/24" },
     upgraded: { [connectFromOutside(80)]: /timed out/, [connectFromOutside(9100)]: "open" },
+    keepsSettings: true,
     removed: { [connectFromOutside(80)]: "open" },
   },
   sshd: {
@@ -78,6 +80,7 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
       "for user in alice deploy; do sshd -T -C user=$user | grep allowtcp; done":
         "allowtcpforwarding yes\nallowtcpforwarding no",
     },
+    keepsSettings: true,
     removed: { [login("root", "whoami", "alice")]: "root" },
   },
   kernel: {
@@ -91,6 +94,7 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
     drift: "sysctl -w net.core.somaxconn=128; echo linux >/boot/grub/grub.cfg",
     upgrade: { "8192": "2048", "=never": "=madvise" },
     upgraded: { "sysctl -n net.core.somaxconn; cat /boot/grub/grub.cfg": /^2048\n.*tty0 \w+=madvise quiet$/ },
+    keepsSettings: true,
     removed: { "grep -rE 'somaxconn|dccp|hugepage' /etc/sysctl.d /etc/modprobe.d /boot/grub": "" },
   },
   chrony: {
@@ -112,6 +116,7 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
     drift: "systemctl disable --now apt-daily-upgrade.timer",
     upgrade: { exclude: 'origins = ["origin=*"]\nexclude', canary: "web" },
     upgraded: { [calendar]: /OnCalendar=Tue /, [upgradedVersion]: "conn3x-lib\t2.0" },
+    keepsSettings: true,
     removed: { [calendar]: "", "apt-config dump | grep postgresql-": "" },
   },
 };

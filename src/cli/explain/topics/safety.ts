@@ -82,6 +82,19 @@ export const safety: ExplanationTopic = {
 }`),
     },
     {
+      codes: ["removal-weakens-host"],
+      title: "A removal makes a host less secure",
+      cause: [
+        "The plan removes a protection from a host, such as a firewall rule that blocks traffic, a restrictive sshd setting or automatic security updates. This happens if you remove the host, a step or a module, if a `when` condition becomes false, or if you run `conn3x destroy`.",
+      ],
+      fix: [
+        'If you removed a step and want to keep its setting, restore the step, apply it with `on_remove = "keep"`, and then remove it again.',
+        "If you removed a host that keeps running, add this setting to the circuit to leave the host as it is:",
+      ],
+      example: hcl('on_host_removed = "forget"'),
+      guide: "guides/decommission-hosts.md",
+    },
+    {
       codes: ["data-will-be-deleted"],
       title: "The plan deletes data",
       cause: [

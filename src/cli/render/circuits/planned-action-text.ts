@@ -102,6 +102,8 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
         ? `${be} removed from the state but left on the host (${kept})`
         : `${be} skipped because ${whenFalseReason}; the object stays on the host (${kept})`;
     case "forgotten":
+      if (decision.keeps === "host_removed")
+        return `${be} forgotten without connecting to the host (${kept})`;
       return isDelete
         ? withReason(`${be} removed from the state`, why)
         : withReason(`${be} skipped`, describeSkipReason(role));

@@ -37,7 +37,14 @@ import { isWithheldByImport, renderUnstoredDifferences } from "./write-only-and-
  * The meta-arguments and bookkeeping attributes that are left out of diffs, because they do not describe anything on
  * the host.
  */
-const metaSettings: ReadonlySet<string> = new Set(["ssh", "id", "drift", "triggers"]);
+const metaSettings: ReadonlySet<string> = new Set([
+  "delegated",
+  "removal_scopes",
+  "ssh",
+  "id",
+  "drift",
+  "triggers",
+]);
 
 /**
  * Returns the diff or content preview that the plan prints under a changed step.

@@ -15,7 +15,7 @@ import type { SessionPool } from "../../../host/ssh/index.ts";
 import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
 import { keepHeapSmallWhileWaiting } from "../../../platform/v8/flags.ts";
 import { hasSettingsBlock } from "../../state/backend/state-restrictions.ts";
-import { type AttachedProvider, attachProvider } from "../provider/attach.ts";
+import { type AttachedProvider, attachProvider, type ProviderAttachOptions } from "../provider/attach.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { readStateText } from "../state/external-state.ts";
 import type { ImportSshLookupInput } from "../state/import-ssh-settings.ts";
@@ -67,6 +67,8 @@ export interface EngineSessionCommandOptions {
   readonly reads: boolean;
   /** Returns the SSH connection settings to use for the refresh. Defaults to the settings stored in the state. */
   readonly logins?: RefreshSshResolverFactory;
+  /** See {@link ProviderAttachOptions.wrapProvider}. */
+  readonly wrapProvider?: ProviderAttachOptions["wrapProvider"];
   /**
    * Details that the provider recorded earlier, such as the reasons for the changes in a saved plan. New records are
    * added to it.
@@ -130,9 +132,17 @@ export async function openSession(
     const stored = setup.reads
       ? preloadStoredInstances(program, options).catch(() => [])
       : Promise.resolve([]);
-    const { logins, log, imports } = setup;
+    const { logins, log, imports, wrapProvider } = setup;
     const addresses = listProviderAddresses(configuration);
-    attached = await attachProvider(directory, { sessions, addresses, stored, logins, log, imports });
+    attached = await attachProvider(directory, {
+      sessions,
+      addresses,
+      stored,
+      logins,
+      log,
+      imports,
+      wrapProvider,
+    });
     const runner = createProgramRunner({
       program,
       configuration,

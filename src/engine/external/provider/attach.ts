@@ -66,6 +66,10 @@ export interface ProviderAttachOptions {
    * An existing record of provider calls to add to, such as the record from a saved plan. Defaults to an empty record.
    */
   readonly log?: ProviderSideChannel | undefined;
+  /** Wraps each provider before its reads are prefetched. It receives the instances in the state. */
+  readonly wrapProvider?:
+    | ((provider: Provider, stored: ProviderAttachOptions["stored"]) => Provider)
+    | undefined;
   /** Returns the objects to import and the SSH settings of their hosts. */
   readonly imports?: (() => ImportSshLookupInput) | undefined;
 }
@@ -78,7 +82,15 @@ export interface ProviderAttachOptions {
  */
 export async function attachProvider(
   directory: string,
-  { sessions, addresses, stored, logins, log = createProviderLog(), imports }: ProviderAttachOptions,
+  {
+    sessions,
+    addresses,
+    stored,
+    logins,
+    log = createProviderLog(),
+    imports,
+    wrapProvider = (provider) => provider,
+  }: ProviderAttachOptions,
 ): Promise<AttachedProvider> {
   let contactsHosts = true;
   const socket = await createSocketDirectory(directory);
@@ -111,7 +123,7 @@ export async function attachProvider(
       openProvider: async () =>
         contactsHosts
           ? withConfigureDiagnostics(
-              log.watch(withPrefetch(open(), stored, logins)),
+              log.watch(withPrefetch(wrapProvider(open(), stored), stored, logins)),
               await checkEmbeddedLock(process.env),
             )
           : createProvider({ sessions: createOfflineSessionPool() }),

@@ -37,6 +37,7 @@ import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { createImportSource, type ImportSshLookupInput } from "../state/import-ssh-settings.ts";
 import { createReadLoginResolver } from "../state/instance-ssh-settings.ts";
 import { handleGoneHosts } from "../state/removed-hosts.ts";
+import { keepRetainedObjects, withoutForgottenHosts } from "../state/retained-instances.ts";
 import { applyRollout } from "./apply-rollout.ts";
 import {
   convertEnginePlan,
@@ -60,9 +61,15 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
     // Errors in import blocks are discarded here because the engine reports them.
     return createImportSource(evaluateImportTargets(loaded, new DiagnosticCollector(), "passed"), loaded);
   };
+  const forgetsHosts = [...walkConfigurations(options.configuration)].some(({ configuration }) =>
+    configuration.circuits.some((circuit) => circuit.forgetsRemovedHosts),
+  );
   const { session, problems } = await openSession(options, {
     prepare: createPrepareStep(options),
-    reads: options.refresh,
+    reads: options.refresh || forgetsHosts,
+    wrapProvider: forgetsHosts
+      ? (provider, stored) => withoutForgottenHosts(provider, stored, known().loaded)
+      : undefined,
     logins: (stored) => createReadLoginResolver(known().loaded, options.mode === "destroy")(stored),
     imports,
   });
@@ -145,7 +152,7 @@ async function checkAndNarrowPlan(
     ...checkReplaceAddresses(options.replace ?? [], stored),
   ];
   if (hasErrors(refusals)) return { refusals };
-  const shared = keepSharedObjects({ ...fullPlan, changes }, log);
+  const shared = keepRetainedObjects(keepSharedObjects({ ...fullPlan, changes }, log), loaded, log);
   const { plan: whole, errors } = applyExternalForecasts(
     options.refresh ? handleGoneHosts(shared, loaded, log, (change) => isHostListed(loaded, change)) : shared,
     log,

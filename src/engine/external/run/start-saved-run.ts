@@ -11,6 +11,7 @@ import { keepSharedObjects } from "../plan/retain-shared-objects.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import { openSession } from "../program/engine-session.ts";
 import { createProviderLog } from "../provider/provider-side-channel.ts";
+import { keepRetainedObjects } from "../state/retained-instances.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,
@@ -51,7 +52,8 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     const saved = await withConfiguredDrift(convertEnginePlan(json, known, log, loaded), loaded);
     // Encrypted plans and plans from plain `tofu plan` have no Conn3x metadata. For them, work out again which objects
     // must not be deleted because another instance still manages them.
-    const kept = facts === undefined ? keepSharedObjects(saved, log) : saved;
+    const kept =
+      facts === undefined ? keepRetainedObjects(keepSharedObjects(saved, log), loaded, log) : saved;
     const { plan } = applyExternalForecasts(kept, log, loaded);
     return createSinglePassRun(session, options, path, plan, loaded);
   });

@@ -2,7 +2,7 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { KeepOnHostReason, Reason } from "../../../revision/plan-decision.ts";
+import type { Decision, KeepOnHostReason, Reason } from "../../../revision/plan-decision.ts";
 import { isNull } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -15,6 +15,7 @@ import { planDelete } from "./plan-instance-deletion.ts";
 import type { RefreshedInstance } from "./refresh.ts";
 import { instanceRemovalReason, isHostListed, resourceRemovalReason } from "./removal-reason.ts";
 import { collectRemovedBlocks, type DeclaredRemovedBlock, matchesRemovedBlock } from "./removed-blocks.ts";
+import { findRetainedInstances, overridesDecision } from "./retained-instances.ts";
 
 /**
  * Plans the deletion of objects that are no longer needed, including deposed objects. Objects that options such as
@@ -40,17 +41,24 @@ export async function planDeletes(
     if (exists && planning.selection.includes(instance.resource, instance.subject)) toDelete.push(instance);
   }
   const removed = collectRemovedBlocks(loaded.configuration);
+  const reasons = new Map(toDelete.map((instance) => [instance, deleteReason(planning, instance, mode)]));
+  const retained = findRetainedDeletions(planning, reasons);
   const deletes = await Promise.all(
-    toDelete.map((instance) =>
-      planDelete(
+    toDelete.map(async (instance) => {
+      const keeps = retained.get(instance);
+      const deletion = await planDelete(
         instance,
         loaded.resources.get(instance.resource),
-        deleteReason(planning, instance, mode),
+        reasons.get(instance)!,
         provider,
         problems,
-        removed.some((block) => !block.destroy && matchesRemovedBlock(block, instance)),
-      ),
-    ),
+        keeps !== undefined ||
+          removed.some((block) => !block.destroy && matchesRemovedBlock(block, instance)),
+      );
+      return deletion && keeps && overridesDecision(keeps, deletion.decision)
+        ? withKeptObject(deletion, keeps)
+        : deletion;
+    }),
   );
   const planned = deletes
     .filter((instance) => instance !== undefined)
@@ -58,6 +66,25 @@ export async function planDeletes(
   return sortForDestroy(
     planned.map((instance) => forgetIfRequested(planning, removed, instance, problems)),
     loaded,
+  );
+}
+
+function findRetainedDeletions(
+  { loaded, refreshed, planned }: PlannerWorkingState,
+  reasons: ReadonlyMap<RefreshedInstance, Reason>,
+) {
+  if (reasons.size === 0) return new Map<RefreshedInstance, never>();
+  const stored = [...refreshed.values()].flatMap((instances) => [...instances.values()]);
+  return findRetainedInstances(
+    loaded,
+    [...new Set([...stored, ...reasons.keys()])],
+    (one) => ({
+      subject: one.subject,
+      object: one.before,
+      isConfigured: !reasons.has(one),
+      reason: reasons.get(one),
+    }),
+    [...planned.values()].flat().map(({ subject, planned: object }) => ({ subject, object })),
   );
 }
 
@@ -97,12 +124,16 @@ function forgetIfRequested(
   const { loaded } = planning;
   const block = removed.find((one) => matchesRemovedBlock(one, instance));
   if (block !== undefined) return block.destroy ? instance : withKeptObject(instance, "forgotten");
-  if (instance.decision.keeps === "host_gone") return instance;
+  if (isLeftUntouched(instance.decision)) return instance;
   if (!planning.refresh || !isOnGoneHost(instance) || isHostListed(loaded, instance.subject)) return instance;
   const forgets = instance.existing?.isHostUnreachable === true && forgetsGoneHosts(loaded, instance.subject);
   problems.report(goneHostWarning(instance.subject, forgets));
   return forgets ? withKeptObject(instance, "host_gone") : instance;
 }
+
+/** Checks whether the engine removes an instance from the state itself, so that the provider cannot connect to its host. */
+export const isLeftUntouched = ({ keeps }: Pick<Decision, "keeps">): boolean =>
+  keeps === "host_gone" || keeps === "host_removed" || keeps === "keep_on_removal" || keeps === "forgotten";
 
 const withKeptObject = (instance: PlannedInstance, keeps: KeepOnHostReason): PlannedInstance => ({
   ...instance,

@@ -37,6 +37,7 @@ import { createValueInterner, internLogin, loginKey, type ValueInterner } from "
 import type { SshSettingsLookup } from "../ssh-settings-lookup.ts";
 import { previousEndpoint } from "./host-address-changes.ts";
 import type { ImportTargetsByAddress } from "./imports.ts";
+import { findForgottenInstances } from "./retained-instances.ts";
 
 /** A stored instance together with the result of reading it from its host. */
 export interface RefreshedInstance {
@@ -145,7 +146,7 @@ async function refreshEach(
   problems: DiagnosticCollector,
 ): Promise<readonly RefreshedInstance[]> {
   const { window = createHostLimiter(), share = createValueInterner() } = options;
-  const reads: Promise<RefreshedInstance | undefined>[] = [];
+  const instances: RefreshedInstance[] = [];
   for (const [address, resource] of options.resources) {
     const type = options.loaded.types.get(resource.type);
     if (type === undefined) {
@@ -154,14 +155,25 @@ async function refreshEach(
     }
     for (const stored of objectsOf(resource)) {
       const unread = loadStoredInstance(options, address, type, stored, share, problems);
-      if (unread === undefined) continue;
-      reads.push(
-        unread.importing !== undefined || options.reads(address, unread.subject)
-          ? window.run(unread.subject.host, () => readInstance(options, unread, problems))
-          : Promise.resolve(unread),
-      );
+      if (unread !== undefined) instances.push(unread);
     }
   }
+  const forgotten = findForgottenInstances(
+    options.loaded,
+    instances,
+    ({ subject, object, resource, key }) => ({
+      subject,
+      object,
+      isConfigured: options.logins.forInstance(resource, key) !== undefined,
+    }),
+  );
+  const reads = instances.map((unread) => {
+    // A forgotten host is skipped on purpose, so the plan must not report it as unread.
+    if (forgotten.has(unread)) return { ...unread, unread: false };
+    return unread.importing !== undefined || options.reads(unread.resource, unread.subject)
+      ? window.run(unread.subject.host, () => readInstance(options, unread, problems))
+      : unread;
+  });
   return (await Promise.all(reads)).filter((instance) => instance !== undefined);
 }
 

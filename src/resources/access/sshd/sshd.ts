@@ -9,6 +9,7 @@ import {
   type CheckRequest,
   type Diagnostic,
   defineStep,
+  describeLostSshdSettings,
   errorAt,
   excerpt,
   listUserGroups,
@@ -98,7 +99,10 @@ export const sshdKind = defineStep({
   },
   apply: ({ desired, facts }) => applyDropIn(desired, facts),
   delete: ({ prior, facts }) => applyDropIn({ ...prior, settings: {} }, facts),
-  removal: { asSettings: () => ({ settings: {} }) },
+  removal: {
+    asSettings: () => ({ settings: {} }),
+    weakens: ({ prior }) => describeLostSshdSettings(Object.entries(prior.settings ?? {})),
+  },
   import: nameImport,
 });
 

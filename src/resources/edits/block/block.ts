@@ -15,6 +15,7 @@ import {
   checkPresence,
   type Diagnostic,
   defineStep,
+  describeLostConfiguration,
   errorDiagnostic,
   filePartHooks,
   splitImportId,
@@ -51,6 +52,7 @@ export const blockKind = defineStep({
       if (diff.hasEffectiveChange("marker")) diff.forceReplace("marker");
     },
   },
+  removal: { weakens: ({ prior }) => describeLostConfiguration(prior.path, prior.content) },
   import: {
     format: "PATH:NAME",
     parse({ id }) {

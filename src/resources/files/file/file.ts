@@ -18,6 +18,7 @@ import {
   definiteValue,
   deleteWholeFile,
   describeLaterEdits,
+  describeLostConfiguration,
   describeNonFile,
   describePathConflict,
   describeWholeFileRemoval,
@@ -85,6 +86,7 @@ export const fileKind = defineStep({
   removal: {
     checkLeftovers: ({ prior }) => checkUnitsLeftRunning(prior.path),
     describe: describeWholeFileRemoval,
+    weakens: ({ prior }) => describeLostConfiguration(prior.path, prior.content),
   },
   import: pathImport,
   delivery: {

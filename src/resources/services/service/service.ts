@@ -11,6 +11,7 @@ import {
   at,
   claimUnitState,
   defineStep,
+  describeLostPrograms,
   errorDiagnostic,
   getUnitKey,
   nameImport,
@@ -101,7 +102,11 @@ export const serviceKind = defineStep({
     const name = isAlias(prior.name, facts) ? facts.id! : prior.name;
     return facts.exists ? changeService({ name, ...stoppedState }, facts) : [];
   },
-  removal: { keepsByDefault: true, asSettings: settingsForRemoval },
+  removal: {
+    keepsByDefault: true,
+    asSettings: settingsForRemoval,
+    weakens: ({ prior }) => (prior.running === false ? [] : describeLostPrograms([prior.name])),
+  },
   import: nameImport,
   execution: {
     started: ({ settings, before, after, prior }) => detectServiceStart(settings, before, after, prior),

@@ -15,6 +15,7 @@ import {
   type Diagnostic,
   defineStep,
   definiteValue,
+  describeLostPrograms,
   didYouMean,
   errorDiagnostic,
   type ModifyRequest,
@@ -130,7 +131,12 @@ export const packageKind = defineStep({
   },
   apply: ({ desired, facts, prior, removals }) => changePackages(desired, facts, prior, removals),
   delete: deletePackages,
-  removal: { keepsByDefault: true, asSettings: ({ prior }) => (isRemoval(prior) ? {} : deletedSettings) },
+  removal: {
+    keepsByDefault: true,
+    asSettings: ({ prior }) => (isRemoval(prior) ? {} : deletedSettings),
+    weakens: ({ prior }) =>
+      isRemoval(prior) ? [] : describeLostPrograms(prior.name === null ? (prior.names ?? []) : [prior.name]),
+  },
   import: nameImport,
   display: {
     hidden: ["removed_earlier"],

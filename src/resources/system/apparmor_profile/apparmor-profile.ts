@@ -99,6 +99,12 @@ export const apparmorProfileKind = defineStep({
   plan: { modify: ({ diff }) => diff.setNew("replaced", null) },
   apply: configureProfile,
   delete: ({ prior, facts }) => removeProfile(prior, facts),
+  removal: {
+    weakens: ({ prior }) =>
+      prior.mode === "enforce" && prior.content !== null
+        ? ["An AppArmor profile no longer confines its program."]
+        : [],
+  },
   import: nameImport,
 });
 

@@ -112,6 +112,10 @@ export const kernelModuleKind = defineStep({
     ...removeText(facts.load, systemFile(loadFile(name))),
     ...removeText(facts.options, systemFile(optionsFile(name))),
   ],
+  removal: {
+    weakens: ({ prior }) =>
+      prior.state === "blocked" ? ["A blocked kernel module can be loaded again."] : [],
+  },
   import: nameImport,
 });
 

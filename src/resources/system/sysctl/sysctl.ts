@@ -18,6 +18,7 @@ import {
   type DeleteRequest,
   type Desired,
   defineStep,
+  describeLostKernelParameters,
   driftedValues,
   errorAt,
   ignored,
@@ -91,6 +92,7 @@ export const sysctlKind = defineStep({
   },
   apply: setParameter,
   delete: removeLine,
+  removal: { weakens: ({ prior }) => describeLostKernelParameters([[prior.name, prior.value]]) },
   import: {
     format: "NAME or NAME:FILE",
     parse({ id }) {

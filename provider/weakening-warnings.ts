@@ -1,0 +1,26 @@
+/** @module Warns under plain OpenTofu and Terraform when a planned removal makes a host less secure. */
+import { describeWeakening, type PlannedObjectChange } from "../src/core/index.ts";
+import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
+import { formatEndpoint, getEndpoint } from "../src/host/login/index.ts";
+import { getPath } from "../src/values/nested-values.ts";
+import { at } from "../src/values/path.ts";
+
+/**
+ * Creates a check that reports each lost protection once per host. The provider cannot group the warnings, because it
+ * does not know which change is the last. The summaries differ, because engines collapse warnings with equal summaries.
+ */
+export function createWeakeningCheck(): (change: PlannedObjectChange) => readonly Diagnostic[] {
+  const reported = new Set<string>();
+  return (change) =>
+    describeWeakening(change).flatMap((effect) => {
+      const endpoint = getEndpoint(getPath(change.before, at("ssh")));
+      const summary = `Removal weakens ${endpoint === undefined ? "a host" : formatEndpoint(endpoint)}: ${effect}`;
+      if (reported.has(summary)) return [];
+      reported.add(summary);
+      return warningDiagnostic(
+        "removal-weakens-host",
+        summary,
+        'If you removed the host and it keeps running, set on_host_removed = "forget" in the circuit. If you removed a step, restore it, apply it with on_remove = "keep", and then remove it again.',
+      );
+    });
+}

@@ -1,0 +1,104 @@
+/**
+ * @module Selects the instances that `on_host_removed = "forget"` and `keep_on_removal` remove from the state without
+ * destroying their objects, for plans from both the embedded engine and OpenTofu.
+ */
+
+import { isDelegated, RemovalScopes } from "../../../core/index.ts";
+import { getEndpoint } from "../../../host/login/index.ts";
+import type { Decision, Reason } from "../../../revision/plan-decision.ts";
+import { getPath } from "../../../values/nested-values.ts";
+import { at } from "../../../values/path.ts";
+import type { Value } from "../../../values/value.ts";
+import { getInventory } from "../../evaluate/hosts/inventory.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
+
+type CircuitHost = Pick<InstanceIdentity, "circuit" | "host">;
+
+/** An instance in the state. */
+export interface StoredInstance {
+  readonly subject: CircuitHost;
+  /** The stored object, without marks. */
+  readonly object: Value;
+  /** Whether the configuration still has the instance. */
+  readonly isConfigured: boolean;
+  /** The reason for its deletion. It is undefined before planning. */
+  readonly reason?: Reason | undefined;
+}
+
+/** Checks whether any circuit sets `on_host_removed = "forget"`. */
+const forgetsRemovedHosts = ({ circuits }: LoadedConfiguration): boolean =>
+  [...circuits.values()].some(({ circuit }) => circuit.forgetsRemovedHosts);
+
+/**
+ * Finds the instances that would connect to a host which was removed from a circuit with `on_host_removed = "forget"`.
+ * A step with `run_on` is only included if it acts on such a host, whichever host it belongs to.
+ */
+export function findForgottenInstances<T>(
+  loaded: LoadedConfiguration,
+  instances: readonly T[],
+  describe: (instance: T) => StoredInstance,
+): ReadonlySet<T> {
+  if (!forgetsRemovedHosts(loaded)) return new Set();
+  const all = instances.map((instance) => ({ instance, ...describe(instance) }));
+  // If `hosts` depends on a resource, only the plan shows which hosts were removed.
+  const removedByPlan = new Set(
+    all.filter(({ reason }) => reason?.kind === "host_removed").map(({ subject }) => toKey(subject)),
+  );
+  const isForgottenHost = ({ circuit, host }: CircuitHost): boolean => {
+    if (circuit === undefined || host === undefined) return false;
+    if (!loaded.circuits.get(circuit)?.circuit.forgetsRemovedHosts) return false;
+    const listed = getInventory(loaded).circuits.get(circuit);
+    return listed === undefined ? removedByPlan.has(toKey({ circuit, host })) : !listed.has(host);
+  };
+  const endpointOf = ({ object }: StoredInstance) => getEndpoint(getPath(object, at("ssh")));
+  const own = all.filter(({ object }) => !isDelegated(object));
+  const forgotten = own.filter(({ subject }) => isForgottenHost(subject));
+  // A machine stays in use if another circuit or another host name still manages it.
+  const endpoints = new Set(forgotten.map(endpointOf));
+  for (const one of own) if (one.isConfigured) endpoints.delete(endpointOf(one));
+  const delegated = all.filter(
+    (one) => isDelegated(one.object) && !one.isConfigured && endpoints.has(endpointOf(one)),
+  );
+  return new Set([...forgotten, ...delegated].map(({ instance }) => instance));
+}
+
+/**
+ * Finds the deletions that must leave their objects on the host, each with the responsible setting.
+ *
+ * @param instances the stored instances. Those with a `reason` are deleted.
+ * @param planned the instances that remain after the apply, with their planned objects
+ */
+export function findRetainedInstances<T>(
+  loaded: LoadedConfiguration,
+  instances: readonly T[],
+  describe: (instance: T) => StoredInstance,
+  planned: Iterable<Pick<StoredInstance, "subject" | "object">>,
+): ReadonlyMap<T, "host_removed" | "keep_on_removal"> {
+  const forgotten = findForgottenInstances(loaded, instances, describe);
+  const scopes = new Map<string | undefined, RemovalScopes>();
+  const getScopes = ({ circuit }: CircuitHost): RemovalScopes =>
+    scopes.get(circuit) ?? scopes.set(circuit, new RemovalScopes()).get(circuit)!;
+  for (const { subject, object } of planned) getScopes(subject).record(object);
+  const retained = new Map<T, "host_removed" | "keep_on_removal">();
+  for (const instance of instances) {
+    const { subject, object, reason } = describe(instance);
+    if (reason === undefined) continue;
+    if (forgotten.has(instance)) retained.set(instance, "host_removed");
+    // A partial run may not plan the step that lists the scope, so the reason is checked as well.
+    else if (reason.kind !== "deposed" && !reason.keyRemoved && getScopes(subject).keeps(object))
+      retained.set(instance, "keep_on_removal");
+  }
+  return retained;
+}
+
+const toKey = ({ circuit, host }: CircuitHost): string => `${circuit} ${host}`;
+
+/**
+ * Checks whether a result of {@link findRetainedInstances} replaces the provider's decision. `keep_on_removal` only
+ * concerns objects that would be deleted, and does not suppress actions that run on deletion.
+ */
+export const overridesDecision = (
+  setting: "host_removed" | "keep_on_removal",
+  { keeps }: Decision,
+): boolean => setting === "host_removed" || keeps === undefined;

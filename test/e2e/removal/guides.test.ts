@@ -1,0 +1,55 @@
+/** Runs the guides for decommissioning hosts and for ordered entries, and checks their results on the hosts. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeEach, expect, onTestFinished, test } from "vitest";
+import { followPage } from "../../integration/cli/follow-page.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createLabProject } from "../circuits/lab-project.ts";
+
+describeLab("guides", { timeout: 600_000, tags: ["exhaustive"] }, () => {
+  const lab = labHosts(3);
+  beforeEach(() => Promise.all(lab.hosts.map((host) => host.reset())).then(() => undefined));
+
+  /** Runs a page, in which the given addresses stand for the lab's hosts. */
+  async function follow(page: string, addresses: readonly string[]) {
+    const directory = mkdtempSync(join(tmpdir(), "conn3x-guides-"));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const project = createLabProject(directory, lab.lab);
+    const ours = (text: string) =>
+      text.replace(/(?<=")[\d.]+(?=")/g, (one) => lab.hosts[addresses.indexOf(one)]?.address ?? one);
+    await followPage(`guides/${page}`, { directory, ours, run: (args) => project.run(0, ...args) });
+    return project;
+  }
+
+  test("decommissioning empties a removed host and leaves a forgotten host untouched", async () => {
+    const [balancer, forgotten, removed] = lab.hosts;
+    for (const host of [forgotten, removed])
+      await host.must("apt-get install -y --no-install-recommends nftables");
+    await follow("decommission-hosts.md", ["10.0.1.2", "10.0.1.5", "10.0.1.6"]);
+    expect(await removed.must("nft list ruleset")).toBe("");
+    expect(await forgotten.must("nft list ruleset")).toContain("tcp dport 9100 drop");
+    await balancer.must("! grep -s web /etc/shop-members");
+  });
+
+  test("PostgreSQL reads the entries of a block in the order of the list, also after edits and drift", async () => {
+    const [host] = lab.hosts;
+    await host.must(
+      "apt-get install -y --no-install-recommends nftables postgresql && systemctl start postgresql@15-main",
+    );
+    const listUsers = () =>
+      host.must(
+        `cd /; runuser -u postgres -- psql -XAtc "select user_name[1] from pg_hba_file_rules order by line_number limit 3" | xargs`,
+      );
+    const project = await follow("keep-entries-in-order.md", ["10.0.2.5"]);
+    expect(await listUsers()).toBe("intruder all postgres\n");
+    const text = project.read("main.circuit.hcl");
+    project.write("main.circuit.hcl", text.replace('reject",', 'reject",\n"host shop backup all trust",'));
+    await project.apply();
+    expect(await listUsers()).toBe("intruder backup all\n");
+    await host.must("sed -i '/intruder/{h;d};/shop all/G' /etc/postgresql/15/main/pg_hba.conf");
+    expect(await listUsers()).toBe("backup all intruder\n");
+    await project.apply();
+    expect(await listUsers()).toBe("intruder backup all\n");
+  });
+});
