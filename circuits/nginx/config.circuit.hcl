@@ -106,6 +106,11 @@ http {
       return 404;
     }
 %{endif~}
+%{for location in site.ordered_locations~}
+    location ${location.match} {
+      ${indent(6, trimspace(location.directives))}
+    }
+%{endfor~}
 %{for match, directives in merge(site.locations, site.proxy == null ? {} : { "/" = "proxy_pass ${site.proxy};" })~}
     location ${match} {
       ${indent(6, trimspace(directives))}

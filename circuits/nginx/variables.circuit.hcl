@@ -9,6 +9,10 @@ variable "sites" {
     headers       = optional(map(string), {})
     locations     = optional(map(string), {}) # directives for each location: { "= /health" = "return 204;" }
     directives    = optional(list(string), [])
+
+    # nginx uses the first regular expression that matches, and a map has no order.
+    ordered_locations = optional(list(object({ match = string, directives = string })), [])
+
     tls = optional(object({
       certificate  = string # paths on the host
       key          = string

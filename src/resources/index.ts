@@ -70,6 +70,7 @@ import { sshdKind } from "./access/sshd/sshd.ts";
 import { sshConfigOptionKind } from "./access/ssh_config_option/ssh-config-option.ts";
 import { knownHostKind } from "./access/known_host/known-host.ts";
 import { firewallRuleKind } from "./access/firewall_rule/firewall-rule.ts";
+import { firewallRulesKind } from "./access/firewall_rules/firewall-rules.ts";
 import { aclKind } from "./access/acl/acl.ts";
 import { permissionsKind } from "./files/permissions/permissions.ts";
 import { capabilitiesKind } from "./access/capabilities/capabilities.ts";
@@ -158,6 +159,7 @@ const registered = new Map<string, Kind>(
     sshConfigOptionKind,
     knownHostKind,
     firewallRuleKind,
+    firewallRulesKind,
     aclKind,
     capabilitiesKind,
     certificateKind,
@@ -224,7 +226,14 @@ export function removeKind(type: string): void {
 
 // Exported individually because the provider, the compiler and the analyzers have special handling for these resource
 // types.
-export { findEffectiveRule, type FirewallRule, ruleFromSettings } from "./access/firewall_rule/rule.ts";
+export {
+  findEffectiveRule,
+  type FirewallRule,
+  parseRule as parseFirewallRule,
+  ruleFromSettings,
+  rulesOverlap,
+  withPositions,
+} from "./access/firewall_rule/rule.ts";
 export { factsData, templateStep };
 
 // The core applies these guards to the steps of every kind.

@@ -1,4 +1,5 @@
 /** @module Defines the built-in analyzers and their rules. */
+
 import { describeErrorLocation } from "../../diagnostics/internal-error.ts";
 import { type LoadedAnalyzer, runRules } from "../loaded-analyzer.ts";
 import { cronWithoutMailto } from "../rules/cron-without-mailto.ts";
@@ -14,6 +15,7 @@ import { pipeToShell } from "../rules/pipe-to-shell.ts";
 import { plainSecret } from "../rules/plain-secret.ts";
 import type { BuiltInRule } from "../rules/rule.ts";
 import { unguardedCommand } from "../rules/unguarded-command.ts";
+import { unorderedLoop } from "../rules/unordered-loop.ts";
 import { unpinnedPackage } from "../rules/unpinned-package.ts";
 import { worldWritable } from "../rules/world-writable.ts";
 import { checkFields } from "./validation.ts";
@@ -22,7 +24,15 @@ export const builtInAnalyzers: ReadonlyMap<string, readonly BuiltInRule[]> = new
   ["security", [plainSecret, worldWritable, openSudoers, pipeToShell, hostKeyCheckingOff, keyOptionsPrefix]],
   [
     "reliability",
-    [missingHandler, unguardedCommand, unpinnedPackage, foreignFile, firewallShutsSsh, cronWithoutMailto],
+    [
+      missingHandler,
+      unguardedCommand,
+      unpinnedPackage,
+      foreignFile,
+      firewallShutsSsh,
+      cronWithoutMailto,
+      unorderedLoop,
+    ],
   ],
   ["rollout", [databaseRestart, fleetShare]],
 ]);

@@ -1,11 +1,17 @@
 /** @module The `firewall-shuts-ssh` rule reports firewall rules that would block SSH access. */
-import { type FirewallRule, findEffectiveRule, ruleFromSettings } from "../../resources/index.ts";
+
+import {
+  type FirewallRule,
+  findEffectiveRule,
+  parseFirewallRule,
+  withPositions,
+} from "../../resources/index.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange } from "../analyzer.ts";
-import { getLogin, getStringSetting, groupByMachine, isPresentResource, isSet } from "./instance-helpers.ts";
+import { asPlainString } from "../input/redact.ts";
+import { getLogin, groupByMachine, isPresentResource, readFirewallRule } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
-const ruleSettings = ["port", "protocol", "source", "action"];
 const denyRest = exampleStep("rest", "firewall_rule", { action: '"deny"' });
 
 export const firewallShutsSsh: BuiltInRule = {
@@ -13,7 +19,7 @@ export const firewallShutsSsh: BuiltInRule = {
   description: "Firewall rules would block SSH",
   severity: "error",
   help:
-    "This check reports a host whose `firewall_rule` steps would block SSH connections from all source addresses. The port is taken from the host's `sshd` step, or from the login settings if the host has no such step. " +
+    "This check reports a host whose `firewall_rule` and `firewall_rules` steps would block SSH connections from all source addresses. The port is taken from the host's `sshd` step, or from the login settings if the host has no such step. " +
     "Applying these steps would fail and trigger a rollback. Suppress the finding with `allow_findings` if an unmanaged firewall rule keeps the port open, " +
     "or if the login port is forwarded to a different port.",
   example: {
@@ -23,25 +29,36 @@ export const firewallShutsSsh: BuiltInRule = {
   *analyze(snapshot) {
     for (const resources of groupByMachine(snapshot)) {
       const steps = resources.filter((resource) => isPresentResource(resource, "firewall_rule"));
-      if (steps.length === 0 || !steps.every(isKnown)) continue;
-      const rules = steps.map((step) =>
-        ruleFromSettings(
-          Object.fromEntries(ruleSettings.map((name) => [name, getStringSetting(step, name) ?? null])),
-        ),
-      );
+      const lists = resources.filter((resource) => isPresentResource(resource, "firewall_rules"));
+      if (steps.length + lists.length === 0 || !steps.every(readFirewallRule) || !lists.every(readList))
+        continue;
+      const owners = new Map([
+        ...steps.map((step) => [readFirewallRule(step)!, step] as const),
+        ...lists.flatMap((list) => readList(list)!.map((rule) => [rule, list] as const)),
+      ]);
+      const rules = [...owners.keys()];
       const ports = getSshPorts(resources, snapshot.conn3x.ssh);
       const refusing = ports.map((port) =>
         Number.isInteger(port) ? findBlockingRule(rules, port) : undefined,
       );
       if (refusing.includes(undefined)) continue;
       const message = `This step blocks SSH port ${ports.join(" or ")}, and no other step allows it. Allow the port in an earlier step.`;
-      yield { address: steps[rules.indexOf(refusing[0]!)]!.address, path: ["action"], message };
+      const [rule] = refusing;
+      yield {
+        address: owners.get(rule!)!.address,
+        path: [rule!.position === undefined ? "action" : "rules"],
+        message,
+      };
     }
   },
 };
 
-const isKnown = (step: ResourceChange): boolean =>
-  ruleSettings.every((name) => !isSet(step, name) || getStringSetting(step, name) !== undefined);
+/** Returns the rules of a `firewall_rules` step, or undefined if one of them is unknown or sensitive. */
+function readList({ change }: ResourceChange): readonly FirewallRule[] | undefined {
+  const rules = change.after?.rules;
+  const texts = Array.isArray(rules) ? rules.map(asPlainString) : [undefined];
+  return texts.every((text) => text !== undefined) ? withPositions(texts.map(parseFirewallRule)) : undefined;
+}
 
 /**
  * Returns the ports that sshd listens on, falling back to the port in the SSH connection settings. A port that is

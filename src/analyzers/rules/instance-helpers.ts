@@ -1,4 +1,5 @@
 /** @module Helpers that the built-in rules use to inspect resource instances. */
+import { type FirewallRule, ruleFromSettings } from "../../resources/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange, Snapshot } from "../analyzer.ts";
@@ -78,3 +79,12 @@ export const fileKinds = [
 
 /** Returns the service name of a systemd unit, such as `postgresql` for `postgresql@16-main.service`. */
 export const getServiceName = (unit: string): string => unit.replace(/(?:@.*)?\.service$|@.*/, "");
+
+/** Returns the rule of a `firewall_rule` step, or undefined if one of its settings is unknown or sensitive. */
+export function readFirewallRule(step: ResourceChange): FirewallRule | undefined {
+  const names = ["port", "protocol", "source", "action"].filter((name) => isSet(step, name));
+  const settings = names.map((name) => [name, getStringSetting(step, name)] as const);
+  return settings.every(([, value]) => value !== undefined)
+    ? ruleFromSettings(Object.fromEntries(settings))
+    : undefined;
+}

@@ -27,6 +27,21 @@ const firewall = (...rules: string[]) =>
 const cron = (more: string) => step("cron", `name = "a";;schedule = "@daily";;command = "a";;${more}`);
 const command = (more: string) => step("command", `run = "a";;${more}`);
 const authorizedKey = (key: string) => step("authorized_key", `user = "a";;key = ${JSON.stringify(key)}`);
+const loop = (kind: string, settings: string, ...values: string[]) =>
+  step(kind, settings, `for_each = toset(${JSON.stringify(values)})`);
+const lines = (path: string, ...texts: string[]) =>
+  loop("line", `path = "${path}";;line = each.key`, ...texts);
+const hba = (...records: string[]) => lines("/etc/postgresql/15/main/pg_hba.conf", ...records);
+const ports = (...rules: string[]) =>
+  loop("firewall_rule", 'action = split(" ", each.key)[0];;port = split(" ", each.key)[1]', ...rules);
+const sudoRules = (...names: string[]) =>
+  loop(
+    "sudoers",
+    'name = each.key;;users = ["a"];;commands = ["/bin/ls"];;nopasswd = endswith(each.key, "x")',
+    ...names,
+  );
+const sshUsers = (...hosts: string[]) =>
+  loop("ssh_config_option", 'host = each.key;;name = "User";;value = md5(each.key)', ...hosts);
 const deny = 'action = "deny"';
 
 const cases: Record<string, { readonly wrong: readonly string[]; readonly right: readonly string[] }> = {
@@ -242,6 +257,37 @@ const cases: Record<string, { readonly wrong: readonly string[]; readonly right:
       firewall(`port = "22";;source = "1.2.3.4";;${deny}`),
       firewall('source = "fd00::/8"', deny),
       `ssh {\nport = var.open\n}\n${firewall('port = "2222"', deny)}`,
+    ],
+  },
+  "unordered-loop": {
+    wrong: [
+      hba("host all all 10.0.0.0/8 scram-sha-256", "host shop app 10.1.2.3/32 reject"),
+      hba("local all postgres peer", "local all all scram-sha-256"),
+      lines("/etc/pam.d/su", "auth sufficient pam_rootok.so", "auth required pam_wheel.so"),
+      lines("/etc/security/access.conf", "+:admin:ALL", "-:ALL:ALL"),
+      loop(
+        "block",
+        'path = "/etc/nginx/acl";;name = md5(each.key);;content = each.key',
+        "allow 10.0.0.0/8;",
+        "deny all;",
+      ),
+      ports("allow 8080", "deny 8000-9000"),
+      sudoRules("a", "x"),
+      sshUsers("web*", "*.prod"),
+    ],
+    right: [
+      hba("host a a 10.0.0.0/8 scram-sha-256", "host all all 10.0.0.0/8 scram-sha-256"),
+      hba("host a a 10.0.0.0/8 md5", "host b a 10.0.0.0/8 reject"),
+      hba("host all all 10.0.0.0/8 md5", "host all all 192.0.2.0/24 reject"),
+      hba("local all all peer", "host all all 10.0.0.0/8 reject"),
+      hba("host all all 10.0.0.0/8 reject"),
+      lines("/etc/environment", "A=allow", "B=deny"),
+      lines("/etc/security/access.conf", "+:a:ALL", "+:b:ALL"),
+      ports("allow 8080", "allow 8000-9000"),
+      ports("allow 8080", "deny 9090"),
+      sudoRules("10-a", "20-x"),
+      sudoRules("a", "b"),
+      sshUsers("web*", "db*", "*"),
     ],
   },
   "cron-without-mailto": {

@@ -18,7 +18,7 @@ const isOneOf =
 export const hasOwnPrediction = (kind: AnyStepImplementation, object: PlainObject): boolean =>
   isOneOf("authorized_key")(kind)
     ? typeof object.path !== "string"
-    : isOneOf("sshd sudoers user group firewall_rule swap command")(kind);
+    : isOneOf("sshd sudoers user group firewall_rule firewall_rules swap command")(kind);
 
 /** Checks whether the kind verifies `/etc/fstab` itself, and hides the files below its path instead of changing them. */
 export const isMount = isOneOf("mount");

@@ -14,6 +14,9 @@ const backends = [
     backend: "nftables",
     start: clearTable,
     tamper: "nft insert rule inet conn3x input ip protocol tcp accept",
+    listRules: "nft list ruleset",
+    reorder:
+      "nft delete rule inet conn3x input handle $(nft -a list ruleset | sed -n '/dport 2201 /s/.*handle //p'); nft 'add rule inet conn3x input tcp dport 2201 accept comment \"conn3x ordered\"'",
     reload: "systemctl restart nftables",
     stop: clearTable,
   },
@@ -21,6 +24,8 @@ const backends = [
     backend: "ufw",
     start: "true",
     tamper: "iptables -F ufw-user-input; iptables -A ufw-user-input -p tcp -j ACCEPT",
+    listRules: "iptables -S ufw-user-input",
+    reorder: "ufw delete allow 2201/tcp; ufw allow 2201/tcp comment 'conn3x ordered'",
     reload: "ufw reload",
     stop: "ufw --force reset",
   },
@@ -29,6 +34,9 @@ const backends = [
     start:
       'sed -i \'s/<zone>/<zone target="ACCEPT">/; /"ssh"/d\' /usr/lib/firewalld/zones/public.xml; systemctl unmask firewalld; systemctl start firewalld',
     tamper: 'firewall-cmd --permanent --remove-rich-rule "$(firewall-cmd --list-rich-rules | grep 2201)"',
+    listRules: "firewall-cmd --list-rich-rules | sort -t'\"' -nk2",
+    reorder:
+      'rule=$(firewall-cmd --list-rich-rules | grep \'"2201"\'); firewall-cmd --remove-rich-rule "$rule"; firewall-cmd --add-rich-rule "$(echo "$rule" | sed s/-30000/-29500/)"',
     reload: "firewall-cmd --reload",
     stop: "systemctl mask --now firewalld",
   },
@@ -84,7 +92,7 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
   describe.each(backends)(
     "with $backend",
     { timeout: 300_000 },
-    ({ backend, start, tamper, reload, stop }) => {
+    ({ backend, start, tamper, listRules, reorder, reload, stop }) => {
       // ufw and firewalld are detected automatically.
       const on = backend === "nftables" ? { backend } : {};
       beforeAll(() => sh(start), 120_000);
@@ -120,6 +128,41 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
         await made(kind, { ...on, port: "2200-2210", source: "10.0.0.0/8", action: "reject" });
         await made(kind, { ...on, port: "53", protocol: "udp", source: "2001:DB8:0::/32" });
         expect(await open()).toEqual([false, false]);
+      });
+
+      test("keeps an ordered list in order after edits and drift, ahead of the other rules", {
+        tags: ["exhaustive"],
+      }, async () => {
+        const [first, range, second] = ["allow 2201/tcp", "reject 2200-2210/tcp", "allow 2202/tcp"];
+        const listPorts = async () => (await sh(listRules)).match(/\b220\d/g);
+        await made(kind, { ...on, port: "22" });
+        await made(kind, { ...on, action: "reject" });
+        const setRules = (rules: readonly string[], prior?: Parameters<typeof made>[2]) =>
+          made("firewall_rules", { ...on, rules }, prior);
+        let list = await setRules([first, range, "deny all from 2001:db8:1::/48"]);
+        expect(await open()).toEqual([true, false]);
+
+        list = await setRules([first, second, range], list);
+        expect((await listPorts())?.slice(0, 3)).toEqual(["2201", "2202", "2200"]);
+        expect(await open()).toEqual([true, true]);
+
+        await sh(reorder);
+        expect(await open()).toEqual([false, true]);
+        list = await setRules([first, second, range], await driver("firewall_rules").read(list));
+        expect(list.decision.reasons).toMatchObject([{ kind: "drift" }]);
+        expect(await open()).toEqual([true, true]);
+
+        list = await setRules([second, range, first], list);
+        await made(kind, { ...on, port: "2300" });
+        await sh(reload);
+        await expect.poll(open, { timeout: 30_000 }).toEqual([false, true]);
+
+        list = await setRules([second, first], list);
+        expect(await open()).toEqual([true, true]);
+        expect(
+          problem(await apply("firewall_rules", { ...on, rules: ["reject 20-30/tcp"] }, list)),
+        ).toContain("The change was rolled back");
+        expect(await open()).toEqual([true, true]);
       });
     },
   );

@@ -2,6 +2,7 @@
 
 import {
   type CheckRequest,
+  type Config,
   type Diagnostic,
   type Displayed,
   definiteValue,
@@ -20,7 +21,7 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import { planRuleEdit } from "./edit.ts";
-import type { FirewallFacts } from "./facts.ts";
+import type { FirewallFacts, FirewallSelection } from "./facts.ts";
 import {
   type FirewallRule,
   findCoveringRule,
@@ -28,12 +29,13 @@ import {
   formatMatch,
   hasRule,
   isCatchAll,
-  parseRuleSettings,
+  parseRule,
   ruleFromSettings,
+  withPositions,
 } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
-const firewallRuleType = "conn3x_firewall_rule";
+export const firewallRuleType = "conn3x_firewall_rule";
 
 /** Checks whether all settings that define the firewall rule have known values. */
 export const isRuleKnown = (
@@ -61,7 +63,14 @@ export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSetting
         'The rule has neither a port nor a source. Set "port" or "source", or set action = "deny" to block all traffic that no other rule allows.',
       ),
     ];
-  if (definiteValue(config.zone) !== undefined && (config.backend ?? "firewalld") !== "firewalld")
+  return checkZone(config);
+}
+
+export function checkZone(config: Config<FirewallSelection>): readonly Diagnostic[] {
+  if (
+    definiteValue(config.zone) !== undefined &&
+    (definiteValue(config.backend) ?? "firewalld") !== "firewalld"
+  )
     return [
       errorAt(
         "zone",
@@ -73,7 +82,7 @@ export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSetting
   return [];
 }
 
-export function firewallNotFoundError(planned: Planned<FirewallRuleSettings>): Diagnostic {
+export function firewallNotFoundError(planned: Planned<FirewallSelection>): Diagnostic {
   const backend = planned.zone === null ? definiteValue(planned.backend) : "firewalld";
   const detail =
     backend === "firewalld"
@@ -110,6 +119,10 @@ export function checkRulePlan({
   const lockout = context === undefined ? [] : warnAboutLoginPort(planned, facts, context, prior);
   if (isDesiredAbsent(planned))
     return [...warnIfPortStaysOpen(ruleFromSettings(planned), facts, context), ...lockout];
+  const match = formatMatch(ruleFromSettings(planned));
+  const listed = [...(context?.provided?.("conn3x_firewall_rules") ?? [])].map(parseRule);
+  if (facts?.backend === "ufw" && listed.some((rule) => formatMatch(rule) === match))
+    return [duplicateUfwRuleError("port")];
   return [
     ...(facts === null
       ? [firewallNotFoundError(planned)]
@@ -152,6 +165,27 @@ function warnIfIneffective(
     : [];
 }
 
+/** Returns the implied rules, with the ordered list that the plan's earlier changes leave on the host. */
+function listImpliedRules(
+  facts: FirewallFacts | null,
+  provided: PlanContext["provided"],
+): readonly FirewallRule[] {
+  const planned = [...(provided?.("conn3x_firewall_rules") ?? [])].map(parseRule);
+  const implied = facts?.firewall.implied ?? [];
+  return planned.length === 0
+    ? implied
+    : [...withPositions(planned), ...implied.filter(({ position }) => position === undefined)];
+}
+
+/** Returns the error for a rule that is both in the ordered list and in a `firewall_rule` step, which ufw cannot store. */
+export const duplicateUfwRuleError = (setting: string): Diagnostic =>
+  errorAt(
+    setting,
+    "conflicting-settings",
+    "Duplicate ufw rule",
+    "A firewall_rule step and the firewall_rules step have a rule for the same port and source, but ufw stores only one such rule. Remove one of them.",
+  );
+
 /**
  * Returns a lockout warning if the step would block the run's SSH connection. The check considers the host's current
  * rules, and the rules that earlier steps in the plan add or remove.
@@ -170,12 +204,12 @@ function warnAboutLoginPort(
     (findEffectiveRule(rules, serverPort, clientAddress)?.action ?? "allow") !== "allow";
   const plannedMatch = formatMatch(ruleFromSettings(planned));
   const earlier = [...(provided?.(firewallRuleType) ?? [])]
-    .map((text) => ruleFromSettings(parseRuleSettings(text)))
+    .map(parseRule)
     .filter((rule) => formatMatch(rule) !== plannedMatch);
   const remainingRules = (facts?.firewall.stored ?? []).filter(
     (rule) => formatMatch(rule) === plannedMatch || !removals.named.has(formatMatch(rule)),
   );
-  const implied = facts?.firewall.implied ?? [];
+  const implied = listImpliedRules(facts, provided);
   const remove = facts === null ? [] : planRuleEdit(facts.firewall, planned, prior).remove;
   const after = [
     ...remainingRules.filter((rule) => !hasRule(remove, rule)),

@@ -28,6 +28,9 @@ import { ufw } from "./ufw.ts";
  */
 const backends: readonly FirewallBackend[] = [firewalld, ufw, nftables];
 
+/** The settings that select a firewall. */
+export type FirewallSelection = Pick<FirewallRuleSettings, "backend" | "zone">;
+
 export interface FirewallFacts {
   readonly backend: FirewallBackend["name"];
   readonly firewall: FirewallSnapshot;
@@ -50,7 +53,7 @@ const listCandidateBackends = ([configured]: FirewallQueryKey): readonly Firewal
   backends.filter(({ name }) => configured === null || name === configured);
 
 /** The query that reads a host's firewall rules. Its result is `absent` if the host has no firewall. */
-export const firewallFacts: FactQuery<FirewallFacts, FirewallQueryKey, Planned<FirewallRuleSettings>> = {
+export const firewallFacts: FactQuery<FirewallFacts, FirewallQueryKey, Planned<FirewallSelection>> = {
   subject(settings) {
     const zone = definiteValue(settings.zone);
     return zone === undefined ? [definiteValue(settings.backend) ?? null, ""] : ["firewalld", zone];
@@ -91,7 +94,7 @@ function selectFirewall(sections: Sections, subject: FirewallQueryKey): ReadResu
   return facts === undefined ? { state: "absent" } : { state: "present", facts };
 }
 
-export const firewallFollowUp: FollowUpHooks<FirewallRuleSettings, FirewallFacts> = {
+export const firewallFollowUp: FollowUpHooks<FirewallSelection, FirewallFacts> = {
   buildProbe: ({ facts: { backend }, purpose }) =>
     isPlanRead(purpose)
       ? {

@@ -38,6 +38,7 @@ import { buildEditOperations, findMatchingRules, isInSync, planRuleEdit } from "
 import { type FirewallFacts, firewallFacts, firewallFollowUp } from "./facts.ts";
 import { nftablesFiles } from "./nftables.ts";
 import {
+  describeLostRule,
   formatMatch,
   formatRule,
   matchFromSettings,
@@ -105,7 +106,10 @@ step "close_the_rest" {
   },
   delete: ({ prior, facts }) =>
     isDesiredAbsent(prior) || facts === null ? [] : applyRule(asAbsent(prior), facts),
-  removal: { asSettings: () => ({ state: "absent" as const }) },
+  removal: {
+    asSettings: () => ({ state: "absent" as const }),
+    weakens: ({ prior }) => describeLostRule(ruleFromSettings(prior)),
+  },
   import: { format: "PORT/PROTOCOL[ from SOURCE][ in ZONE][ with BACKEND]", parse: parseImportId },
   display: {
     title: ({ settings }) =>

@@ -40,12 +40,24 @@ export interface FirewallSnapshot {
   };
   /**
    * The rules that are implied by other firewall configuration, such as services, application profiles or a zone's
-   * target.
+   * target, and the rules of the ordered list.
    */
   readonly implied: readonly FirewallRule[];
   /** A warning, in complete sentences, that explains why rules in this firewall may have no effect. */
   readonly caveat?: string | undefined;
   edit(edit: FirewallRuleEdit): FirewallChange;
+  readonly list: OrderedRuleList;
+}
+
+/** The rules that `firewall_rules` manages, which the firewall evaluates in order before all other rules. */
+export interface OrderedRuleList {
+  /** The saved rules. With ufw, the rules that apply only to IPv6 are last. */
+  readonly stored: readonly FirewallRule[];
+  /** Checks whether the saved list has exactly these rules in this order. */
+  isSaved(rules: readonly FirewallRule[]): boolean;
+  /** Checks whether the live list has exactly these rules in this order. */
+  isLive(rules: readonly FirewallRule[]): boolean;
+  replace(rules: readonly FirewallRule[]): FirewallChange;
 }
 
 export interface FirewallRuleEdit {

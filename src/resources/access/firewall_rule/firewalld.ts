@@ -12,9 +12,13 @@ import {
   hasRule,
   isCatchAll,
   isIPv6,
+  isSameList,
+  listPrecedence,
+  maxListLength,
   normaliseNetwork,
   ruleFromSettings,
   verdictByAction,
+  withPositions,
 } from "./rule.ts";
 
 /**
@@ -52,21 +56,37 @@ fi`,
     if (zones !== undefined)
       return `refers to the zone ${zone}, which does not exist in firewalld. ${suggestOrListChoices(zone, zones.split(" "))}`;
     if (listing.length === 0) return undefined;
-    const [running, stored] = [parseZoneRules(listing), parseZoneRules(part("stored"))];
+    const [live, saved] = [parseZoneRules(listing), parseZoneRules(part("stored"))];
+    const [running, stored] = [live.filter(isUnlisted), saved.filter(isUnlisted)];
+    const [liveList, savedList] = [selectList(live), selectList(saved)];
+    const hasList = (found: readonly FirewalldZoneRule[], rules: readonly FirewallRule[]) =>
+      isSameList(found, rules) && found.every(({ position }, index) => position === index);
     return {
       isActive: true,
       stored,
       running,
       implied: [
+        ...savedList,
         ...(parseListingField(listing, "services").includes("ssh") ? [ruleFromSettings({ port: "22" })] : []),
         ...(parseListingField(listing, "target").includes("ACCEPT")
           ? []
           : [ruleFromSettings({ action: "reject" })]),
       ],
-      edit: (edit) => buildChange(edit, zone, running, stored),
+      edit: (edit) => buildChange(zone, diffRule(edit, running), diffRule(edit, stored)),
+      list: {
+        stored: savedList,
+        isSaved: (rules) => hasList(savedList, rules),
+        isLive: (rules) => hasList(liveList, rules),
+        replace: (rules) => buildChange(zone, diffList(rules, liveList), diffList(rules, savedList)),
+      },
     };
   },
 };
+
+const isUnlisted = ({ position }: FirewallRule): boolean => position === undefined;
+
+const selectList = (rules: readonly FirewalldZoneRule[]): readonly FirewalldZoneRule[] =>
+  rules.filter((rule) => !isUnlisted(rule)).sort((a, b) => a.position! - b.position!);
 
 const parseListingField = (listing: readonly string[], name: string): readonly string[] =>
   listing
@@ -75,7 +95,7 @@ const parseListingField = (listing: readonly string[], name: string): readonly s
     .slice(1) ?? [];
 
 const richRulePattern =
-  /^rule (?:priority="-?\d+" )?(?:family="ipv[46]" source address="([^"]+)" )?(?:port port="([\d-]+)" protocol="(\w+)" )?(accept|drop|reject)$/;
+  /^rule (?:priority="(-?\d+)" )?(?:family="ipv[46]" source address="([^"]+)" )?(?:port port="([\d-]+)" protocol="(\w+)" )?(accept|drop|reject)$/;
 
 function parseZoneRules(listing: readonly string[]): readonly FirewalldZoneRule[] {
   const ports = parseListingField(listing, "ports").map((text): FirewalldZoneRule => {
@@ -83,7 +103,8 @@ function parseZoneRules(listing: readonly string[]): readonly FirewalldZoneRule[
     return { action: "allow", port, protocol, source: undefined, option: `port=${text}` };
   });
   const rich = listing.flatMap((line): FirewalldZoneRule[] => {
-    const [, source, port, protocol, verdict] = richRulePattern.exec(line) ?? [];
+    const [, priority, source, port, protocol, verdict] = richRulePattern.exec(line) ?? [];
+    const position = listPrecedence + Number(priority ?? 0);
     return verdict === undefined
       ? []
       : [
@@ -93,6 +114,7 @@ function parseZoneRules(listing: readonly string[]): readonly FirewalldZoneRule[
             protocol,
             source: source && normaliseNetwork(source),
             option: `rich-rule=${line}`,
+            ...(position >= 0 && position < maxListLength && { position }),
           },
         ];
   });
@@ -114,16 +136,26 @@ const toRichRuleOption = (rule: FirewallRule): string =>
     verdictByAction[rule.action],
   ].join(" ");
 
-function buildChange(
-  { add, remove }: FirewallRuleEdit,
-  zone: string,
-  running: readonly FirewalldZoneRule[],
-  stored: readonly FirewalldZoneRule[],
-): FirewallChange {
-  const optionsToAdd = (items: readonly FirewalldZoneRule[]) =>
-    add === undefined || hasRule(items, add) ? [] : [toRichRuleOption(add)];
-  const optionsToRemove = (items: readonly FirewalldZoneRule[]) =>
-    items.filter((item) => hasRule(remove, item)).map(({ option }) => option);
+/** The firewall-cmd options to add to and remove from the runtime or the permanent configuration. */
+interface OptionChanges {
+  readonly add: readonly string[];
+  readonly remove: readonly string[];
+}
+
+const diffRule = ({ add, remove }: FirewallRuleEdit, items: readonly FirewalldZoneRule[]): OptionChanges => ({
+  add: add === undefined || hasRule(items, add) ? [] : [toRichRuleOption(add)],
+  remove: items.filter((item) => hasRule(remove, item)).map(({ option }) => option),
+});
+
+function diffList(rules: readonly FirewallRule[], items: readonly FirewalldZoneRule[]): OptionChanges {
+  const [wanted, found] = [withPositions(rules).map(toRichRuleOption), items.map(toRichRuleOption)];
+  return {
+    add: wanted.filter((option) => !found.includes(option)),
+    remove: items.filter((_, index) => !wanted.includes(found[index]!)).map(({ option }) => option),
+  };
+}
+
+function buildChange(zone: string, running: OptionChanges, stored: OptionChanges): FirewallChange {
   const commands = (added: readonly string[], removed: readonly string[], ...flags: string[]): Script =>
     lines(
       [...added.map((one) => `--add-${one}`), ...removed.map((one) => `--remove-${one}`)].map(
@@ -132,10 +164,10 @@ function buildChange(
       ),
     );
   const permanent = script`set -e
-${commands(optionsToAdd(stored), optionsToRemove(stored), "--permanent")}`;
+${commands(stored.add, stored.remove, "--permanent")}`;
   return {
-    apply: commands(optionsToAdd(running), optionsToRemove(running)),
-    undo: commands(optionsToRemove(running), optionsToAdd(running)),
+    apply: commands(running.add, running.remove),
+    undo: commands(running.remove, running.add),
     store: [
       {
         do: "script",

@@ -3,16 +3,19 @@
  * table in a single transaction. The tables of Docker, fail2ban and the administrator are never modified.
  */
 import { type Operation, putContent, type Script, script } from "../../framework/index.ts";
-import type { FirewallBackend } from "./firewall.ts";
+import type { FirewallBackend, FirewallChange } from "./firewall.ts";
 import {
   actionByVerdict,
   type FirewallRule,
   hasRule,
   isCatchAll,
   isIPv6,
+  isSameList,
+  listComment,
   normaliseNetwork,
   sortByPrecedence,
   verdictByAction,
+  withPositions,
 } from "./rule.ts";
 
 /** The path of the saved ruleset. Alpine's nftables service loads the files in this directory. */
@@ -65,6 +68,15 @@ fi`,
     const needsUnit = hasSystemd && !sections.has("nft-enabled");
     const [saved, live] = [sections.lines("nft-stored"), sections.lines("nft-running")];
     const stored = saved.flatMap(parseRule);
+    const current = saved.length > 0 ? saved : live;
+    const load = (rules: readonly FirewallRule[]): FirewallChange => {
+      const text = renderTableReplacement(rules.length === 0 ? [] : renderTable(rules));
+      return {
+        apply: buildLoadScript(text),
+        undo: buildLoadScript(renderTableReplacement(live)),
+        store: rules.length === 0 ? [removeFiles] : storeTable(text, needsUnit),
+      };
+    };
     // Treat all rules as drifted unless the live table matches the saved one, because a manually added statement could
     // override any of them.
     const isIntact = countStatements(live) === countStatements(saved) && !needsUnit;
@@ -78,22 +90,20 @@ fi`,
         isIncomplete: subtractStatements(saved, live).length > 0,
         isDisabledAtBoot: needsUnit,
       },
-      implied: [],
+      implied: parseList(saved),
       caveat: hasSystemd
         ? undefined
         : `The host does not use systemd, so Conn3x cannot load the rules at boot. Make sure that ${rulesFile} is loaded at boot, for example by enabling the nftables service on Alpine.`,
       edit({ add, remove }) {
-        const remainingRules = (saved.length > 0 ? stored : live.flatMap(parseRule)).filter(
-          (rule) => !hasRule(remove, rule),
-        );
-        const rules =
-          add === undefined || hasRule(remainingRules, add) ? remainingRules : [...remainingRules, add];
-        const text = renderTableReplacement(rules.length === 0 ? [] : renderTable(rules));
-        return {
-          apply: buildLoadScript(text),
-          undo: buildLoadScript(renderTableReplacement(live)),
-          store: rules.length === 0 ? [removeFiles] : storeTable(text, needsUnit),
-        };
+        const remainingRules = current.flatMap(parseRule).filter((rule) => !hasRule(remove, rule));
+        const added = add === undefined || hasRule(remainingRules, add) ? [] : [add];
+        return load([...parseList(current), ...remainingRules, ...added]);
+      },
+      list: {
+        stored: parseList(saved),
+        isSaved: (rules) => startsWithList(saved, rules),
+        isLive: (rules) => startsWithList(live, rules) && (rules.length === 0 || isIntact),
+        replace: (rules) => load([...withPositions(rules), ...current.flatMap(parseRule)]),
       },
     };
   },
@@ -124,7 +134,7 @@ const isStatement = (line: string): boolean => line.startsWith("\t\t");
  * file.
  */
 const normaliseStatement = (line: string): string =>
-  parseRule(line).map(formatStatement)[0] ??
+  [...parseList([line]), ...parseRule(line)].map(formatStatement)[0] ??
   line
     .trim()
     .replace("priority filter;", "priority 0;")
@@ -133,12 +143,26 @@ const normaliseStatement = (line: string): string =>
 
 function parseRule(line: string): readonly FirewallRule[] {
   const [, source, protocol, port, verdict] =
-    /^\t\t(?:ip6? saddr (\S+) )?(?:(tcp|udp) dport ([\d-]+) )?(accept|drop|reject)(?: with .*)?$/.exec(
+    /^\t\t(?:ip6? saddr (\S+) )?(?:(tcp|udp) dport ([\d-]+) )?(accept|drop|reject)(?: with [^"]*)?$/.exec(
       line,
     ) ?? [];
   return verdict === undefined
     ? []
     : [{ action: actionByVerdict[verdict]!, port, protocol, source: source && normaliseNetwork(source) }];
+}
+
+const listSuffix = ` comment "${listComment}"`;
+
+const parseList = (lines: readonly string[]): readonly FirewallRule[] =>
+  withPositions(
+    lines.flatMap((line) => (line.endsWith(listSuffix) ? parseRule(line.slice(0, -listSuffix.length)) : [])),
+  );
+
+/** Checks whether a table has exactly the given ordered list, and no other rule before the end of that list. */
+function startsWithList(lines: readonly string[], rules: readonly FirewallRule[]): boolean {
+  const end = lines.findLastIndex((line) => line.endsWith(listSuffix));
+  const others = lines.slice(0, end + 1).filter((line) => !line.endsWith(listSuffix));
+  return isSameList(parseList(lines), rules) && others.flatMap(parseRule).length === 0;
 }
 
 const formatStatement = (rule: FirewallRule): string =>
@@ -165,7 +189,7 @@ function renderTable(rules: readonly FirewallRule[]): readonly string[] {
     "iif lo accept",
     ...sortByPrecedence(rules).flatMap((rule) => [
       ...(isCatchAll(rule) ? essentialStatements : []),
-      formatStatement(rule),
+      `${formatStatement(rule)}${rule.position === undefined ? "" : listSuffix}`,
     ]),
   ];
   return ["table inet conn3x {", "\tchain input {", ...chain.map((line) => `\t\t${line}`), "\t}", "}"];

@@ -18,6 +18,8 @@ export interface FirewallRule {
   readonly protocol: string | undefined;
   /** The normalised source address or network. If undefined, the rule matches any source. */
   readonly source: string | undefined;
+  /** The index in the host's ordered list, which precedes all other rules. It is undefined for other rules. */
+  readonly position?: number;
 }
 
 type OptionalStringSetting<T extends string> = MaybeUnknown<T> | null | undefined;
@@ -67,6 +69,9 @@ export function parseRuleSettings(text: string): Partial<FirewallRule> {
   return groups === undefined ? { port: text } : { ...groups };
 }
 
+/** Parses a valid rule such as `allow 22/tcp from 10.0.0.0/8`. */
+export const parseRule = (text: string): FirewallRule => ruleFromSettings(parseRuleSettings(text));
+
 export const isCatchAll = ({ port, source }: FirewallRule): boolean =>
   port === undefined && source === undefined;
 
@@ -95,11 +100,29 @@ export function normaliseNetwork(text: string): string {
   return `${formatIpAddress(network)}${network.prefix === network.bits ? "" : `/${network.prefix}`}`;
 }
 
+/** The precedence of the first rule in the ordered list. Its negation must be a valid firewalld priority. */
+export const listPrecedence = 30_000;
+
+/** The maximum number of rules in the ordered list. */
+export const maxListLength = 1000;
+
+/** The comment that marks the rules of the ordered list in nftables and ufw. */
+export const listComment = "conn3x ordered";
+
+export const withPositions = (rules: readonly FirewallRule[]): readonly FirewallRule[] =>
+  rules.map((rule, position) => ({ ...rule, position }));
+
+/** Checks whether two lists have the same rules in the same order. */
+export const isSameList = (a: readonly FirewallRule[], b: readonly FirewallRule[]): boolean =>
+  a.map(formatRule).join() === b.map(formatRule).join();
+
 /**
  * Returns a number that is higher for rules that are evaluated first. Longer source prefixes rank highest. Ties are
- * broken by port (a single port, then a range, then all ports), and then by action (blocking before allowing).
+ * broken by port (a single port, then a range, then all ports), and then by action (blocking before allowing). The
+ * rules of the ordered list rank above all of these.
  */
-export function getPrecedence({ action, port, source }: FirewallRule): number {
+export function getPrecedence({ action, port, source, position }: FirewallRule): number {
+  if (position !== undefined) return listPrecedence - position;
   const byPort = port === undefined ? 0 : port.includes("-") ? 1 : 2;
   return ((parseNetwork(source ?? "")?.prefix ?? 0) * 3 + byPort) * 2 + (action === "allow" ? 0 : 1);
 }
@@ -128,6 +151,14 @@ function coversSource(outer: FirewallRule, inner: FirewallRule): boolean {
     wide.prefix <= narrow.prefix &&
     wide.value >> wide.hostBits === narrow.value >> wide.hostBits
   );
+}
+
+/** Checks whether some connection matches both rules. */
+export function rulesOverlap(a: FirewallRule, b: FirewallRule): boolean {
+  if (!coversSource(a, b) && !coversSource(b, a)) return false;
+  if (a.port === undefined || b.port === undefined) return true;
+  const [[firstA, lastA], [firstB, lastB]] = [parsePortRange(a.port), parsePortRange(b.port)];
+  return a.protocol === b.protocol && firstA <= lastB && firstB <= lastA;
 }
 
 /** Returns the rule with the highest precedence among those that match all the traffic that `inner` matches. */
@@ -162,3 +193,11 @@ export const verdictByAction: Readonly<Record<FirewallRuleAction, string>> = {
   deny: "drop",
   reject: "reject",
 };
+
+/** Describes how deleting a rule weakens its host. Deleting an allow rule never does. */
+export function describeLostRule(rule: FirewallRule): readonly string[] {
+  if (rule.action === "allow") return [];
+  return isCatchAll(rule)
+    ? ["The firewall no longer denies connections by default, which opens every port."]
+    : ["A firewall rule no longer blocks a port or an address."];
+}

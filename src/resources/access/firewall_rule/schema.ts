@@ -4,7 +4,7 @@
 import { bool, oneOf, onRemove, presence, type Show, string } from "../../framework/index.ts";
 import { normaliseNetwork, parseNetwork } from "./rule.ts";
 
-function validatePort(text: string, show: Show): string | undefined {
+export function validatePort(text: string, show: Show): string | undefined {
   const [first = 0, last] = text.split("-").map(Number);
   const isValid =
     /^[1-9]\d*(-[1-9]\d*)?$/.test(text) && (last ?? first) <= 65535 && (last === undefined || first < last);
@@ -13,7 +13,7 @@ function validatePort(text: string, show: Show): string | undefined {
     : `must be a port from 1 to 65535, or a range such as "8000-8100"${show(`, not ${JSON.stringify(text)}`)}`;
 }
 
-function validateSource(text: string, show: Show): string | undefined {
+export function validateSource(text: string, show: Show): string | undefined {
   const network = parseNetwork(text);
   if (network === undefined)
     return `must be an IP address or a network such as "10.0.0.0/8"${show(`, not ${JSON.stringify(text)}`)}`;

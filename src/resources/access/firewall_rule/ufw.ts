@@ -4,7 +4,7 @@
  */
 
 import { lines, raw, rollbackDirectory, type Script, script } from "../../framework/index.ts";
-import type { FirewallBackend, FirewallChange, FirewallRuleEdit } from "./firewall.ts";
+import type { FirewallBackend, FirewallChange, FirewallRuleEdit, OrderedRuleList } from "./firewall.ts";
 import {
   actionByVerdict,
   type FirewallRule,
@@ -14,6 +14,8 @@ import {
   hasRule,
   isCatchAll,
   isIPv6,
+  isSameList,
+  listComment,
   normaliseNetwork,
   ruleFromSettings,
 } from "./rule.ts";
@@ -25,6 +27,8 @@ interface UfwStatusLine {
   readonly rules: readonly FirewallRule[];
   /** Whether the entry is a single simple rule, without a profile, interface, destination, rate limit or logging. */
   readonly isPlain: boolean;
+  /** Whether the entry belongs to the ordered list, in which case it is not plain. */
+  readonly isListed: boolean;
 }
 
 /** The ufw rules for either IPv4 or IPv6. ufw numbers the IPv6 entries after the IPv4 entries. */
@@ -62,6 +66,7 @@ export const ufw: FirewallBackend = {
     const running = stored.filter(
       (rule) => !isActive || selectFamilies(families, rule).every((one) => hasRule(one.running, rule)),
     );
+    const isStale = isActive && (!isLoaded("ufw4") || running.length < stored.length);
     return {
       isActive,
       stored: [...stored, ...policy],
@@ -72,14 +77,93 @@ export const ufw: FirewallBackend = {
       caveat: isActive
         ? undefined
         : 'ufw is disabled on the host, so its rules are saved but not enforced. To enable it, add a final firewall_rule step that sets only action = "deny".',
-      edit: (edit) =>
-        buildChange(edit, families, {
-          isActive,
-          isStale: isActive && (!isLoaded("ufw4") || running.length < stored.length),
-        }),
+      edit: (edit) => buildChange(edit, families, { isActive, isStale }),
+      list: readList(families, isActive),
     };
   },
 };
+
+const listSuffix = ` comment=${Buffer.from(listComment).toString("hex")}`;
+
+const listOrderedRules = ({ entries }: UfwRulesForIpVersion): readonly FirewallRule[] =>
+  entries.flatMap(({ rules, isListed }) => (isListed ? rules : []));
+
+function readList(families: readonly UfwRulesForIpVersion[], isActive: boolean): OrderedRuleList {
+  const select = (family: UfwRulesForIpVersion, rules: readonly FirewallRule[]) =>
+    rules.filter((rule) => selectFamilies([family], rule).length > 0);
+  // iptables does not show the comments, so the live list consists of the rules that are also in the saved one.
+  const isLoaded =
+    !isActive ||
+    families.every((family) => {
+      const listed = listOrderedRules(family);
+      return isSameList(
+        family.running.filter((rule) => hasRule(listed, rule)),
+        listed,
+      );
+    });
+  const isSaved = (rules: readonly FirewallRule[]) =>
+    families.every((family) => isSameList(listOrderedRules(family), select(family, rules)));
+  return {
+    stored: [
+      ...new Map(families.flatMap(listOrderedRules).map((rule) => [formatMatch(rule), rule])).values(),
+    ],
+    isSaved,
+    isLive: (rules) => isLoaded && isSaved(rules),
+    replace: (rules) =>
+      withRollback(
+        [
+          ...(isLoaded ? [] : [script`ufw reload`]),
+          // The IPv6 entries are edited first, because editing the IPv4 entries renumbers them.
+          ...families
+            .toReversed()
+            .flatMap((family) =>
+              replaceList(
+                family,
+                select(family, rules),
+                family === families[0] ? 0 : families[0]!.entries.length,
+              ),
+            ),
+        ],
+        isActive,
+      ),
+  };
+}
+
+/**
+ * Returns the commands that turn the ordered list of one IP version into `rules`. ufw changes one rule at a time, so
+ * the entries that are already in the right order stay in place.
+ *
+ * @param offset the number of entries that ufw lists before this IP version
+ */
+function replaceList(
+  { anywhere, entries }: UfwRulesForIpVersion,
+  rules: readonly FirewallRule[],
+  offset: number,
+): readonly Script[] {
+  const commands: Script[] = [];
+  // The index in `rules` of each remaining entry, or -1 for an entry outside the list.
+  const remaining: number[] = [];
+  for (const {
+    rules: [rule],
+    isPlain,
+    isListed,
+  } of entries) {
+    const index = isListed ? rules.findIndex((one) => isSameList([one], [rule!])) : -1;
+    // ufw allows only one rule for the same traffic, so the list takes the place of such a rule.
+    const isDuplicate = isPlain && rules.some((one) => formatMatch(one) === formatMatch(rule!));
+    if (isDuplicate || (isListed && index <= Math.max(-1, ...remaining)))
+      commands.push(script`ufw delete ${toUfwArguments(rule!, anywhere)}`);
+    else remaining.push(index);
+  }
+  for (const [index, rule] of rules.entries()) {
+    if (remaining.includes(index)) continue;
+    const place = index === 0 ? 0 : remaining.indexOf(index - 1) + 1;
+    const insert = place === remaining.length ? [] : ["insert", String(offset + place + 1)];
+    commands.push(script`ufw ${[...insert, ...toUfwArguments(rule, anywhere), "comment", listComment]}`);
+    remaining.splice(place, 0, index);
+  }
+  return commands;
+}
 
 const listPlainRules = ({ entries }: UfwRulesForIpVersion): readonly FirewallRule[] =>
   entries.flatMap(({ rules, isPlain }) => (isPlain ? rules : []));
@@ -118,7 +202,13 @@ function parseEntries(file: readonly string[]): readonly UfwStatusLine[] {
       !isCatchAll(rules[0]!);
     // ufw lists all tuples of an application profile as one numbered entry.
     const key = rest.length > 1 ? [destination, source, ...rest].join() : line;
-    entries.set(key, { rules: [...(entries.get(key)?.rules ?? []), ...rules], isPlain });
+    const isListed = isPlain && line.endsWith(listSuffix);
+    const own = isListed ? [{ ...rules[0]!, position: entries.size }] : rules;
+    entries.set(key, {
+      rules: [...(entries.get(key)?.rules ?? []), ...own],
+      isPlain: isPlain && !isListed,
+      isListed,
+    });
   }
   return [...entries.values()];
 }
@@ -182,15 +272,19 @@ function buildChange(
   families: readonly UfwRulesForIpVersion[],
   { isActive, isStale }: Record<"isActive" | "isStale", boolean>,
 ): FirewallChange {
-  const apply = lines([
+  const commands = [
     ...(isStale ? [script`ufw reload`] : []),
     ...(add === undefined ? [] : addRule(add, families)),
     ...remove.filter((rule) => add === undefined || formatMatch(rule) !== formatMatch(add)).map(removeRule),
     ...(add !== undefined && isCatchAll(add) && !isActive ? [enableScript] : []),
-  ]);
+  ];
+  return withRollback(commands, isActive);
+}
+
+function withRollback(commands: readonly Script[], isActive: boolean): FirewallChange {
   return {
     save: script`cp -p /etc/ufw/user.rules /etc/ufw/user6.rules /etc/default/ufw ${rollbackDirectory}`,
-    apply,
+    apply: lines(commands),
     undo: script`cd ${rollbackDirectory} && [ -s ufw ] && cp -p user.rules user6.rules /etc/ufw && cp -p ufw /etc/default && ufw ${isActive ? "reload" : "disable"}`,
     store: [],
   };

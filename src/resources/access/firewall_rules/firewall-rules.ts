@@ -1,0 +1,201 @@
+/**
+ * @module The `conn3x_firewall_rules` kind, which manages an ordered list of rules in nftables, ufw or firewalld.
+ *
+ * It avoids these problems of managing ordered rules one at a time:
+ * - A rule that is inserted in the middle of the list is appended on the host.
+ * - Reordering the list, or reordering the rules on the host, goes unnoticed.
+ * - A deny rule is applied before the allow rule that precedes it, and locks the login out.
+ */
+
+import {
+  asRefusal,
+  at,
+  type CheckRequest,
+  defineStep,
+  ignored,
+  isPlainObject,
+  knownStrings,
+  lines,
+  lockoutWarning,
+  type Operation,
+  type PartialValues,
+  type Problems,
+  reportReadFailure,
+  script,
+  unconfirmedChangeLock,
+  warningAt,
+} from "../../framework/index.ts";
+import {
+  checkZone,
+  duplicateUfwRuleError,
+  firewallNotFoundError,
+  firewallRuleType,
+} from "../firewall_rule/check.ts";
+import { type FirewallFacts, firewallFacts, firewallFollowUp } from "../firewall_rule/facts.ts";
+import type { OrderedRuleList } from "../firewall_rule/firewall.ts";
+import { nftablesFiles } from "../firewall_rule/nftables.ts";
+import {
+  describeLostRule,
+  type FirewallRule,
+  findEffectiveRule,
+  formatMatch,
+  formatRule,
+  parseRule,
+  withPositions,
+} from "../firewall_rule/rule.ts";
+import { type FirewallRulesSettings, firewallRulesSettings } from "./schema.ts";
+
+export const firewallRulesKind = defineStep({
+  name: "firewall_rules",
+  description:
+    'Manages an ordered list of firewall rules for incoming connections, in which the first matching rule wins. The list precedes the rules of all `firewall_rule` steps. A host has one list, or one per zone with firewalld. To block all other traffic, add a `firewall_rule` step that sets only `action = "deny"` after this step. After each change, Conn3x tests a new SSH login and rolls the change back if the login fails. nftables replaces the list atomically, whereas ufw and firewalld change one rule at a time. With ufw, the list takes the place of an existing rule for the same port and source.',
+  example: `step "firewall" {
+  firewall_rules {
+    rules = [
+      "allow 22/tcp",
+      "deny all from 203.0.113.0/24",
+      "allow 443/tcp",
+    ]
+  }
+}`,
+  settings: firewallRulesSettings,
+  validate: ({ config }) => checkZone(config),
+  occupies: {
+    id: {
+      from: ["zone"],
+      format: ({ settings: { zone } }) => (zone === null ? "rules" : `rules in ${zone}`),
+    },
+    paths: nftablesFiles.map((pattern) => ({ pattern, occupies: () => undefined })),
+    lock: unconfirmedChangeLock,
+    provides: ({ settings }) => knownStrings(settings.rules),
+  },
+  read: {
+    query: firewallFacts,
+    absent: null,
+    followUp: firewallFollowUp,
+    exists: ({
+      settings,
+      facts: {
+        firewall: { list },
+      },
+    }) => !hasList(list, []) || parseRules(settings.rules).length === 0,
+    isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
+    values({
+      settings,
+      facts: {
+        firewall: { list },
+      },
+    }) {
+      const wanted = parseRules(settings.rules);
+      const rules = list.isSaved(wanted) ? wanted : list.stored;
+      return { rules: rules.map(formatRule), in_sync: hasList(list, rules) };
+    },
+    differences: {
+      in_sync: ({ found }) =>
+        found.in_sync === false
+          ? [
+              {
+                text: "The live rules differ from the saved rules, or are in another order.",
+                remedy: "The list will be loaded and saved.",
+              },
+            ]
+          : [],
+    },
+    onFailure: reportReadFailure("rule list"),
+  },
+  plan: {
+    modify({ diff }) {
+      const drift = diff.config(at("drift"));
+      const onlyWarns = isPlainObject(drift) && drift.mode === "warn" && !diff.hasChange("rules");
+      if (diff.prior("in_sync") === false && onlyWarns)
+        diff.warn(
+          "in_sync",
+          "setting-changed-on-host",
+          "Setting changed on the host",
+          'The live firewall rules differ from the saved rules. Conn3x leaves them unchanged because the step sets drift { mode = "warn" }.',
+        );
+      else diff.setNew("in_sync", true);
+    },
+    check: checkListPlan,
+  },
+  apply({ desired, facts }) {
+    if (desired.in_sync === false) return [];
+    if (facts === null) return [asRefusal(firewallNotFoundError(desired))];
+    const { list } = facts.firewall;
+    return replaceList(list, desired.rules === ignored ? list.stored : parseRules(desired.rules));
+  },
+  delete: ({ facts }) => (facts === null ? [] : replaceList(facts.firewall.list, [])),
+  removal: {
+    asSettings: () => ({ rules: [] }),
+    weakens: ({ prior }) => [...new Set(parseRules(prior.rules).flatMap(describeLostRule))],
+  },
+  import: {
+    format: "rules[ in ZONE][ with BACKEND]",
+    parse({ id }) {
+      const [, zone, backend] = /^\/rules(?: in (\S+))?(?: with (\S+))?$/.exec(id) ?? [];
+      // The cast is safe, because the framework validates the imported backend against the schema.
+      return { zone, backend } as PartialValues<FirewallRulesSettings>;
+    },
+  },
+});
+
+const parseRules = (rules: Parameters<typeof knownStrings>[0]): readonly FirewallRule[] =>
+  knownStrings(rules).map(parseRule);
+
+const hasList = (list: OrderedRuleList, rules: readonly FirewallRule[]): boolean =>
+  list.isSaved(rules) && list.isLive(rules);
+
+/** Returns the operations that replace the list. Any new order can block the login, so each change is tested. */
+function replaceList(list: OrderedRuleList, rules: readonly FirewallRule[]): readonly Operation[] {
+  if (hasList(list, rules)) return [];
+  const { save = script``, apply, undo, store } = list.replace(rules);
+  const change = lines([script`set -e`, save, apply]);
+  return [{ do: "trial", change, undo, purpose: "replace the ordered firewall rules" }, ...store];
+}
+
+function checkListPlan({
+  planned,
+  known,
+  facts,
+  context,
+}: CheckRequest<FirewallRulesSettings, FirewallFacts | null>): Problems {
+  if (known === undefined) return [];
+  if (facts === null) return [firewallNotFoundError(planned)];
+  const { backend, firewall, connection } = facts;
+  const rules = withPositions(parseRules(known.rules));
+  const earlier = [...(context?.provided?.(firewallRuleType) ?? [])].map(parseRule);
+  if (
+    backend === "ufw" &&
+    rules.some((rule) => earlier.some((other) => formatMatch(other) === formatMatch(rule)))
+  )
+    return [duplicateUfwRuleError("rules")];
+  const others = [
+    ...firewall.stored.filter((rule) => !context?.removals.named.has(formatMatch(rule))),
+    ...firewall.implied.filter(({ position }) => position === undefined),
+    ...earlier,
+  ];
+  const port = connection?.serverPort ?? context?.login?.port;
+  const isBlocked = (list: readonly FirewallRule[]) =>
+    port !== undefined &&
+    (findEffectiveRule([...list, ...others], port, connection?.clientAddress)?.action ?? "allow") !== "allow";
+  return [
+    ...(firewall.caveat === undefined || rules.length === 0
+      ? []
+      : [
+          warningAt(
+            "backend",
+            "firewall-rule-ineffective",
+            "Firewall rule may have no effect",
+            firewall.caveat,
+          ),
+        ]),
+    ...(isBlocked(rules) && !isBlocked(firewall.list.stored)
+      ? [
+          lockoutWarning(
+            "rules",
+            `Conn3x logs in on port ${port}, and the firewall would block that connection. If the login fails after the change, the change is rolled back and the step fails. Allow the port at the start of the list.`,
+          ),
+        ]
+      : []),
+  ];
+}
