@@ -26,6 +26,7 @@ import { type DirectoryDeclarations, declareAll } from "./declare/collect-declar
 import type { KindRegistry } from "./declare/declaration.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { listProcedures } from "./declare/procedure.ts";
+import { hostsLocalName } from "./generated-names.ts";
 import { type CircuitCompileResult, lowerCircuit } from "./lower/circuit.ts";
 import { adaptToProcedure } from "./lower/procedure-steps.ts";
 import { buildProviderSettings, withProviderSettings } from "./lower/provider-settings.ts";
@@ -38,8 +39,11 @@ import type {
   SkippedDeclarations,
 } from "./model.ts";
 import { overrideCompiledBlocks } from "./overrides/override-compiled-blocks.ts";
+import { type CircuitHostsReference, resolveCircuitHosts } from "./per-host/circuit-hosts-references.ts";
 import { removeConflictingLocals } from "./per-host/circuit-locals.ts";
+import { buildHostObjects } from "./per-host/host-objects.ts";
 import type { ModuleHostValues } from "./per-host/host-values.ts";
+import { adaptSharedFacts } from "./per-host/shared-facts.ts";
 import { specialiseCall } from "./per-host/specialise-module.ts";
 import type { ProcedureSummary } from "./procedure-model.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
@@ -102,14 +106,12 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     incomplete || hasErrors(parsed.diagnostics) ? suppressFollowUpErrors(parsed, gaps, add) : add;
   parsed.merged.diagnostics.forEach(report);
   const context = { kinds: options.kinds, modules, report, procedure: options.procedure?.block };
-  const found = declareAll(parsed.merged.sources, context);
+  const resolved = resolveCircuitHosts(parsed.merged.sources, report);
+  const found = declareAll(resolved.sources, context);
   const { skipped } = found;
   if (incomplete) skipped.blocks.add("anything");
-  const circuits = compileCircuits(found, options, report);
-  const members = {
-    resources: circuits.flatMap((lowered) => lowered.resources),
-    calls: circuits.flatMap((lowered) => lowered.calls),
-  };
+  const circuits = compileCircuits(found, resolved.references, options, report);
+  const members = collectMembers(circuits, found.locals);
   const overridden = overrideCompiledBlocks(members, parsed.merged.unmatched, found, context);
   const calls = overridden.calls.map((call) =>
     specialiseCall(call, {
@@ -153,6 +155,17 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     ...(gaps.length > 0 ? { gaps } : {}),
     ...(skipped.blocks.size + skipped.members.size > 0 ? { skipped } : {}),
   };
+}
+
+/** Returns the resources and module calls of all circuits. */
+function collectMembers(
+  circuits: readonly CircuitCompileResult[],
+  locals: readonly NamedExpression[],
+): CompiledMembers {
+  const resources = circuits.flatMap((lowered) => lowered.resources);
+  const calls = circuits.flatMap((lowered) => lowered.calls);
+  const allLocals = [...locals, ...circuits.flatMap((lowered) => lowered.ownLocals)];
+  return { resources: adaptSharedFacts({ resources, calls }, allLocals), calls };
 }
 
 /**
@@ -243,6 +256,7 @@ const breakLocalCycle = (local: NamedExpression, { members }: DependencyCycles):
 
 function compileCircuits(
   { circuits: declared, variables, locals, skipped }: DirectoryDeclarations,
+  references: readonly CircuitHostsReference[],
   { kinds, isModule = false, hostValues, procedure }: CompileOptions,
   reportAll: DiagnosticCallback,
 ): readonly CircuitCompileResult[] {
@@ -250,11 +264,17 @@ function compileCircuits(
   const unique = removeDuplicateNames(declared, "circuit", report).map((circuit) => ({
     ...removeConflictingLocals(procedure ? adaptToProcedure(circuit) : circuit, locals, report),
     hostValues,
+    hostsReferences: references.filter((reference) => reference.circuit === circuit.name),
   }));
   const circuits = removeCircuitCycles(new Map(unique.map((circuit) => [circuit.name, circuit])), report);
+  // The analyses of logins must see that `circuit.NAME.hosts` depends on the other circuit's hosts and facts.
+  const hostObjects = unique.flatMap((circuit) => [
+    ...buildHostObjects(circuit),
+    ...(circuit.hosts ? [{ name: hostsLocalName(circuit.name), expression: circuit.hosts }] : []),
+  ]);
   const getValues = (own: readonly NamedExpression[]) => ({
     variables: new Map(variables.map((variable) => [variable.name, variable])),
-    locals: new Map([...locals, ...own].map(({ name, expression }) => [name, expression])),
+    locals: new Map([...hostObjects, ...locals, ...own].map(({ name, expression }) => [name, expression])),
   });
   return [...circuits.values()].map((circuit) =>
     lowerCircuit(circuit, { kinds, values: getValues(circuit.locals), isModule, circuits }, report),

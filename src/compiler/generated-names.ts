@@ -27,6 +27,13 @@ export function splitResourceName(
  */
 export const factsType = "conn3x_facts";
 
+/** The suffix in the name of the resource that gathers host facts, as in `conn3x_facts.web__facts`. */
+export const factsMemberName = "facts";
+
+/** Returns the name of the generated local value that `circuit.NAME.hosts` compiles to. */
+export const hostObjectsLocalName = (circuit: string, withFacts: boolean): string =>
+  `conn3x_${circuit}__host_${withFacts ? "facts" : "objects"}`;
+
 /** Returns the name of the generated local value that holds the hosts of a circuit. */
 export const hostsLocalName = (circuit: string): string => `conn3x_${circuit}_hosts`;
 

@@ -116,7 +116,7 @@ export interface Circuit extends AnalyzerAnnotations {
    * used.
    */
   readonly facts: string | undefined;
-  /** The compiled names of the circuit's own local values. */
+  /** The compiled names of the circuit's own local values, and of those behind `circuit.NAME.hosts`. */
   readonly locals?: readonly string[];
   /** The `moved` blocks declared inside this `circuit` block. They also appear in {@link Configuration.moved}. */
   readonly moved: readonly MovedBlock[];
@@ -212,6 +212,11 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly member: string;
   readonly role: "step" | "handler";
   readonly kind: string;
+  /**
+   * Set for a facts resource that other hosts read through `circuit.NAME.hosts`. It is applied on all hosts at once,
+   * regardless of `rollout` and `order`.
+   */
+  readonly sharesFacts?: boolean;
   /** Set for a handler that has the same name as a step of its circuit. */
   readonly sharesStepName?: true;
   /**

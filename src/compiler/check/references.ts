@@ -94,7 +94,10 @@ const isRoot = (name: string): boolean =>
 /** Creates the error for a reference that starts with an unknown name, such as `foo` or `foo.bar`. */
 function unknownRootError({ name, ...range }: VariableExpression): Diagnostic {
   if (circuitRoots.includes(name)) {
-    const detail = `The "${name}" object is available only in the steps and handlers of a circuit.`;
+    const detail =
+      name === "circuit"
+        ? "Outside a circuit, only circuit.NAME.hosts is available. It contains the circuit's hosts and their facts."
+        : `The "${name}" object is available only in the steps and handlers of a circuit.`;
     return errorDiagnostic("reference-not-allowed", `"${name}" cannot be used outside a circuit`, detail, {
       range,
     });

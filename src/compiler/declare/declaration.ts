@@ -3,6 +3,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, NamedExpression, RetrySettings } from "../model.ts";
+import type { CircuitHostsReference } from "../per-host/circuit-hosts-references.ts";
 import type { ModuleHostValues } from "../per-host/host-values.ts";
 import type { ProcedureStepRole } from "../procedure-model.ts";
 
@@ -36,6 +37,8 @@ export interface CircuitDeclaration {
   readonly moves: readonly CircuitMovedBlock[];
   /** The values in the circuit's own `locals` blocks. */
   readonly locals: readonly NamedExpression[];
+  /** The references to this circuit's `circuit.NAME.hosts`, from anywhere in the directory. */
+  readonly hostsReferences?: readonly CircuitHostsReference[];
   /** The values of the enclosing module that differ between hosts, if its caller passes per-host arguments. */
   readonly hostValues?: ModuleHostValues | undefined;
   /** The steps, in execution order. */

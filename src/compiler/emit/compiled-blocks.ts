@@ -12,6 +12,7 @@ import {
   orderedHostsLocalName,
 } from "../generated-names.ts";
 import type { Circuit, Configuration, ParsedFile } from "../model.ts";
+import { rewriteCircuitHosts } from "../per-host/circuit-hosts-references.ts";
 import { getSourceType } from "../source/configuration-files.ts";
 import { rewriteConcealedReferences } from "./concealed-references.ts";
 import { relocateBlock } from "./relocate-block.ts";
@@ -71,7 +72,7 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
 
 /** Applies the rewrites that a block needs before it is written to the directory of `configuration`. */
 export const prepareBlock = (block: Block, configuration: Configuration): Block =>
-  relocateBlock(rewriteConcealedReferences(block), configuration);
+  relocateBlock(rewriteConcealedReferences(rewriteCircuitHosts(block)), configuration);
 
 /** Returns the generated `variable`, `output` and `locals` blocks that let a module run on its caller's hosts. */
 const buildInterfaceBlocks = ({ variables, outputs, locals }: Configuration): readonly Block[] => [

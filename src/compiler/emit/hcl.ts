@@ -9,6 +9,7 @@ import { buildProviderBlock } from "../lower/provider-settings.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withHeader } from "../outputs/generated-file-header.ts";
+import { rewriteCircuitHosts } from "../per-host/circuit-hosts-references.ts";
 import { isJsonSource } from "../source/configuration-files.ts";
 import {
   getOutputName,
@@ -84,7 +85,9 @@ function replaceCircuits(source: ParsedFile, configuration: Configuration): stri
     written += text.slice(from, item.start);
     written += needsCompiling(item)
       ? emitCircuit(item, configuration, source.comments)
-      : rewriteConcealedReferencesInText(item);
+      : rewriteCircuitHosts(item) === item
+        ? rewriteConcealedReferencesInText(item)
+        : printBlock(item, configuration);
     from = item.end;
   }
   return written + text.slice(from);
@@ -100,9 +103,12 @@ const printSyntaxTree = (source: ParsedFile, configuration: Configuration): stri
     .map((block) =>
       needsCompiling(block)
         ? emitCircuit(block, configuration, source.comments)
-        : printBody(wrapInBody(prepareBlock(block, configuration))).trimEnd(),
+        : printBlock(block, configuration),
     )
     .join("\n\n")}\n`;
+
+const printBlock = (block: Block, configuration: Configuration): string =>
+  printBody(wrapInBody(prepareBlock(block, configuration))).trimEnd();
 
 function emitCircuit(block: Block, configuration: Configuration, comments: readonly Comment[]): string {
   const compiled = listCompiledBlocks(block, configuration);

@@ -32,6 +32,7 @@ import { planSecrets } from "../hosts/secrets.ts";
 import { checkCircuitLogin } from "../hosts/ssh-block.ts";
 import type { Circuit, CompiledStepOrHandler, ModuleCall, NamedExpression, Resource } from "../model.ts";
 import { lowerCircuitLocals } from "../per-host/circuit-locals.ts";
+import { buildHostObjects } from "../per-host/host-objects.ts";
 import { mayHaveSkippedMember, mayHaveSkippedMembers } from "../source/syntax-error-ranges.ts";
 import {
   type CircuitDeclarationsByName,
@@ -40,7 +41,7 @@ import {
   resolveStepDependencies,
 } from "./dependencies.ts";
 import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "./execution-order.ts";
-import { declareFacts, lowerFacts } from "./facts.ts";
+import { declareFacts, lowerFacts, sharesFacts } from "./facts.ts";
 import { usesTargetLogin } from "./member-login.ts";
 import { lowerMoves } from "./moved-blocks.ts";
 import { checkKeepOnRemoval } from "./removal-settings.ts";
@@ -54,7 +55,7 @@ export interface CircuitCompileResult {
   readonly hosts: NamedExpression;
   /** The generated local values that the module calls and `run_on` arguments of the `circuit` block share. */
   readonly callLocals: readonly NamedExpression[];
-  /** The compiled form of the values in the circuit's `locals` blocks. */
+  /** The compiled form of the circuit's `locals` blocks and of `circuit.NAME.hosts`. */
   readonly ownLocals: readonly NamedExpression[];
   readonly resources: readonly Resource[];
   readonly calls: readonly ModuleCall[];
@@ -102,7 +103,7 @@ export function lowerCircuit(
     usesTargetLogin: (member) => usesTargetLogin(member, delegation),
     report,
   });
-  const ownLocals = lowerCircuitLocals(circuit, facts.meaning, report);
+  const ownLocals = [...lowerCircuitLocals(circuit, facts.meaning, report), ...buildHostObjects(circuit)];
   const otherCircuits = () =>
     [...circuits.values()]
       .filter(({ name }) => name !== declared.name)
@@ -129,7 +130,9 @@ export function lowerCircuit(
   const moves = checkMoves(circuit, circuits, report);
   const before = resolveCircuitDependencies(circuit, circuits, report);
   const factsResource = facts.range === undefined ? undefined : lowerFacts(facts.range, before, context);
-  const first = factsResource === undefined ? before : [factsResource.address];
+  // Shared facts may be gathered before some of the circuit's dependencies, so the first step keeps all of them.
+  const first =
+    factsResource === undefined ? before : [factsResource.address, ...(sharesFacts(circuit) ? before : [])];
   const members = lowerMembers(context, first, circuits);
   const inRole = (role: ExecutionOrderEntry["role"]) =>
     members

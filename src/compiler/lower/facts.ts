@@ -2,9 +2,9 @@
  * @module Implements `host.facts`. Each `circuit` block that uses it receives an extra resource that gathers the facts.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts";
-import { hostsLocalName, resourceName, factsType as type } from "../generated-names.ts";
+import { factsMemberName, hostsLocalName, resourceName, factsType as type } from "../generated-names.ts";
 import { buildLogin, circuitHostTarget } from "../hosts/ssh-block.ts";
 import type { Resource } from "../model.ts";
 import { findHostDependencies } from "../per-host/host-dependencies.ts";
@@ -13,9 +13,6 @@ import { visitExpression } from "./rewrite-expression.ts";
 import { type CircuitNameScope, createHostScope } from "./scope.ts";
 import type { StepCompileContext } from "./step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
-
-/** The suffix in the name of the resource that gathers host facts, as in `conn3x_facts.web__facts`. */
-const factsMemberName = "facts";
 
 export interface FactsDeclaration {
   /** The source location of the first reference to `host.facts`, or undefined if it is never used. */
@@ -35,7 +32,7 @@ export function declareFacts(circuit: CircuitDeclaration, kinds: KindRegistry): 
     };
   }
   return {
-    range: findFirstFactsReference(circuit),
+    range: findFirstFactsReference(circuit) ?? (sharesFacts(circuit) ? circuit.nameRange : undefined),
     meaning: (build: SyntaxNodeBuilder) => build.path(type, resourceName(circuit.name, factsMemberName)),
   };
 }
@@ -59,18 +56,40 @@ export function lowerFacts(
     ...[...circuit.steps, ...circuit.calls].flatMap(({ forEach }) => forEach ?? []),
     ...circuit.calls.flatMap(({ call }) => [...call.inputs.values()]),
   ].some((expression) => findHostDependencies(expression, circuit).usesFacts);
-  const settings = decidesInstances ? [build.attribute("known_in_plan", build.keyword(true))] : [];
-  return {
+  const resource: Resource = {
     type,
     name,
     address: `${type}.${name}`,
     forEach: build.path("local", hostsLocalName(circuit.name)),
     count: undefined,
-    body: build.body([...settings, login]),
+    body: build.body([login]),
     dependsOn,
     lifecycle: undefined,
-    origin: { circuit: circuit.name, member: factsMemberName, role: "step", kind: "facts", ownKeys: false },
+    origin: {
+      circuit: circuit.name,
+      member: factsMemberName,
+      role: "step",
+      kind: "facts",
+      ownKeys: false,
+      ...(sharesFacts(circuit) && { sharesFacts: true }),
+    },
     range,
+  };
+  return decidesInstances ? withKnownInPlan(resource) : resource;
+}
+
+/** Checks whether any expression may read the facts of a circuit's hosts through `circuit.NAME.hosts`. */
+export const sharesFacts = ({ hostsReferences = [] }: CircuitDeclaration): boolean =>
+  hostsReferences.some(({ needsFacts }) => needsFacts);
+
+/** Sets `known_in_plan` on a facts resource, so that OpenTofu can use all facts in `for_each` on the first apply. */
+export function withKnownInPlan(resource: Resource): Resource {
+  const { body, range } = resource;
+  if (findAttribute(body, "known_in_plan") !== undefined) return resource;
+  const build = buildAt(range);
+  return {
+    ...resource,
+    body: build.body([build.attribute("known_in_plan", build.keyword(true)), ...body.items]),
   };
 }
 

@@ -95,7 +95,7 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
   const stepBatches = findStepBatches(work, byResource);
   const groups: Group[] = [];
   for (const [address, { resource, after }] of loaded.resources) {
-    const fleet = getCircuitFleet(work, resource.origin?.circuit);
+    const fleet = resource.origin?.sharesFacts ? undefined : getCircuitFleet(work, resource.origin?.circuit);
     const taskType = resource.mode === "data" ? "read" : "apply";
     const own = stepBatches.has(address)
       ? createStepBatchTasks(stepBatches.get(address)!)
@@ -151,6 +151,7 @@ function listPrerequisiteGroups(
 ): readonly string[] {
   if (other === undefined) return [];
   const { address, origin: otherOrigin } = other.resource;
+  if (otherOrigin?.sharesFacts) return [appliedBarrierName(address, 0)];
   const isSameCircuit = origin !== undefined && otherOrigin?.circuit === origin.circuit;
   if (!isSameCircuit) return [allAppliedBarrierName(address, getCircuitFleet(work, otherOrigin?.circuit))];
   // A `run_once` step runs on the first host only, but later steps on every host must wait for it.

@@ -47,7 +47,9 @@ export function buildHostSchedules(
  * those instances may not exist yet.
  */
 function checkCrossHostReferences(own: readonly PlannedInstance[]): readonly Diagnostic[] {
-  const resources = new Set(own.map(({ resource }) => resource));
+  const resources = new Set(
+    own.flatMap(({ resource, loaded }) => (loaded?.resource.origin?.sharesFacts ? [] : [resource])),
+  );
   const hostOf = new Map(
     own.map(({ resource, key, subject }) => [instanceAddress(resource, key), subject.host]),
   );

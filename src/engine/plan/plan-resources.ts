@@ -115,6 +115,10 @@ async function planResource(
     ),
   );
   if (planned.includes(undefined)) return;
+  const missingFacts = planning.selection.isPartial
+    ? planned.flatMap((instance) => planning.unapplied.findMissingFacts(instance!) ?? [])
+    : [];
+  if (!problems.reportAll(missingFacts)) return;
   const left = instances.filter((instance) => !selected.has(instance)).map(planUnselectedInstance);
   const done = [...planned, ...left].filter((instance) => instance !== undefined);
   for (const instance of done)

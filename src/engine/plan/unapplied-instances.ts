@@ -51,6 +51,23 @@ export class NeverAppliedInstances {
     return undefined;
   }
 
+  /** Returns an error if an instance reads the facts of an excluded host, and the state does not contain them. */
+  findMissingFacts({ accesses, subject, loaded }: PlannedInstance): Diagnostic | undefined {
+    const hosts = accesses.flatMap(({ resource, key }) => {
+      const [facts] = this.#instances.get(resource)?.get(String(key)) ?? [];
+      return facts?.loaded.resource.origin?.sharesFacts ? [String(key)] : [];
+    });
+    if (hosts.length === 0 || loaded === undefined) return undefined;
+    const [first, ...others] = new Set(hosts);
+    const names = others.length === 0 ? first : `${first} and ${others.length} more`;
+    return errorDiagnostic(
+      "dependency-excluded",
+      `Missing facts of ${names}`,
+      `"${subject.member ?? loaded.resource.address}" reads the facts of hosts that this run excludes or skips, and no earlier apply has stored them. Include ${names} in the run, or use -exclude to skip the step.`,
+      { range: loaded.resource.range },
+    );
+  }
+
   /**
    * Returns the steps that would notify the given handler, but are excluded from the run and have never been applied.
    */

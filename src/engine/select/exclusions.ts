@@ -77,11 +77,14 @@ function computeHostExclusions(context: InstanceSelectionContext): ExcludedInsta
     names.exclude.some((pattern) => matchesHost(pattern, host, inventory.groupsOf(host)));
   const hosts = inventory.hosts.filter(isExcluded);
   const relation = getExclusionRelation(context);
-  const elsewhere = candidates.flatMap((from) =>
-    relation(from).filter((to) =>
-      hosts.some((host) => inventory.has(from.circuit, host) && !inventory.has(to.circuit, host)),
-    ),
-  );
+  // The readers of `circuit.NAME.hosts` continue with the stored facts of an excluded host.
+  const elsewhere = candidates
+    .filter((from) => !from.configured?.resource.origin?.sharesFacts)
+    .flatMap((from) =>
+      relation(from).filter((to) =>
+        hosts.some((host) => inventory.has(from.circuit, host) && !inventory.has(to.circuit, host)),
+      ),
+    );
   const spread = new ReachableResources(
     elsewhere.map((candidate) => [candidate, "all"]),
     relation,

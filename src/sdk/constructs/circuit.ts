@@ -83,6 +83,8 @@ export interface CircuitProps extends CommonCircuitBlockOptions {
 export class Circuit extends ConfigBlockConstruct {
   /** The options that were passed to the constructor. CDK aspects may modify them before synthesis. */
   readonly options: Omit<CircuitProps, "name">;
+  /** A reference to the circuit's hosts and their facts, keyed by host name. Any circuit or output can use it. */
+  readonly hosts = reference<Record<string, HostObject>>(() => `circuit.${this.name}.hosts`, true);
 
   constructor(scope: Construct, id: string, { name, ...options }: CircuitProps = {}) {
     super(scope, id, "circuit", name);
@@ -145,15 +147,18 @@ export interface Host extends Ssh {
   vars?: unknown;
 }
 
-/** A reference to the current host, for use in steps and handlers. */
-export const host = expr<{
+/** The attributes of a host that expressions can read. */
+interface HostObject {
   name: string;
   address: string;
   port: number;
   groups: readonly string[];
   vars: unknown;
   facts: Facts;
-}>`host`;
+}
+
+/** A reference to the current host, for use in steps, handlers, module variables and the local values of a circuit. */
+export const host = expr<HostObject>`host`;
 
 /** A reference to the current key and value in a step or module that has `for_each`. */
 export const each = expr<{ key: string; value: unknown }>`each`;

@@ -26,7 +26,14 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
     if (element.blockType === "circuit" || element.blockType === "procedure")
       circuits.add(path, circuitJson(element));
     else if (element.blockType === "analyzer") circuits.add(path, elementJson(element));
-    else others.add(path, elementJson(element));
+    else {
+      const body = elementJson(element);
+      // Only the compiler can resolve `circuit.NAME.hosts`.
+      const needsCompiler =
+        ["locals", "output"].includes(element.blockType) &&
+        /\bcircuit\.[\w-]+\.hosts\b/.test(JSON.stringify(body));
+      (needsCompiler ? circuits : others).add(path, body);
+    }
   }
   return { "main.circuit.hcl.json": circuits.toJson(), "conn3x.tf.json": others.toJson() };
 }

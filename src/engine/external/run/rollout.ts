@@ -22,6 +22,7 @@ import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
+import { getResourceAddress } from "../plan/instance-identities.ts";
 
 /** One stage of a rolling update, usually a batch of hosts. Each stage is applied with a separate `apply` command. */
 export interface RolloutStage {
@@ -66,8 +67,12 @@ export function splitIntoStages(
   const batchedCircuits = [...source.configured.circuits.values()].flatMap(({ circuit, module }) => {
     if (circuit.rollout === undefined) return [];
     const scope = source.scope((problem) => problems.report(problem), module);
+    // Shared facts are not targeted, so the engine gathers them on all hosts as a dependency of the first batch.
     const circuitChanges = plan.changes.filter(
-      (change) => change.circuit === circuit.name && change.host !== undefined,
+      (change) =>
+        change.circuit === circuit.name &&
+        change.host !== undefined &&
+        !isSharedFacts(getResourceAddress(change), source),
     );
     const hosts = (of: readonly PlannedChange[]) => [...new Set(of.map(({ host }) => host!))];
     const changing = hosts(circuitChanges.filter(isChanging));
@@ -112,6 +117,9 @@ export function splitIntoStages(
   };
 }
 
+const isSharedFacts = (resource: string, { configured }: RolloutConfiguration): boolean =>
+  configured.resources.get(resource)?.resource.origin?.sharesFacts === true;
+
 export const isChanging = ({ decision, movedFrom }: PlannedChange): boolean =>
   decision.action !== "none" || movedFrom !== undefined;
 
@@ -119,7 +127,8 @@ export const isChanging = ({ decision, movedFrom }: PlannedChange): boolean =>
  * Derives the dependencies between `circuit` blocks from the dependencies between their resources, and returns a lookup
  * function.
  */
-function findCircuitDependencies({ configured }: RolloutConfiguration): RolloutStage["after"] {
+function findCircuitDependencies(source: RolloutConfiguration): RolloutStage["after"] {
+  const { configured } = source;
   const circuitOf = (resource: string) => configured.resources.get(resource)?.resource.origin?.circuit;
   const before = new Map<string, Set<string>>();
   for (const [address, { allPredecessors }] of configured.resources) {
@@ -127,7 +136,7 @@ function findCircuitDependencies({ configured }: RolloutConfiguration): RolloutS
     if (circuit === undefined) continue;
     const others = before.get(circuit) ?? new Set();
     before.set(circuit, others);
-    for (const other of allPredecessors.map(circuitOf))
+    for (const other of allPredecessors.filter((one) => !isSharedFacts(one, source)).map(circuitOf))
       if (other !== undefined && other !== circuit) others.add(other);
   }
   return (circuit) => (circuit === undefined ? undefined : before.get(circuit)) ?? new Set();
@@ -241,6 +250,7 @@ export function checkBatchHosts(batch: Plan, { circuit, changes }: RolloutStage)
     (change) =>
       change.circuit === circuit &&
       !hosts.has(change.host) &&
+      change.type !== "conn3x_facts" &&
       !["none", "delete"].includes(change.decision.action),
   );
   return (
