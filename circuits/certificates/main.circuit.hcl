@@ -75,9 +75,9 @@ circuit "certificates" {
       csr          = step.request[each.key].pem
       ca_path      = step.authority.path
       ca_key_path  = step.authority.key_path
-      common_name  = replace(each.value.dns_names[0], "{host}", host.name)
-      dns_names    = [for name in each.value.dns_names : replace(name, "{host}", host.name)]
-      ip_addresses = [for address in each.value.ip_addresses : replace(address, "{address}", host.address)]
+      common_name  = coalesce(each.value.dns_names, [host.name])[0]
+      dns_names    = coalesce(each.value.dns_names, [host.name])
+      ip_addresses = each.value.ip_addresses
       usages       = each.value.usages
       valid_days   = var.valid_days
       triggers     = { authority = step.authority.revision }

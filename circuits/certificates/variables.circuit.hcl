@@ -19,8 +19,8 @@ variable "authority_name" {
 variable "certificates" {
   description = "The certificates to issue to each host, keyed by name."
   type = map(object({
-    dns_names    = optional(list(string), ["{host}"]) # {host} is replaced with the host's name
-    ip_addresses = optional(list(string), [])         # {address} is replaced with the host's address
+    dns_names    = optional(list(string)) # the host's name by default
+    ip_addresses = optional(list(string), [])
     usages       = optional(list(string), ["server_auth"])
     key_group    = optional(string, "root")   # group that can read the private key
     reload       = optional(list(string), []) # systemd units to reload when the certificate changes
@@ -33,7 +33,7 @@ variable "certificates" {
   }
 
   validation {
-    condition     = alltrue([for certificate in var.certificates : length(certificate.dns_names) > 0])
+    condition     = alltrue([for certificate in var.certificates : try(length(certificate.dns_names) > 0, true)])
     error_message = "Each certificate must have at least one entry in dns_names."
   }
 }

@@ -24,7 +24,7 @@ circuit "haproxy" {
   step "config" {
     file {
       path     = "/etc/haproxy/haproxy.cfg"
-      content  = replace(local.config, "bind {address}:", "bind ${host.address}:")
+      content  = local.config
       owner    = "root"
       mode     = "0640"
       validate = "haproxy -c -f %s"

@@ -3,7 +3,7 @@ variable "services" {
   type = map(object({
     port           = number
     servers        = map(string)              # { web1 = "10.0.1.5:8080" }
-    listen         = optional(string, "*")    # {address} is replaced with the host's address
+    listen         = optional(string, "*")    # or one address, such as host.address
     mode           = optional(string, "http") # or tcp
     balance        = optional(string, "roundrobin")
     check_path     = optional(string, "/") # in tcp mode, the check only opens a connection

@@ -29,7 +29,7 @@ circuit "node_exporter" {
       path     = "/etc/default/prometheus-node-exporter"
       content  = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
-        ARGS='--web.listen-address=${replace(var.listen, "{address}", strcontains(host.address, ":") ? "[${host.address}]" : host.address)}:${var.port} ${join(" ", local.arguments)}'
+        ARGS='--web.listen-address=${can(regex("^[^\\[]*:", var.listen)) ? "[${var.listen}]" : var.listen}:${var.port} ${join(" ", local.arguments)}'
       EOT
       owner    = "root"
       mode     = "0644"

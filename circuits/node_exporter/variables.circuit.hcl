@@ -1,12 +1,12 @@
 variable "listen" {
-  description = "The address to listen on. Use an empty string for all addresses, or {address} for the host's address. The exporter has no authentication by default, so restrict access with a firewall."
+  description = "The address to listen on, such as host.address. Use an empty string for all addresses. The exporter has no authentication by default, so restrict access with a firewall."
   type        = string
   default     = ""
   nullable    = false
 
   validation {
-    condition     = can(regex("^([\\w.-]*|\\{address\\}|\\[[0-9a-fA-F:]+\\])$", var.listen))
-    error_message = "The value of listen must be an address without a port. Enclose an IPv6 address in square brackets."
+    condition     = can(regex("^([\\w.-]*|([0-9a-fA-F]*:){2}[0-9a-fA-F:]*|\\[[0-9a-fA-F:]+\\])$", var.listen))
+    error_message = "The value of listen must be an address without a port."
   }
 }
 

@@ -47,7 +47,7 @@ circuit "postgresql" {
       path     = "${local.config_directory}/conf.d/conn3x.conf"
       content  = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
-        listen_addresses = '${replace(join(",", var.listen), "{address}", host.address)}'
+        listen_addresses = '${join(",", var.listen)}'
         ${join("\n", [for name, value in local.settings : "${name} = '${replace(value, "/['\\\\]/", "$0$0")}'"])}
       EOT
       owner    = "postgres"

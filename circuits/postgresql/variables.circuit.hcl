@@ -10,14 +10,14 @@ variable "major_version" {
 }
 
 variable "listen" {
-  description = "The addresses to listen on. Use * for all addresses, or {address} for the host's address."
+  description = "The addresses to listen on, such as host.address. Use * for all addresses."
   type        = list(string)
   default     = ["localhost"]
   nullable    = false
 
   validation {
-    condition     = alltrue([for address in var.listen : can(regex("^(\\*|\\{address\\}|[\\w.:%-]+)$", address))])
-    error_message = "Each entry in listen must be an IP address, a host name, \"*\" or \"{address}\"."
+    condition     = alltrue([for address in var.listen : can(regex("^(\\*|[\\w.:%-]+)$", address))])
+    error_message = "Each entry in listen must be an IP address, a host name or \"*\"."
   }
 }
 

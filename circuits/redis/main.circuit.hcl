@@ -79,7 +79,7 @@ circuit "redis" {
       path     = "/etc/redis/conn3x.conf"
       content  = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
-        bind ${replace(join(" ", var.listen), "{address}", host.address)}
+        bind ${join(" ", var.listen)}
         ${join("\n", [for name, value in local.settings : "${name} ${value}"])}
       EOT
       owner    = "root"

@@ -1,5 +1,5 @@
 variable "listen" {
-  description = "The addresses to listen on. Use {address} for the host's address. Prefix an address with a hyphen to let Redis start even if that address is unavailable."
+  description = "The addresses to listen on, such as host.address. Prefix an address with a hyphen to let Redis start even if that address is unavailable."
   type        = list(string)
   default     = ["127.0.0.1", "-::1"]
   nullable    = false

@@ -52,7 +52,7 @@ export const serviceScenarios: Readonly<Record<string, CircuitScenario>> = {
     packages: ["haproxy"],
     works: { "curl -sS localhost:8000/health": "ok" },
     drift: "sed -i s/:8000/:8001/ /etc/haproxy/haproxy.cfg; systemctl restart haproxy",
-    upgrade: { "8000": "8443\ntls = module.certificates.files.web" },
+    upgrade: { "8000": "8443\ntls = module.certificates.files[host.name].web" },
     upgraded: { "curl -sS https://localhost:8443/health": "fine" },
     removed: stopped("haproxy"),
   },

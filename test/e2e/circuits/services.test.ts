@@ -85,13 +85,13 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
     await check({ [`${servedCertificate} -noout -checkend ${89 * 86_400}`]: "Certificate will not expire" });
   });
 
-  test("{address} makes the services listen only on the host's address", async () => {
+  test("listen = host.address makes the services listen only on the host's address", async () => {
     const step = "-step=haproxy,node_exporter,postgresql,redis";
     await configure({
-      haproxy: { check_path: 'listen = "{address}"\ncheck_path' },
-      node_exporter: { labels: 'listen = "{address}"\nlabels' },
-      postgresql: { '"*"': '"{address}"' },
-      redis: { max_memory: 'listen = ["{address}"]\nmax_memory' },
+      haproxy: { check_path: 'listen = host.address\ncheck_path' },
+      node_exporter: { labels: 'listen = host.address\nlabels' },
+      postgresql: { '"*"': 'host.address' },
+      redis: { max_memory: 'listen = [host.address]\nmax_memory' },
     }).apply(step);
     const listening = (port: number) => [
       `ss -Hltn sport = :${port} | awk '{ print $4 }'`,
