@@ -1,0 +1,229 @@
+/** Tests circuit locals, per-host module arguments and `circuit.NAME.hosts`. Local files stand in for the hosts. */
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { availableParallelism, hostname } from "node:os";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { step } from "../integration/plan/step-text.ts";
+import { builtProgram } from "../support/program.ts";
+import { findEngines, withTitles } from "./engine.ts";
+import { providerWorkspaces } from "./provider-workspaces.ts";
+import type { Workspace } from "./workspace.ts";
+
+const open = providerWorkspaces();
+const engines = findEngines();
+
+/** Returns a step that writes the file `HOST.SUFFIX` in the workspace. */
+const write = (name: string, content: string, more = "", suffix = name): string =>
+  step(
+    name,
+    "file",
+    [`path = "\${abspath(path.root)}/\${host.name}.${suffix}"`, `content = ${content}`],
+    more,
+  );
+
+const read = ({ directory }: Workspace, name: string): string => readFileSync(join(directory, name), "utf8");
+
+/** A module that was written for shared arguments. It uses a `.tf` file, `path.module` and a nested module. */
+const modules = {
+  "app/variables.tf": `
+variable "port" {
+  type     = number
+  default  = 8080
+  nullable = false
+  validation {
+    condition     = var.port >= 1024
+    error_message = "Port \${var.port} is privileged."
+  }
+}
+variable "site" {
+  type    = object({ title = optional(string, "untitled"), pages = optional(set(string), ["index"]) })
+  default = {}
+}
+variable "password" {
+  default   = "secret"
+  sensitive = true
+  validation {
+    condition     = var.password != "" || local.url != "app:4444"
+    error_message = "Port 4444 needs a password."
+  }
+}
+locals { url = "app:\${var.port}" }
+output "url" { value = local.url }
+output "banner" { value = module.app__banner["top"].text }
+output "directory" { value = path.module }`,
+  "app/main.circuit.hcl": `circuit "app" {
+module "banner" {
+  source   = "../banner"
+  for_each = toset(["top"])
+  text     = "\${each.key} \${local.url}"
+}
+${write("page", '"${var.site.title} ${module.banner["top"].text} ${values(module.banner)[0].text} ${path.module}"', "for_each = toset([for host in var.site.pages : host if var.port > 0])", "${each.key}")}
+}`,
+  "banner/main.circuit.hcl": `variable "text" { type = string }
+output "text" { value = upper(var.text) }
+circuit "banner" {\n${write("banner", "var.text")}}`,
+};
+
+const callApp = (members: string, outside = ""): string => `
+variable "port" { default = "9000" }
+variable "password" { default = "secret" }
+circuit "web" {
+  hosts = { a = { address = "a", vars = { port = null } }, b = { address = "b", vars = { port = var.port } } }
+  ssh { transport = "local" }
+  ${members}
+}
+${outside}`;
+const app = (settings: string): string => `module "app" {\nsource = "./app"\n${settings}\n}\n`;
+
+const perHost = callApp(
+  `locals {
+    title = "\${local.prefix}\${host.name}/\${host.facts.hostname}/\${step.first.content}"
+    prefix = "@"
+  }
+  ${write("first", '"first"')}
+  ${app("port = host.vars.port\nsite = { title = local.title }\npassword = var.password")}
+  ${write("last", "module.app.url[host.name]")}`,
+  'output "app" { value = [module.web__app.banner, module.web__app.directory] }',
+);
+
+/** The application depends on the database, which reads the facts of the application hosts. */
+const peers = (settings = ""): string => `
+variable "down" { default = "" }
+variable "note" { default = "" }
+locals { cpus = { for name, one in circuit.app.hosts : name => one.facts.cpus } }
+circuit "app" {
+  hosts = { for name in ["a", "b"] : name => {
+    address = "127.0.0.1", port = 1, groups = ["g\${name}"], transport = var.down == name ? "ssh2" : "local"
+  } }
+  depends_on = [circuit.db]
+  ${settings}
+  ${write("peers", 'join(" ", [for one in circuit.app.hosts : "${one.groups[0]}=${one.facts.hostname}"])')}
+}
+circuit "db" {
+  hosts = { db = "db" }
+  ssh { transport = "local" }
+  ${write("clients", '"${jsonencode(local.cpus)}${var.note}"')}
+}`;
+const clients = JSON.stringify({ a: availableParallelism(), b: availableParallelism() });
+
+const runners = [
+  { title: "the embedded engine", options: [], tags: [] },
+  ...withTitles(engines).map(([title, { program }]) => ({
+    title: `-engine with ${title}`,
+    options: [`-engine=${program}`],
+    tags: ["exhaustive"],
+  })),
+];
+
+for (const { title, options, tags } of runners) {
+  describe(title, { timeout: 600_000, tags }, () => {
+    async function run(
+      { directory }: Workspace,
+      expected: number,
+      command: string,
+      ...args: readonly string[]
+    ) {
+      const approve = command === "apply" ? ["-auto-approve"] : [];
+      const { status, stdout, stderr } = await builtProgram.run([command, ...options, ...approve, ...args], {
+        cwd: directory,
+        env: { TF_CLI_CONFIG_FILE: "/dev/null" },
+      });
+      expect(status, stdout + stderr).toBe(expected);
+      return stdout + stderr;
+    }
+
+    test("applies each host's arguments to a module, starting with one host", async () => {
+      const workspace = open(engines[0]!, { ...modules, "main.circuit.hcl": perHost });
+      await run(workspace, 0, "apply", "-limit=a");
+      expect(existsSync(join(workspace.directory, "b.first"))).toBe(false);
+      await run(workspace, 0, "apply");
+      expect(["a.index", "b.index", "a.last", "b.last"].map((name) => read(workspace, name))).toEqual([
+        `@a/${hostname()}/first TOP APP:8080 TOP APP:8080 app`,
+        `@b/${hostname()}/first TOP APP:9000 TOP APP:9000 app`,
+        "app:8080",
+        "app:9000",
+      ]);
+    });
+
+    test("changes only the host with another value when an argument becomes per-host", async () => {
+      const workspace = open(engines[0]!, { ...modules, "main.circuit.hcl": callApp(app("port = 8080")) });
+      const modified = () =>
+        ["a.index", "a.banner"].map((name) => statSync(join(workspace.directory, name)).mtimeMs);
+      await run(workspace, 0, "apply");
+      const before = modified();
+      workspace.write("main.circuit.hcl", callApp(app("port = host.vars.port")));
+      await run(workspace, 0, "plan", "-detailed-exitcode", "-var=port=8080");
+      await run(workspace, 0, "apply");
+      expect([modified(), read(workspace, "b.banner")]).toEqual([before, "top app:9000"]);
+    });
+
+    test("passes the result of an earlier step in each batch of a rollout", async () => {
+      const members = `rollout { batch = 1 }
+        ${step("ask", "command", ['run = "echo ${host.name}"'])}
+        module "banner" {\nsource = "./banner"\ntext = step.ask.stdout\n}`;
+      const workspace = open(engines[0]!, { ...modules, "main.circuit.hcl": callApp(members) });
+      await run(workspace, 0, "apply");
+      expect([read(workspace, "a.banner").trim(), read(workspace, "b.banner").trim()]).toEqual(["a", "b"]);
+    });
+
+    test("validates an argument only on the hosts where the module is enabled", async () => {
+      const main = callApp(app('port = host.vars.port\nwhen = host.name == "a" || var.password == "all"'));
+      const workspace = open(engines[0]!, { ...modules, "main.circuit.hcl": main });
+      await run(workspace, 0, "plan", "-var=port=80");
+      const shown = await run(workspace, 1, "plan", "-var=port=80", "-var=password=all");
+      expect(shown).toContain("Port 80 is privileged.");
+      expect(shown).toMatch(/on (host )?b\b/);
+    });
+
+    test.each(["rollout { batch = 1 }", ...(options.length === 0 ? ['order = "host"'] : [])])(
+      "gathers the facts of all hosts first with %s",
+      async (settings) => {
+        const workspace = open(engines[0]!, { "main.circuit.hcl": peers(settings) });
+        await run(workspace, 0, "apply");
+        expect(read(workspace, "db.clients")).toBe(clients);
+        expect(read(workspace, "a.peers")).toBe(`ga=${hostname()} gb=${hostname()}`);
+      },
+    );
+
+    test("uses the stored facts of excluded and unreachable hosts, and fails if there are none", async () => {
+      const workspace = open(engines[0]!, { "main.circuit.hcl": peers('on_unreachable = "skip"') });
+      expect(await run(workspace, 1, "apply", "-limit=db")).toMatch(/facts/);
+      await run(workspace, 1, "apply", "-var=down=b");
+      expect(existsSync(join(workspace.directory, "db.clients"))).toBe(false);
+      await run(workspace, 0, "apply");
+      await run(workspace, 0, "apply", "-limit=db", "-var=note=1");
+      expect(read(workspace, "db.clients")).toBe(`${clients}1`);
+      await run(workspace, 0, "apply", "-var=down=b", "-var=note=2");
+      expect(read(workspace, "db.clients")).toBe(`${clients}2`);
+    });
+  });
+}
+
+describe.each(withTitles(engines))("plain %s", { timeout: 600_000, tags: ["exhaustive"] }, (_, engine) => {
+  async function compile(files: Readonly<Record<string, string>>, format: string): Promise<Workspace> {
+    const workspace = open(engine, files);
+    const compiled = await builtProgram.run(["compile", `-format=${format}`], { cwd: workspace.directory });
+    expect(compiled.status, compiled.stderr).toBe(0);
+    expect(await workspace.run(["get"])).toMatchObject({ status: 0 });
+    return workspace;
+  }
+
+  test.each(["hcl", "json"])("applies and validates per-host arguments in %s format", async (format) => {
+    const workspace = await compile({ ...modules, "main.circuit.hcl": perHost }, format);
+    expect(await workspace.apply()).toMatchObject({ status: 0 });
+    expect(read(workspace, "b.index")).toBe(`@b/${hostname()}/first TOP APP:9000 TOP APP:9000 app`);
+    const { stdout } = await workspace.run(["output", "-json", "app"]);
+    expect(JSON.parse(stdout)).toEqual([{ a: "TOP APP:8080", b: "TOP APP:9000" }, "app"]);
+    const { stderr } = await workspace.plan("-var=port=4444", "-var=password=");
+    expect(stderr).toContain("Port 4444 needs a password. This error occurs on b.");
+    workspace.write("app/variables.tf", `${modules["app/variables.tf"]}\n`);
+    expect((await workspace.plan()).stderr).toMatch(/compiled\s+files\s+are\s+out\s+of\s+date/);
+  });
+
+  test("reads the facts of other hosts", async () => {
+    const workspace = await compile({ "main.circuit.hcl": peers() }, "hcl");
+    expect(await workspace.apply()).toMatchObject({ status: 0 });
+    expect([read(workspace, "db.clients"), (await workspace.plan()).status]).toEqual([clients, 0]);
+    expect(await workspace.destroy()).toMatchObject({ status: 0 });
+  });
+});
