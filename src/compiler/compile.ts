@@ -106,7 +106,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     incomplete || hasErrors(parsed.diagnostics) ? suppressFollowUpErrors(parsed, gaps, add) : add;
   parsed.merged.diagnostics.forEach(report);
   const context = { kinds: options.kinds, modules, report, procedure: options.procedure?.block };
-  const resolved = resolveCircuitHosts(parsed.merged.sources, report);
+  const resolved = resolveCircuitHosts(parsed.merged.sources, context);
   const found = declareAll(resolved.sources, context);
   const { skipped } = found;
   if (incomplete) skipped.blocks.add("anything");
@@ -117,7 +117,8 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     specialiseCall(call, {
       ...context,
       directory: options.directory,
-      compile: (copy, own) => compileSources(copy, { ...own, kinds: options.kinds, isModule: true }),
+      compile: (copy, own) =>
+        compileSources(copy, { ...own, kinds: options.kinds, procedure: options.procedure, isModule: true }),
     }),
   );
   const declared = mergeDeclarations(found, circuits, { ...overridden, calls }, files, report);

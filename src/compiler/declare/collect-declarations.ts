@@ -144,7 +144,8 @@ const readerByBlockType: Readonly<Record<string, BlockReader>> = {
     addCircuit(declareCircuit(block, kinds, modules, report), found);
   },
   procedure: (block, found, context) => {
-    if (block === context.procedure) return addCircuit(declareProcedure(block, context), found);
+    if (block.header === context.procedure?.header)
+      return addCircuit(declareProcedure(block, context), found);
     checkInCircuitFile(block, "A procedure", context.report);
     pushIfDefined(found.procedures, summarizeProcedure(block, context.report));
   },

@@ -2,12 +2,13 @@
  * @module Rewrites `circuit.NAME.hosts` to a generated local value. There are two such values for each circuit, with
  * and without facts, so that reading a name or an address does not make a run depend on that host.
  */
-import { type Diagnostic, type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { LoopVariableNames } from "../../lang/hcl/subexpressions.ts";
 import type { Block, Expression, TemplatePart } from "../../lang/hcl/syntax-tree.ts";
+import type { DeclarationContext } from "../declare/collect-declarations.ts";
 import { hostObjectsLocalName } from "../generated-names.ts";
 import { rewriteExpression, visitExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
@@ -24,17 +25,20 @@ export interface CircuitHostsReference {
 }
 
 /**
- * Rewrites the references in all files, and reports the invalid ones.
+ * Rewrites the references in all files, and reports the invalid ones. A procedure is skipped unless it is being
+ * compiled, so that its references do not make the circuits gather facts.
  *
  * @returns the rewritten files and the valid references
  */
 export function resolveCircuitHosts(
   files: readonly ParsedFile[],
-  report: DiagnosticCallback,
+  { report, procedure }: DeclarationContext,
 ): { readonly sources: readonly ParsedFile[]; readonly references: readonly CircuitHostsReference[] } {
   const names = files.flatMap(({ body }) =>
     body.items.flatMap((item) =>
-      item.kind === "block" && item.type === "circuit" ? (item.labels[0]?.value ?? []) : [],
+      item.kind === "block" && (item.type === "circuit" || item === procedure)
+        ? (item.labels[0]?.value ?? [])
+        : [],
     ),
   );
   const references: CircuitHostsReference[] = [];
@@ -46,7 +50,9 @@ export function resolveCircuitHosts(
   };
   const sources = files.map((source) => {
     const items = source.body.items.map((item) =>
-      item.kind === "block" ? rewriteCircuitHosts(item, accept) : item,
+      item.kind === "block" && (item.type !== "procedure" || item === procedure)
+        ? rewriteCircuitHosts(item, accept)
+        : item,
     );
     return { ...source, body: { ...source.body, items } };
   });
@@ -85,7 +91,8 @@ export function rewriteCircuitHosts(
   const items = block.body.items.map((item) => {
     if (item.kind === "block") return rewriteCircuitHosts(item, accept);
     // These arguments have their own rules for `circuit`.
-    const isExempt = item.name === "depends_on" || (item.name === "hosts" && block.type === "circuit");
+    const isExempt =
+      item.name === "depends_on" || (item.name === "hosts" && ["circuit", "procedure"].includes(block.type));
     if (isExempt || !hasReference(item.expression)) return item;
     const withoutFacts = findUsesWithoutFacts(item.expression);
     const expression = rewriteExpression(item.expression, (node, bound) => {
