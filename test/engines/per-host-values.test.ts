@@ -91,6 +91,7 @@ const peers = (settings = ""): string => `
 variable "down" { default = "" }
 variable "note" { default = "" }
 locals { cpus = { for name, one in circuit.app.hosts : name => one.facts.cpus } }
+output "first" { value = circuit.app.hosts.a }
 circuit "app" {
   hosts = { for name in ["a", "b"] : name => {
     address = "127.0.0.1", port = 1, groups = ["g\${name}"], transport = var.down == name ? "ssh2" : "local"

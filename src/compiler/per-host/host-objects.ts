@@ -1,4 +1,5 @@
 /** @module Builds the local values behind `circuit.NAME.hosts`. */
+import { sshSettingsName } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { hostNameVariable } from "../calls/module-interface-names.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
@@ -47,9 +48,36 @@ export function buildHostObjects({
  * The host stays in the map, so that a list of peers cannot silently become incomplete.
  */
 function buildFacts(circuit: string, build: SyntaxNodeBuilder): Expression {
-  const facts = build.index(
-    build.path(factsType, resourceName(circuit, factsMemberName)),
-    build.path(hostNameVariable),
+  const resource = build.path(factsType, resourceName(circuit, factsMemberName));
+  const instance = build.index(resource, build.path(hostNameVariable));
+  const facts = build.forObject({
+    keyName: "name",
+    valueName: "fact",
+    collection: instance,
+    key: build.path("name"),
+    value: build.path("fact"),
+    condition: build.not(
+      build.call("contains", build.tuple(resourceAttributes.map(build.string)), build.path("name")),
+    ),
+  });
+  return build.dualForm(
+    facts,
+    build.conditional(buildCanEvaluate([instance], build), facts, build.nullValue()),
   );
-  return build.dualForm(facts, build.conditional(buildCanEvaluate([facts], build), facts, build.nullValue()));
 }
+
+/**
+ * The attributes of the facts resource that do not describe the host. The login would make a whole host object
+ * sensitive under OpenTofu, and the revision would make it unknown in the first plan.
+ */
+const resourceAttributes = [
+  "ssh",
+  sshSettingsName,
+  "drift",
+  "when",
+  "known_in_plan",
+  "skipped",
+  "applied",
+  "id",
+  "revision",
+];

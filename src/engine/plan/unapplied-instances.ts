@@ -58,12 +58,12 @@ export class NeverAppliedInstances {
       return facts?.loaded.resource.origin?.sharesFacts ? [String(key)] : [];
     });
     if (hosts.length === 0 || loaded === undefined) return undefined;
-    const [first, ...others] = new Set(hosts);
-    const names = others.length === 0 ? first : `${first} and ${others.length} more`;
+    const all = [...new Set(hosts)];
+    const names = `${all.slice(0, 5).join(", ")}${all.length > 5 ? ` and ${all.length - 5} more` : ""}`;
     return errorDiagnostic(
       "dependency-excluded",
-      `Missing facts of ${names}`,
-      `"${subject.member ?? loaded.resource.address}" reads the facts of hosts that this run excludes or skips, and no earlier apply has stored them. Include ${names} in the run, or use -exclude to skip the step.`,
+      "Missing facts of an excluded host",
+      `"${subject.member ?? loaded.resource.address}" reads the facts of hosts that this run excludes or skips, and no earlier apply has stored them: ${names}. Include these hosts in the run, or use -exclude to skip the step.`,
       { range: loaded.resource.range },
     );
   }
