@@ -10,7 +10,7 @@ test("compiles a circuit's local values and the facts of another circuit's hosts
   const web = new Circuit(app, "web", { hosts: { web1: "10.0.1.5" } });
   const url = web.local("url", `${host.name}@${db.hosts.db1?.facts.fqdn}`);
   web.step("config", file({ path: "/etc/app.conf", content: url }));
-  new Output(app, "db", { value: db.hosts.db1?.address });
+  new Output(app, "address", { value: db.hosts.db1?.address });
   const files = Object.entries(synthesize(app)).map(
     ([name, json]) => new SourceFile(name, JSON.stringify(json)),
   );

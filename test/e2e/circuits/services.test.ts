@@ -88,10 +88,10 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
   test("listen = host.address makes the services listen only on the host's address", async () => {
     const step = "-step=haproxy,node_exporter,postgresql,redis";
     await configure({
-      haproxy: { check_path: 'listen = host.address\ncheck_path' },
-      node_exporter: { labels: 'listen = host.address\nlabels' },
-      postgresql: { '"*"': 'host.address' },
-      redis: { max_memory: 'listen = [host.address]\nmax_memory' },
+      haproxy: { check_path: "listen = host.address\ncheck_path" },
+      node_exporter: { labels: "listen = host.address\nlabels" },
+      postgresql: { '"*"': "host.address" },
+      redis: { max_memory: "listen = [host.address]\nmax_memory" },
     }).apply(step);
     const listening = (port: number) => [
       `ss -Hltn sport = :${port} | awk '{ print $4 }'`,
