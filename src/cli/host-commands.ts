@@ -1,4 +1,5 @@
 /** @module Declares the commands that connect to hosts. */
+import { adHocOptions, batchOptions } from "./ad-hoc/ad-hoc-options.ts";
 import { type CommandDefinition, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import {
@@ -10,8 +11,6 @@ import {
   hostLogOptions,
   htmlOutOption,
   json,
-  limit,
-  parallelism,
   planModes,
   runOptions,
   selectionOptions,
@@ -129,20 +128,7 @@ export const hostCommands: readonly CommandDefinition[] = [
       "The arguments after -- are joined with spaces and run by the shell on each host, as the same user that runs the steps. " +
       "The exit code is 1 if the command fails on any host.",
     args: [{ name: "COMMAND", description: "Command to run, placed after --", required: true, many: true }],
-    options: [
-      ...variableOptions,
-      {
-        kind: "list",
-        name: "circuit",
-        value: "NAME",
-        description: "Select only the hosts of this circuit. Can be repeated",
-      },
-      limit,
-      parallelism("hosts"),
-      askBecomePass,
-      ...hostLogOptions,
-      json,
-    ],
+    options: [...adHocOptions, ...batchOptions],
     load: async () => (await import("./commands/run.ts")).runRun,
   }),
 ];

@@ -41,6 +41,7 @@ export {
 
 // Filtering of hosts and steps with options such as `-limit` and `-step`.
 export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/selection-options.ts";
+export { assignBatches, parseHostCount } from "./evaluate/hosts/host-batches.ts";
 export { parseStepPath } from "./select/step-pattern.ts";
 
 // Functions that evaluate a configuration without reading the state or connecting to hosts.

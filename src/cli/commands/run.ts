@@ -1,102 +1,85 @@
 /** @module Implements `conn3x run -- COMMAND`, which runs an ad hoc command on the hosts. */
 
-import { createProvider, hostError } from "../../core/index.ts";
-import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { selectHosts, type TargetHost } from "../../engine/index.ts";
-import { createSessionPool, HostError, type SessionPool } from "../../host/ssh/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { assignBatches, parseHostCount, type TargetHost } from "../../engine/index.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { type AdHocOption, type BatchOption, splitBatchSizes } from "../ad-hoc/ad-hoc-options.ts";
+import { type HostRunner, type HostTask, withHostRunner } from "../ad-hoc/host-runner.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import type {
-  BooleanOptionSpec,
-  RepeatableOptionSpec,
-  SingleValueOptionSpec,
-} from "../command-line/option.ts";
-import type { HostConnectionOption } from "../command-line/shared-options.ts";
-import { readConfiguration } from "../configuration/configuration.ts";
+import type { ParsedOptions } from "../command-line/option.ts";
 import { type HostOutput, hostOutputJson, hostOutputText } from "../render/host-output.ts";
-import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
-import { concealVariables } from "../terminal/host-log.ts";
-import { listenForInterrupts } from "../terminal/interrupts.ts";
 
-type AdHocCommandOption =
-  | HostConnectionOption
-  | RepeatableOptionSpec<"circuit" | "limit">
-  | SingleValueOptionSpec<"parallelism">
-  | BooleanOptionSpec<"json">;
+type RunContext = CommandContext<AdHocOption | BatchOption>;
 
 /** Runs a command on the selected hosts in parallel. The exit code is 1 if the command fails on any host. */
-export async function runRun(context: CommandContext<AdHocCommandOption>): Promise<ExitCode> {
+export async function runRun(context: RunContext): Promise<ExitCode> {
   const { terminal, options } = context;
-  const json = options.flag("json");
-  const reported: Diagnostic[] = [];
-  const report = (found: readonly Diagnostic[]): void => {
-    reported.push(...found);
-    if (!json) terminal.report(found);
+  const result = await withHostRunner(context, (runner) => runInBatches(context, runner));
+  const { value: outputs = [], diagnostics, failed } = result;
+  if (options.flag("json")) terminal.json(`${hostOutputJson(outputs, diagnostics)}\n`);
+  return failed || outputs.some(hasFailed) ? 1 : 0;
+}
+
+const hasFailed = ({ status, skipped }: HostOutput): boolean => status !== 0 && !skipped;
+
+/** Returns the output of each host, in the order in which the configuration lists the hosts. */
+async function runInBatches(
+  { terminal, options, args }: RunContext,
+  { hosts, signal, forEach, report }: HostRunner,
+): Promise<readonly HostOutput[]> {
+  const outputs = new Map(hosts.map((target) => [target, createEmptyOutput(target)]));
+  const print = (text: string): void => {
+    if (!options.flag("json")) terminal.out(text);
   };
-  const relay = (output: HostOutput): void => {
-    if (!json) terminal.out(hostOutputText(output, terminal.colors));
+  const finish = (target: TargetHost, outcome: Partial<HostOutput> | undefined): void => {
+    outputs.set(target, { ...outputs.get(target)!, ...outcome });
+    print(hostOutputText(outputs.get(target)!, terminal.colors));
   };
-  const { outputs, stopped } = await runOnHosts(context, { report, relay: relay });
-  if (json) terminal.json(`${hostOutputJson(outputs, reported)}\n`);
-  const failed =
-    stopped || hasErrors(reported) || outputs.some(({ status, skipped }) => status !== 0 && !skipped);
-  return failed ? 1 : 0;
-}
-
-interface HostOutputHandlers {
-  report(found: readonly Diagnostic[]): void;
-  /** Receives the output of a host as soon as that host has finished. */
-  relay(output: HostOutput): void;
-}
-
-interface AdHocCommandResults {
-  /** The output of each host, in the order in which the configuration lists the hosts. */
-  readonly outputs: readonly HostOutput[];
-  /** Whether the run was interrupted. */
-  readonly stopped: boolean;
-}
-
-async function runOnHosts(
-  context: CommandContext<AdHocCommandOption>,
-  { report, relay }: HostOutputHandlers,
-): Promise<AdHocCommandResults> {
-  const { terminal, options, args } = context;
-  const nothing: AdHocCommandResults = { outputs: [], stopped: false };
-  const { configuration, variables, diagnostics } = await readConfiguration(options);
-  const opened = await preparePoolOptions(context, { configuration, variables }, report);
-  if ("problem" in opened) {
-    report([opened.problem]);
-    return nothing;
-  }
-  const sessions = createSessionPool({ ...createWarningHandler(report), ...opened.pool });
-  concealVariables(sessions, configuration, variables);
-  const provider = createProvider({ sessions });
-  const selection = { circuits: options.list("circuit"), limits: options.list("limit") };
-  const { hosts, diagnostics: hostProblems } = hasErrors(diagnostics)
-    ? { hosts: [], diagnostics: [] }
-    : selectHosts({ configuration, provider, variables }, selection);
-  const all = [...diagnostics, ...hostProblems];
-  report(all);
-  if (hasErrors(all)) return nothing;
-
-  const interrupts = listenForInterrupts(terminal, () => sessions.close());
-  interrupts.enter("acting");
-  const outputs = hosts.map(createEmptyOutput);
-  const waiting = [...hosts.entries()];
-  const worker = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      if (interrupts.signal.aborted) return;
-      const [position, host] = next;
-      outputs[position] = await runOnHost(host, args.join(" "), sessions, { report, relay: relay });
+  const task: HostTask = {
+    async run(target, session) {
+      const { status, stdout, stderr } = await session.run({ script: args.join(" ") });
+      outputs.set(target, { ...createEmptyOutput(target), status, stdout, stderr });
+    },
+    finished: finish,
+  };
+  const { batches, maxFailures } = planBatches(options, hosts);
+  let failures = 0;
+  for (const [index, batch] of batches.entries()) {
+    if (signal.aborted) break;
+    if (failures > maxFailures) {
+      const remaining = batches.slice(index).flat();
+      for (const target of remaining) finish(target, { cancelled: true });
+      report([tooManyFailuresError(failures, maxFailures, remaining)]);
+      break;
     }
-  };
-  const parallelism = Number(options.value("parallelism") ?? 64);
-  try {
-    await Promise.all(Array.from({ length: Math.min(parallelism, hosts.length) }, worker));
-  } finally {
-    interrupts.close();
-    await sessions.close();
+    if (batches.length > 1) print(`${terminal.colors.bold(`Batch ${index + 1} of ${batches.length}`)}\n`);
+    await forEach(batch, task);
+    failures += batch.filter((target) => hasFailed(outputs.get(target)!)).length;
   }
-  return { outputs, stopped: interrupts.signal.aborted };
+  return [...outputs.values()];
+}
+
+/** Splits the hosts into batches. The defaults are those of a `rollout` block, if either option is given. */
+function planBatches(options: ParsedOptions<BatchOption>, hosts: readonly TargetHost[]) {
+  const [batch, maxFailures] = [options.value("batch"), options.value("max-failures")];
+  const sizes = (batch ?? maxFailures) === undefined ? [] : splitBatchSizes(batch ?? "1");
+  const batchOf = assignBatches(
+    hosts,
+    sizes.map((size) => parseHostCount(size, hosts.length, 1)!),
+  );
+  return {
+    batches: [...groupBy(hosts, (target) => batchOf.get(target)).values()],
+    maxFailures: parseHostCount(maxFailures ?? 0, hosts.length, 0)!,
+  };
+}
+
+function tooManyFailuresError(failures: number, allowed: number, remaining: readonly TargetHost[]): Diagnostic {
+  const count = (hosts: number): string => (hosts === 1 ? "1 host" : `${hosts} hosts`);
+  return errorDiagnostic(
+    "too-many-failed-hosts",
+    "Too many hosts failed",
+    `The command failed on ${count(failures)}, and -max-failures allows ${allowed}. It was not run on the remaining ${count(remaining.length)}. Fix the cause and select these hosts with -limit, or increase -max-failures.`,
+  );
 }
 
 const createEmptyOutput = ({ circuit, host }: TargetHost): HostOutput => ({
@@ -106,42 +89,3 @@ const createEmptyOutput = ({ circuit, host }: TargetHost): HostOutput => ({
   stdout: Buffer.alloc(0),
   stderr: Buffer.alloc(0),
 });
-
-const unknownLoginError = (host: string): HostError =>
-  new HostError(
-    "login_settings",
-    host,
-    `the login settings of ${host} are not known yet`,
-    'They depend on a value that is known only after an apply. Run "conn3x apply" first.',
-  );
-
-async function runOnHost(
-  target: TargetHost,
-  script: string,
-  sessions: SessionPool,
-  { report, relay }: HostOutputHandlers,
-): Promise<HostOutput> {
-  try {
-    if (!("login" in target)) throw unknownLoginError(target.host);
-    const { status, stdout, stderr } = await sessions
-      .session({ ...target.login, host: target.host })
-      .run({ script });
-    const output = { ...createEmptyOutput(target), status, stdout, stderr };
-    relay(output);
-    return output;
-  } catch (error) {
-    if (!(error instanceof HostError)) throw error;
-    if (error.code === "unreachable" && "login" in target && target.isOptional) {
-      const skipped = { ...createEmptyOutput(target), skipped: true };
-      relay(skipped);
-      return skipped;
-    }
-    const output = { ...createEmptyOutput(target), mayHaveBegun: error.started };
-    relay(output);
-    const problem = hostError(error, true);
-    report([
-      { ...problem, detail: sessions.maskLogins?.(problem.detail) ?? problem.detail, host: target.host },
-    ]);
-    return output;
-  }
-}

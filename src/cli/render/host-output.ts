@@ -18,6 +18,8 @@ export interface HostOutput {
   readonly mayHaveBegun?: boolean;
   /** Whether the host was unreachable and was skipped because of `on_unreachable = "skip"`. */
   readonly skipped?: boolean;
+  /** Whether the command was not started because more hosts had failed than `-max-failures` allows. */
+  readonly cancelled?: boolean;
   readonly stdout: Buffer;
   readonly stderr: Buffer;
 }
@@ -26,6 +28,7 @@ export function hostOutputText(output: HostOutput, colors: Colors): string {
   const { host, status, stdout, stderr } = output;
   const { bold, green, red } = colors;
   if (output.skipped) return `${bold(`${sanitizeText(host)}:`)} unreachable, skipped\n`;
+  if (output.cancelled) return `${bold(`${sanitizeText(host)}:`)} not run, because too many hosts failed\n`;
   const missingStatusText = output.mayHaveBegun ? "may have started, exit status unknown" : "not run";
   const outcome =
     status === undefined
@@ -46,11 +49,12 @@ export function hostOutputJson(outputs: readonly HostOutput[], diagnostics: read
   return JSON.stringify(
     {
       format_version: "1.0",
-      hosts: outputs.map(({ circuit, host, status, skipped, stdout, stderr }) => ({
+      hosts: outputs.map(({ circuit, host, status, skipped, cancelled, stdout, stderr }) => ({
         host,
         circuit,
         status: status ?? null,
         ...(skipped && { skipped }),
+        ...(cancelled && { cancelled }),
         stdout: stdout.toString("utf8"),
         stderr: stderr.toString("utf8"),
       })),

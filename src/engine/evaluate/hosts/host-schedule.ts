@@ -15,6 +15,7 @@ import { compareText } from "../../../values/set-order.ts";
 import type { Value } from "../../../values/value.ts";
 import type { Plan } from "../../plan.ts";
 import type { DiagnosticCollector } from "../diagnostic-collector.ts";
+import { assignBatches, parseHostCount } from "./host-batches.ts";
 import { matchesHost } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
 import { checkHostPattern } from "./unmatched-filter-errors.ts";
@@ -140,25 +141,6 @@ function sortInRolloutOrder(
   return [...new Set([...first.flatMap(matchingHosts), ...byName])];
 }
 
-/**
- * Assigns each host to a rollout batch. The last entry in `sizes` is reused for all remaining batches. If `sizes` is
- * empty, all hosts form one batch.
- */
-function assignBatches(hosts: readonly string[], sizes: readonly number[]): ReadonlyMap<string, number> {
-  const batchOf = new Map<string, number>();
-  let batch = 0;
-  let left = sizes[0] ?? Number.POSITIVE_INFINITY;
-  for (const host of hosts) {
-    if (left === 0) {
-      batch++;
-      left = sizes[Math.min(batch, sizes.length - 1)]!;
-    }
-    batchOf.set(host, batch);
-    left--;
-  }
-  return batchOf;
-}
-
 class RolloutSettingReader {
   readonly #scope: Scope;
   readonly #hosts: number;
@@ -233,19 +215,9 @@ class RolloutSettingReader {
     return undefined;
   }
 
-  /**
-   * Converts a number or a percentage such as `"25%"` to a host count. Percentages are rounded down, but never below
-   * `least`.
-   */
   #toHostCount({ data }: Value, expression: Expression, least: number): number {
-    const share = typeof data === "string" ? /^(\d+(?:\.\d+)?)%$/.exec(data) : null;
-    if (share !== null && Number(share[1]) <= 100)
-      return Math.max(least, Math.floor((this.#hosts * Number(share[1])) / 100));
-    const number =
-      typeof data === "string" ? Number(data || Number.NaN) : (data as BigFloat | null)?.toNumber?.();
-    return number !== undefined && Number.isInteger(number) && number >= least
-      ? number
-      : this.#reportInvalid(expression, amountHint, least);
+    const value = typeof data === "string" ? data : (data as BigFloat | null)?.toNumber?.();
+    return parseHostCount(value ?? "", this.#hosts, least) ?? this.#reportInvalid(expression, amountHint, least);
   }
 
   #reportInvalid(range: Expression, form: string, fallback: number): number {

@@ -1,0 +1,60 @@
+/** @module Declares the options of `conn3x run` and `conn3x fetch`, which use the hosts without a plan or a state. */
+import { parseHostCount, splitPatterns } from "../../engine/index.ts";
+import type { OptionSpec } from "../command-line/option.ts";
+import {
+  askBecomePass,
+  hostLogOptions,
+  json,
+  limit,
+  parallelism,
+  variableOptions,
+} from "../command-line/shared-options.ts";
+
+/** The options that select the hosts, control the login and choose the output format. */
+export const adHocOptions = [
+  ...variableOptions,
+  {
+    kind: "list",
+    name: "circuit",
+    value: "NAME",
+    description: "Select only the hosts of this circuit. Can be repeated",
+  },
+  limit,
+  parallelism("hosts"),
+  askBecomePass,
+  ...hostLogOptions,
+  json,
+] as const satisfies readonly OptionSpec[];
+
+/** Splits the value of `-batch` into its sizes. The list may also be written as in a `rollout` block: `[1, "25%"]`. */
+export const splitBatchSizes = (text: string): readonly string[] =>
+  splitPatterns([text.replace(/^\[(.*)\]$/, "$1").replaceAll('"', "")]);
+
+/** The options of `conn3x run` that correspond to the settings of a `rollout` block. */
+export const batchOptions = [
+  {
+    kind: "value",
+    name: "batch",
+    value: "SIZE",
+    description:
+      "Run on one batch of hosts at a time. SIZE is a number, a percentage of the selected hosts, or a list such as 1,5,25% whose last entry repeats",
+    check: (text) =>
+      splitBatchSizes(text).every((size) => parseHostCount(size, 0, 1) !== undefined)
+        ? undefined
+        : `must be a number of hosts, a percentage, or a list such as 1,5,25%, not "${text}"`,
+  },
+  {
+    kind: "value",
+    name: "max-failures",
+    value: "N",
+    description:
+      "Number or percentage of hosts that may fail before the remaining batches are cancelled (default 0). Without -batch, each batch has one host",
+    check: (text) =>
+      parseHostCount(text, 0, 0) === undefined
+        ? `must be a number of hosts or a percentage such as 10%, not "${text}"`
+        : undefined,
+  },
+] as const satisfies readonly OptionSpec[];
+
+export type AdHocOption = (typeof adHocOptions)[number];
+export type BatchOption = (typeof batchOptions)[number];

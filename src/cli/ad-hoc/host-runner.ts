@@ -1,0 +1,128 @@
+/** @module Selects the hosts of `conn3x run` or `conn3x fetch`, and runs a task on them with bounded concurrency. */
+import { createProvider, hostError } from "../../core/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { selectHosts, type TargetHost } from "../../engine/index.ts";
+import { createSessionPool, HostError, type Session, type SessionPool } from "../../host/ssh/index.ts";
+import type { CommandContext } from "../command.ts";
+import { readConfiguration } from "../configuration/configuration.ts";
+import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
+import { concealVariables } from "../terminal/host-log.ts";
+import { listenForInterrupts } from "../terminal/interrupts.ts";
+import type { AdHocOption } from "./ad-hoc-options.ts";
+
+/** The reason why a task did not finish on a host. */
+export type HostFailure =
+  /** The host is unreachable and has `on_unreachable = "skip"`. */
+  | { readonly skipped: true }
+  | { readonly skipped: false; readonly mayHaveBegun: boolean };
+
+/** The work to do on each host. */
+export interface HostTask {
+  /** Does the work. It may reject with a `HostError`, which the runner reports. */
+  run(target: TargetHost, session: Session): Promise<void>;
+  /** Called when the work on a host has ended, before its error is reported. `failure` is undefined if `run` resolved. */
+  finished(target: TargetHost, failure: HostFailure | undefined): void;
+}
+
+export interface HostRunner {
+  /** The hosts that `-circuit` and `-limit` select, in configuration order. */
+  readonly hosts: readonly TargetHost[];
+  /** Aborted by the first Ctrl-C. No further host is started after that. */
+  readonly signal: AbortSignal;
+  /** Runs a task on some of the hosts, on at most `-parallelism` hosts at a time. */
+  forEach(hosts: readonly TargetHost[], task: HostTask): Promise<void>;
+  /** Prints diagnostics, or collects them for the JSON document if `-json` is set. */
+  report(diagnostics: readonly Diagnostic[]): void;
+}
+
+export interface HostRunResult<T> {
+  /** The result of the callback, or undefined if an error prevented the selection of hosts. */
+  readonly value: T | undefined;
+  readonly diagnostics: readonly Diagnostic[];
+  /** Whether an error was reported or the user interrupted the command. */
+  readonly failed: boolean;
+}
+
+/** Loads the configuration, selects the hosts and calls `callback`. The connections are closed afterwards. */
+export async function withHostRunner<T>(
+  context: CommandContext<AdHocOption>,
+  callback: (runner: HostRunner) => Promise<T>,
+): Promise<HostRunResult<T>> {
+  const { terminal, options } = context;
+  const diagnostics: Diagnostic[] = [];
+  const report = (found: readonly Diagnostic[]): void => {
+    diagnostics.push(...found);
+    if (!options.flag("json")) terminal.report(found);
+  };
+  const opened = await openHosts(context, report);
+  if (opened === undefined) return { value: undefined, diagnostics, failed: true };
+  const { hosts, sessions } = opened;
+  const interrupts = listenForInterrupts(terminal, () => sessions.close());
+  interrupts.enter("acting");
+  const { signal } = interrupts;
+  const parallelism = Number(options.value("parallelism") ?? 64);
+  const forEach: HostRunner["forEach"] = async (some, task) => {
+    const waiting = [...some];
+    const worker = async (): Promise<void> => {
+      for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift())
+        report(await runTask(next, task, sessions));
+    };
+    await Promise.all(Array.from({ length: Math.min(parallelism, some.length) }, worker));
+  };
+  try {
+    const value = await callback({ hosts, signal, forEach, report });
+    return { value, diagnostics, failed: signal.aborted || hasErrors(diagnostics) };
+  } finally {
+    interrupts.close();
+    await sessions.close();
+  }
+}
+
+async function openHosts(context: CommandContext<AdHocOption>, report: HostRunner["report"]) {
+  const { options } = context;
+  const { configuration, variables, diagnostics } = await readConfiguration(options);
+  const opened = await preparePoolOptions(context, { configuration, variables }, report);
+  if ("problem" in opened) {
+    report([opened.problem]);
+    return undefined;
+  }
+  const sessions = createSessionPool({ ...createWarningHandler(report), ...opened.pool });
+  concealVariables(sessions, configuration, variables);
+  const provider = createProvider({ sessions });
+  const selection = { circuits: options.list("circuit"), limits: options.list("limit") };
+  const { hosts, diagnostics: hostProblems } = hasErrors(diagnostics)
+    ? { hosts: [], diagnostics: [] }
+    : selectHosts({ configuration, provider, variables }, selection);
+  const all = [...diagnostics, ...hostProblems];
+  report(all);
+  return hasErrors(all) ? undefined : { hosts, sessions };
+}
+
+async function runTask(
+  target: TargetHost,
+  task: HostTask,
+  sessions: SessionPool,
+): Promise<readonly Diagnostic[]> {
+  const { host } = target;
+  try {
+    if (!("login" in target)) throw unknownLoginError(host);
+    await task.run(target, sessions.session({ ...target.login, host }));
+  } catch (error) {
+    if (!(error instanceof HostError)) throw error;
+    const skipped = error.code === "unreachable" && "login" in target && target.isOptional;
+    task.finished(target, skipped ? { skipped } : { skipped, mayHaveBegun: error.started });
+    if (skipped) return [];
+    const problem = hostError(error, true);
+    return [{ ...problem, detail: sessions.maskLogins?.(problem.detail) ?? problem.detail, host }];
+  }
+  task.finished(target, undefined);
+  return [];
+}
+
+const unknownLoginError = (host: string): HostError =>
+  new HostError(
+    "login_settings",
+    host,
+    `the login settings of ${host} are not known yet`,
+    'They depend on a value that is known only after an apply. Run "conn3x apply" first.',
+  );
