@@ -150,7 +150,7 @@ function listNamedPaths(
   return [
     ...read.map((path): FilePathArgument => [path, "read", "file"]),
     ...["state", "findings", "plan-json"].map((name): FilePathArgument => [value(name), "write", "file"]),
-    [value("out"), "write", command === "compile" ? "directory" : "file"],
+    [value("out"), "write", command === "compile" || command === "fetch" ? "directory" : "file"],
     [value("log"), "write", "directory"],
     ...histories.map((path): FilePathArgument => [path, "write", "directory"]),
     [command === "circuits copy" ? args[1] : undefined, "write", "directory"],

@@ -18,6 +18,7 @@ import {
   state,
   variableOptions,
 } from "./command-line/shared-options.ts";
+import { fetchOptions, fetchPathArgument } from "./fetch/fetch-options.ts";
 
 /** The commands that read or change hosts. */
 export const hostCommands: readonly CommandDefinition[] = [
@@ -130,5 +131,15 @@ export const hostCommands: readonly CommandDefinition[] = [
     args: [{ name: "COMMAND", description: "Command to run, placed after --", required: true, many: true }],
     options: [...adHocOptions, ...batchOptions],
     load: async () => (await import("./commands/run.ts")).runRun,
+  }),
+  command({
+    name: "fetch",
+    summary: "Copy files from the hosts into one folder per host",
+    description:
+      "The file /etc/motd of the host web1 is copied to DIR/web1/etc/motd. Files are read as the same user that runs the steps, and directories are copied recursively. " +
+      "Symbolic links and special files inside a directory are not copied. The exit code is 1 if any host or file fails.",
+    args: [fetchPathArgument],
+    options: [...fetchOptions, ...adHocOptions],
+    load: async () => (await import("./commands/fetch.ts")).runFetch,
   }),
 ];

@@ -13,8 +13,7 @@ import type { AdHocOption } from "./ad-hoc-options.ts";
 /** The reason why a task did not finish on a host. */
 export type HostFailure =
   /** The host is unreachable and has `on_unreachable = "skip"`. */
-  | { readonly skipped: true }
-  | { readonly skipped: false; readonly mayHaveBegun: boolean };
+  { readonly skipped: true } | { readonly skipped: false; readonly mayHaveBegun: boolean };
 
 /** The work to do on each host. */
 export interface HostTask {

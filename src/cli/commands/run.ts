@@ -73,7 +73,11 @@ function planBatches(options: ParsedOptions<BatchOption>, hosts: readonly Target
   };
 }
 
-function tooManyFailuresError(failures: number, allowed: number, remaining: readonly TargetHost[]): Diagnostic {
+function tooManyFailuresError(
+  failures: number,
+  allowed: number,
+  remaining: readonly TargetHost[],
+): Diagnostic {
   const count = (hosts: number): string => (hosts === 1 ? "1 host" : `${hosts} hosts`);
   return errorDiagnostic(
     "too-many-failed-hosts",

@@ -23,6 +23,7 @@ const titles: Readonly<Record<HostErrorCode, DiagnosticCodeAndSummary>> = {
   no_shell: { code: "shell-unavailable", summary: "Failed to start a shell on the host" },
   timeout: { code: "command-timeout", summary: "Command timed out" },
   too_much: { code: "host-output-too-large", summary: "Output from the host is too large" },
+  invalid_response: { code: "invalid-host-response", summary: "Invalid response from the host" },
   lost: { code: "connection-lost", summary: "Connection to the host was lost" },
   write: { code: "host-write-failed", summary: "Failed to write file" },
   invalid: { code: "content-validation-failed", summary: "File validation failed" },

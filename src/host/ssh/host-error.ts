@@ -20,6 +20,8 @@ export type HostErrorCode =
   | "timeout"
   /** The host sent unsolicited data, or a response that exceeds the size limit. */
   | "too_much"
+  /** The host sent a response that the built-in script cannot have produced. */
+  | "invalid_response"
   /** The SSH connection was lost while a request was in progress. */
   | "lost"
   /** A file could not be written on the host. */

@@ -2,6 +2,8 @@
  * @module The public interface for communicating with hosts. `createSessionPool` opens one {@link Session} for each
  * distinct set of SSH connection settings ({@link SshLoginSettings}). Failures are reported as {@link HostError}.
  */
+export { fetchFiles } from "./files/fetch-files.ts";
+export type { FetchedPath, FetchOmission, FetchReceiver } from "./files/fetch-response.ts";
 export { canSendInline } from "./files/put-file.ts";
 export {
   type RequestPipeline,

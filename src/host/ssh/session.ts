@@ -48,6 +48,11 @@ export interface RunCommandRequest {
   readonly stdin?: Buffer | AsyncIterable<Buffer>;
   /** The size in bytes of a streamed {@link stdin}. */
   readonly stdinSize?: number;
+  /**
+   * Receives the standard output as it arrives, instead of {@link CommandResult.stdout}. The output then has no size
+   * limit and is not logged. If the function throws, the request fails with that error and the channel is closed.
+   */
+  readonly consumeStdout?: (chunk: Buffer) => void;
   /** The timeout in seconds for this command. It overrides the host's `command_timeout` setting. */
   readonly timeout?: number;
   /**

@@ -217,7 +217,9 @@ class RolloutSettingReader {
 
   #toHostCount({ data }: Value, expression: Expression, least: number): number {
     const value = typeof data === "string" ? data : (data as BigFloat | null)?.toNumber?.();
-    return parseHostCount(value ?? "", this.#hosts, least) ?? this.#reportInvalid(expression, amountHint, least);
+    return (
+      parseHostCount(value ?? "", this.#hosts, least) ?? this.#reportInvalid(expression, amountHint, least)
+    );
   }
 
   #reportInvalid(range: Expression, form: string, fallback: number): number {

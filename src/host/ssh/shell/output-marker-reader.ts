@@ -13,6 +13,8 @@ export interface OutputMarkerReader {
   push(chunk: Buffer): void;
   /** Returns the output that has arrived since the last delimiter line. */
   rest(): Buffer;
+  /** Removes and returns the buffered output, except for its last bytes, which may be the start of a delimiter. */
+  take(): Buffer;
   /** Returns the number of bytes that have arrived since the last delimiter line. */
   size(): number;
 }
@@ -65,6 +67,7 @@ export function createMarkReader(
       }
     },
     rest: () => Buffer.concat([settled.peek(), tail]),
+    take: settled.take,
     size: () => settled.size() + tail.length,
   };
 }
@@ -78,6 +81,11 @@ export interface ShellEvents {
    * same stream.
    */
   mark(stream: OutputStreamName, content: Buffer, label: string): void;
+  /**
+   * Called after stdout has received data. `take` removes the output since the previous delimiter from the buffer, so
+   * that it no longer counts towards the size limit.
+   */
+  stdoutAvailable?(take: () => Buffer): void;
   /** Returns the size limit, in bytes, for stdout and stderr combined until the next delimiter. */
   maxBytes(): number;
   /** Called when the output exceeds the size limit. */

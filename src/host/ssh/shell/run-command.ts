@@ -22,6 +22,7 @@ import {
   withInputLength,
   withTimeLimit,
 } from "./shell-command-lines.ts";
+import { createStdoutStream } from "./stdout-stream.ts";
 
 /**
  * If the remote shell exits without marking the end of a command's output, the output is considered complete once no
@@ -90,13 +91,20 @@ export async function runCommand(
       else outcome.resolve(terminal ? { ...result, merged: true } : result);
     },
   });
+  const stream =
+    request.consumeStdout && createStdoutStream(request.consumeStdout, results.mark, outcome.reject);
   const withoutMarks = (status: number): void =>
     outcome.resolve(
-      extractFailureCause({ status, stdout: shell.rest("stdout"), stderr: shell.rest("stderr") }),
+      extractFailureCause({
+        status,
+        stdout: stream?.finish(shell.rest("stdout")) ?? shell.rest("stdout"),
+        stderr: shell.rest("stderr"),
+      }),
     );
 
   const shell: Shell = await openShell(open, login, options, {
     mark: results.mark,
+    ...stream?.events,
     maxBytes: () => maxResponseBytes - results.bufferedBytes(),
     flooded: () => outcome.reject(outputLimitError(login, request.isBuiltIn === true)),
     exited(status) {
@@ -131,6 +139,7 @@ export async function runCommand(
   } finally {
     clearTimeout(timer);
     stopFeeding?.();
+    stream?.stop();
     // Give the remote shell time to exit before closing the channel, because sshd counts the channel towards
     // `MaxSessions` until the shell exits.
     closeTimer = setTimeout(() => shell.close(), quietPeriodMs);

@@ -151,6 +151,7 @@ export function createShellStartup(settings: ShellStartupSettings, events: Shell
     }
     dispatch(stream, chunk);
     if (!isEntered()) return;
+    if (stream === "stdout") events.stdoutAvailable?.(readers.stdout.take);
     if (readers.stdout.size() + readers.stderr.size() > events.maxBytes()) events.flooded();
   };
   const isEntered = (): boolean => stage === "shell" || stage === "up";

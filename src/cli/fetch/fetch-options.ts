@@ -1,0 +1,54 @@
+/** @module Declares the argument and the options that only `conn3x fetch` has. */
+import { posix } from "node:path";
+import { checkDuration, type OptionSpec } from "../command-line/option.ts";
+
+export const defaultMaxSize = "2G";
+export const defaultTimeout = "30m";
+
+/**
+ * Parses a size such as `512`, `100M` or `2GiB` and returns it in bytes, or undefined if it is invalid. The units are
+ * powers of 1024.
+ */
+export function parseByteSize(text: string): number | undefined {
+  const [, amount, unit = ""] = /^([1-9]\d{0,14})(?:([KMGT])(?:i?B)?)?$/i.exec(text) ?? [];
+  return amount === undefined
+    ? undefined
+    : Number(amount) * 1024 ** ["", "K", "M", "G", "T"].indexOf(unit.toUpperCase());
+}
+
+export const fetchPathArgument = {
+  name: "PATH",
+  description: "Absolute path of a file or directory on the hosts, or a quoted glob such as '/var/log/*.log'",
+  required: true,
+  check: (text: string) =>
+    text.startsWith("/") && !text.split("/").includes("..")
+      ? undefined
+      : `must be an absolute path without "..", not "${text}"`,
+  read: (text: string) => posix.resolve(text),
+};
+
+export const fetchOptions = [
+  {
+    kind: "value",
+    name: "out",
+    value: "DIR",
+    description: "Local directory that receives one folder per host (required)",
+  },
+  {
+    kind: "value",
+    name: "max-size",
+    value: "SIZE",
+    description: `Maximum size of all files of one host, such as 100M or 10G (default ${defaultMaxSize})`,
+    check: (text) =>
+      parseByteSize(text) === undefined ? `must be a size such as 100M or 10G, not "${text}"` : undefined,
+  },
+  {
+    kind: "value",
+    name: "timeout",
+    value: "DURATION",
+    description: `Maximum duration of the transfer from one host, or 0 for no limit (default ${defaultTimeout})`,
+    check: checkDuration,
+  },
+] as const satisfies readonly OptionSpec[];
+
+export type FetchOption = (typeof fetchOptions)[number];
