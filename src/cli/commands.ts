@@ -13,6 +13,7 @@ import {
   hostLogOptions,
   input,
   json,
+  limit,
   lockOptions,
   planDisplayOptions,
   state,
@@ -180,7 +181,8 @@ const stateAccessCommands: readonly CommandDefinition[] = [
     args: [
       {
         name: "ADDRESS",
-        description: 'Address to import the object to, such as conn3x_file.web__config["web1"]',
+        description:
+          'Name of the step to import the object to, such as web/config, or an address, such as conn3x_file.web__config["web1"]',
         required: true,
         ...instanceNameParser,
       },
@@ -193,6 +195,7 @@ const stateAccessCommands: readonly CommandDefinition[] = [
     ],
     options: [
       ...variableOptions,
+      limit,
       state,
       input,
       ...lockOptions,

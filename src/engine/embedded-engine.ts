@@ -40,7 +40,7 @@ import { normalizeSelection } from "./select/selection-options.ts";
 import { initBackend } from "./state/backend/init-backend.ts";
 import { resolveBackend } from "./state/backend/resolve-backend.ts";
 import { editState, pushState } from "./state/edit.ts";
-import { type PendingStateEdit, prepareMove, prepareRemoval } from "./state/instance-edits.ts";
+import { type PendingStateEdit, prepareMoves, prepareRemoval } from "./state/instance-edits.ts";
 import { peekState } from "./state/read-without-lock.ts";
 import type { StateFile } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
@@ -120,8 +120,8 @@ export const embeddedEngine: Engine = {
   removeInstances: (request, addresses) =>
     editInstances(request, "state rm", (instances) => prepareRemoval(instances, addresses)),
 
-  moveInstances: (request, source, destination) =>
-    editInstances(request, "state mv", (instances) => prepareMove(instances, source, destination)),
+  moveInstances: (request, moves) =>
+    editInstances(request, "state mv", (instances) => prepareMoves(instances, moves)),
 
   async pushState(request, text, force) {
     const path = await openSourceBackend(request);

@@ -12,6 +12,7 @@ import type { Plan, StreamedResourceChanges } from "./plan.ts";
 import type { RunAwaitingApply } from "./run.ts";
 import type { SavedPlanVariables } from "./saved/ephemeral-inputs.ts";
 import type { RunFilterOptions } from "./select/selection-options.ts";
+import type { StateMove } from "./state/instance-edits.ts";
 import type { ReadStateWithoutLockResult } from "./state/read-without-lock.ts";
 
 /**
@@ -70,8 +71,8 @@ export interface Engine {
   readState(source: StateLocationOptions): Promise<ReadStateWithoutLockResult>;
   /** Removes instances from the state. The address of a resource or module selects all of its instances. */
   removeInstances(request: StateEditRequest, addresses: readonly string[]): Promise<StateEditResult>;
-  /** Moves an instance, a resource or a module to another address in the state. */
-  moveInstances(request: StateEditRequest, source: string, destination: string): Promise<StateEditResult>;
+  /** Moves instances, resources or modules to other addresses in the state. An external engine stops at the first error. */
+  moveInstances(request: StateEditRequest, moves: readonly StateMove[]): Promise<StateEditResult>;
   /**
    * Overwrites the state, like `terraform state push`. Unless `force` is set, the new state is rejected if it is older
    * or has a different lineage.
@@ -201,7 +202,7 @@ export interface RunRequest extends DriftRequest {
   readonly mode: Plan["mode"];
   /** Whether to refresh the state from the hosts before planning. */
   readonly refresh: boolean;
-  /** The addresses of instances to replace even if they are up to date. */
+  /** The addresses or step names of instances to replace even if they are up to date. */
   readonly replace: readonly string[];
   /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;

@@ -78,7 +78,7 @@ export function parseImportTarget(
   const quotes = /\[[^"\d]/.test(address)
     ? ` Your shell may have removed the quotes around the key. Write the address as '${address.replace(/\[(.*?)\]/g, '["$1"]')}'.`
     : "";
-  const detail = `${address} is not of the form TYPE.NAME, TYPE.NAME["KEY"] or module.NAME.TYPE.NAME.${quotes || ` ${stepAddressExample} Run "conn3x plan -format=resources" to see the addresses of the steps that are not in the state yet.`}`;
+  const detail = `${address} is not of the form TYPE.NAME, TYPE.NAME["KEY"] or module.NAME.TYPE.NAME.${quotes || ` ${stepAddressExample}`}`;
   problems.report(errorDiagnostic("invalid-resource-address", "Invalid resource address", detail));
   return undefined;
 }

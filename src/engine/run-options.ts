@@ -26,7 +26,7 @@ export interface RunOptions extends RunFilterOptions {
    * C12).
    */
   readonly refresh: boolean;
-  /** The addresses of instances to replace even if they are up to date (`-replace`). */
+  /** The addresses or step names of instances to replace even if they are up to date (`-replace`). */
   readonly replace?: readonly string[];
   /** The operation that the state lock records, such as `OperationTypePlan`. The default is `OperationTypeApply`. */
   readonly operation?: string;

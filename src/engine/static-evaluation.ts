@@ -1,6 +1,7 @@
 /** @module Evaluates a configuration for static analysis, without reading the state or contacting hosts. */
 
 import type { Configuration } from "../compiler/index.ts";
+import { providerSchema } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import type { Expression } from "../lang/hcl/syntax-tree.ts";
@@ -13,6 +14,7 @@ import { findSensitivePaths } from "../values/schema/sensitive-paths.ts";
 import { collectStrings } from "../values/secrets/secret-registry.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
@@ -103,6 +105,16 @@ export function createRootEvaluator(
     return { value, diagnostics: [...problems.splice(0), ...diagnostics] };
   };
 }
+
+/** Loads a configuration for looking up its steps and hosts. Errors are ignored, and unset variables are unknown. */
+export const loadForNameResolution = (
+  configuration: Configuration,
+  variables: readonly VariableInput[],
+): LoadedConfiguration =>
+  loadTolerantly(
+    { configuration, provider: { schema: providerSchema }, variables },
+    new DiagnosticCollector(),
+  );
 
 /** Returns all strings in the root module's sensitive and ephemeral variables, so that they can be masked in output. */
 export function listSecretVariableStrings(

@@ -18,9 +18,9 @@ import {
 } from "../values/address.ts";
 import type { StepIdentity } from "../values/step-name.ts";
 
-/** A sentence for errors that shows how the name of a step in a plan corresponds to its address. */
+/** A sentence for errors about a word that is neither an address nor a full step name. */
 export const stepAddressExample =
-  'For example, the file step "web / config" on the host web1 has the address conn3x_file.web__config["web1"].';
+  'A step name must include its circuit. For example, the step that a plan shows as "web / config" is named web/config.';
 
 /** The name of a step or handler (`member`), and the name of the `circuit` block that contains it. */
 export interface StepOrHandlerName {

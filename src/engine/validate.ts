@@ -239,7 +239,11 @@ export function validateHosts(options: HostValidationOptions): readonly Diagnost
  * support.
  */
 export function loadTolerantly(
-  { configuration, provider: { schema }, variables }: HostValidationOptions,
+  {
+    configuration,
+    provider: { schema },
+    variables,
+  }: Omit<HostValidationOptions, "provider"> & { readonly provider: Pick<Provider, "schema"> },
   problems: DiagnosticCollector,
 ): LoadedConfiguration {
   const planTime = new Date();

@@ -218,8 +218,8 @@ export const selectionOptions = [
   {
     kind: "list",
     name: "target",
-    value: "ADDRESS",
-    description: "Select only this resource or instance and its dependencies. Can be repeated",
+    value: "STEP|ADDRESS",
+    description: "Select only this step, resource or instance and its dependencies. Can be repeated",
     ...instanceNameParser,
   },
   {
@@ -279,8 +279,9 @@ export const runOptions = [
   {
     kind: "list",
     name: "replace",
-    value: "ADDRESS",
-    description: "Force the replacement of this instance. Can be repeated",
+    value: "STEP|ADDRESS",
+    description:
+      "Force the replacement of this step on the selected hosts, or of this instance. For a handler, such as web/reload, this runs the handler. Can be repeated",
     ...instanceNameParser,
   },
 ] as const satisfies readonly OptionSpec[];

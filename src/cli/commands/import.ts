@@ -1,30 +1,46 @@
 /** @module Implements `conn3x import`, which adds an existing object to the state. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { resolveImportAddress } from "../../engine/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type {
   EngineOption,
   HostConnectionOption,
   InteractiveInputOption,
   LockOption,
+  limit,
   StateOption,
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { getLockTimeout, toProject } from "../engine-requests.ts";
 import { recordStateEdit } from "../history/record-state-edit.ts";
 import { preparePoolOptions, withSessions } from "../ssh-sessions.ts";
+import { createResolutionScope } from "../state/name-resolution-scope.ts";
 import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 
-type ImportOption = StateOption | EngineOption | LockOption | HostConnectionOption | InteractiveInputOption;
+type ImportOption =
+  | StateOption
+  | EngineOption
+  | LockOption
+  | HostConnectionOption
+  | InteractiveInputOption
+  | typeof limit;
 
 export async function runImport(context: CommandContext<ImportOption>): Promise<ExitCode> {
   const { terminal, options, args, engine } = context;
-  const [address = "", id = ""] = args;
+  const [name = "", id = ""] = args;
   const report = createReporter(terminal);
   const { configuration, variables, diagnostics } = await readConfiguration(options);
   report(diagnostics);
   if (hasErrors(diagnostics)) return 1;
+  const scope = await createResolutionScope(options, [name], { configuration, variables });
+  const { value: address, problem } =
+    scope === undefined ? { value: name } : resolveImportAddress(name, id, scope);
+  if (problem !== undefined) {
+    report([problem]);
+    return 1;
+  }
   const project = toProject(options, { configuration, variables });
   const opened = await preparePoolOptions(context, project, report);
   if ("problem" in opened) {

@@ -2,57 +2,97 @@
 import { readFileSync } from "node:fs";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { formatState, listStoredInstances, selectInstances } from "../../engine/index.ts";
+import {
+  formatState,
+  listStoredInstances,
+  type NameResolutionScope,
+  type Resolution,
+  resolveStateMoves,
+  resolveStoredAddresses,
+  type StateMove,
+  type StoredInstance,
+  selectInstances,
+} from "../../engine/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec } from "../command-line/option.ts";
-import type { LockOption, StateOption } from "../command-line/shared-options.ts";
+import type { LockOption, limit, StateOption } from "../command-line/shared-options.ts";
 import { createStateRequest, getLockTimeout, reportStateResult } from "../engine-requests.ts";
 import { recordStateEdit } from "../history/record-state-edit.ts";
+import { createResolutionScope } from "../state/name-resolution-scope.ts";
 import { showInstances } from "./show.ts";
 
-type StateEditCommandOption = StateOption | LockOption | BooleanOptionSpec<"dry-run">;
+type StateQueryOption = StateOption | typeof limit;
+type StateEditCommandOption = StateQueryOption | LockOption | BooleanOptionSpec<"dry-run">;
 
 /**
  * Runs `conn3x state list`, which prints the addresses of the matching resource instances. Without arguments, it lists
  * all instances.
  */
-export async function runStateList(context: CommandContext<StateOption>): Promise<ExitCode> {
-  const { terminal, args, engine } = context;
+export async function runStateList(context: CommandContext<StateQueryOption>): Promise<ExitCode> {
+  const { terminal, options, args, engine } = context;
   const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
     terminal.report([problem]);
     return 1;
   }
-  const all = listStoredInstances(file);
-  const { selected, problem: missing } =
-    args.length === 0 ? { selected: all, problem: undefined } : selectInstances(all, args);
-  if (missing !== undefined) {
-    terminal.report([missing]);
-    return 1;
-  }
+  const selected = await selectByArguments(context, listStoredInstances(file));
+  if (selected === undefined) return 1;
   for (const address of new Set(selected.map(({ address }) => address))) terminal.out(`${address}\n`);
-  if (args.length === 0) for (const { address } of file.foreign) terminal.out(`${address}\n`);
+  if (args.length + options.list("limit").length === 0)
+    for (const { address } of file.foreign) terminal.out(`${address}\n`);
   return 0;
 }
 
 /**
  * Runs `conn3x state show`, which prints the matching resource instances. As in OpenTofu, deposed objects are omitted.
  */
-export async function runStateShow(context: CommandContext<StateOption>): Promise<ExitCode> {
-  const { terminal, args, engine } = context;
+export async function runStateShow(context: CommandContext<StateQueryOption>): Promise<ExitCode> {
+  const { terminal, engine } = context;
   const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
     terminal.report([problem]);
     return 1;
   }
   const current = listStoredInstances(file).filter(({ stored }) => stored.deposed === undefined);
-  const { selected, problem: missing } = selectInstances(current, args);
-  if (missing !== undefined) {
-    terminal.report([missing]);
-    return 1;
-  }
-  return showInstances(terminal, selected, { outputs: new Map() });
+  const selected = await selectByArguments(context, current);
+  return selected === undefined ? 1 : showInstances(terminal, selected, { outputs: new Map() });
+}
+
+/** Returns the instances that the arguments and `-limit` select, or reports an error and returns undefined. */
+async function selectByArguments(
+  { terminal, options, args }: CommandContext<StateQueryOption>,
+  stored: readonly StoredInstance[],
+): Promise<readonly StoredInstance[] | undefined> {
+  const scope = await createResolutionScope(options, args);
+  if (scope === undefined && args.length === 0) return stored;
+  const resolved = scope === undefined ? { value: args } : resolveStoredAddresses(args, stored, scope);
+  const { selected, problem } =
+    resolved.value === undefined ? { selected: [], ...resolved } : selectInstances(stored, resolved.value);
+  if (problem === undefined) return selected;
+  terminal.report([problem]);
+  return undefined;
+}
+
+/**
+ * Converts the step names and `-limit` of `state rm` or `state mv` to addresses, or reports an error and returns
+ * undefined. The engine checks the addresses again after it has locked the state.
+ *
+ * @param unchanged the result if the arguments are plain addresses
+ */
+async function resolveEditArguments<T>(
+  context: CommandContext<StateQueryOption>,
+  unchanged: T,
+  resolve: (stored: readonly StoredInstance[], scope: NameResolutionScope) => Resolution<T>,
+): Promise<T | undefined> {
+  const { terminal, options, args, engine } = context;
+  const scope = await createResolutionScope(options, args);
+  if (scope === undefined) return unchanged;
+  const { file, problem: unread } = await engine.readState(createStateRequest(context));
+  const { value, problem } =
+    file === undefined ? { problem: unread } : resolve(listStoredInstances(file), scope);
+  if (problem !== undefined) terminal.report([problem]);
+  return value;
 }
 
 /** Prints the state as JSON. As in OpenTofu, the output is empty if there is no state. */
@@ -97,10 +137,14 @@ export async function runStateRm(context: CommandContext<StateEditCommandOption>
   const { terminal, args, engine } = context;
   const request = createEditRequest(context);
   const { dryRun } = request;
-  const { edits, ...result } = await engine.removeInstances(request, args);
+  const addresses = await resolveEditArguments(context, args, (stored, scope) =>
+    resolveStoredAddresses(args, stored, scope),
+  );
+  if (addresses === undefined) return 1;
+  const { edits, ...result } = await engine.removeInstances(request, addresses);
   const exitCode = reportStateResult(terminal, result);
   if (exitCode === 0 && !dryRun)
-    await recordStateEdit(context, "state rm", edits ?? args.map((address) => ({ address })));
+    await recordStateEdit(context, "state rm", edits ?? addresses.map((address) => ({ address })));
   if (edits === undefined) return exitCode;
   for (const { address } of edits) terminal.out(`${dryRun ? "Would remove" : "Removed"} ${address}\n`);
   const count = `${edits.length} ${edits.length === 1 ? "instance" : "instances"}`;
@@ -112,18 +156,23 @@ export async function runStateRm(context: CommandContext<StateEditCommandOption>
   return exitCode;
 }
 
-/** Moves an instance, a resource or a module to another address. */
+/** Moves a step, an instance, a resource or a module to another name or address. */
 export async function runStateMv(context: CommandContext<StateEditCommandOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const [source = "", destination = ""] = args;
   const request = createEditRequest(context);
-  const { edits = [], ...result } = await engine.moveInstances(request, source, destination);
+  const move = { source, destination };
+  const moves = await resolveEditArguments<readonly StateMove[]>(context, [move], (stored, scope) =>
+    resolveStateMoves(move, stored, scope),
+  );
+  if (moves === undefined) return 1;
+  const { edits = [], ...result } = await engine.moveInstances(request, moves);
   const exitCode = reportStateResult(terminal, result);
   if (exitCode === 0 && !request.dryRun)
     await recordStateEdit(
       context,
       "state mv",
-      edits.length > 0 ? edits : [{ address: source, movedTo: destination }],
+      edits.length > 0 ? edits : moves.map((one) => ({ address: one.source, movedTo: one.destination })),
     );
   for (const { address, movedTo } of edits)
     terminal.out(`${request.dryRun ? "Would move" : "Moved"} ${address} to ${movedTo}\n`);

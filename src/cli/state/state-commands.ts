@@ -1,16 +1,27 @@
 /** @module Declares the `conn3x state` subcommands, which inspect or modify the state without connecting to hosts. */
 import { type CommandDefinition, command } from "../command.ts";
-import { engine, flag, lockOptions, state, stateEngine } from "../command-line/shared-options.ts";
+import {
+  engine,
+  flag,
+  limit,
+  lockOptions,
+  state,
+  stateEngine,
+  variableOptions,
+} from "../command-line/shared-options.ts";
 import { instanceNameParser } from "./instance-name.ts";
 
 const dryRun = flag("dry-run", "Show the changes without modifying the state");
 
 const stateEditEngine = engine("Engine to use for modifying the state");
 
+/** The options that select hosts. Variables are needed only if they determine the groups of the hosts. */
+const hostOptions = [limit, ...variableOptions] as const;
+
 const address = {
   name: "ADDRESS",
   description:
-    'Address of an instance, such as conn3x_file.web__config["web1"]. A resource or module address selects all of its instances',
+    'Name of a step, handler or module, such as web/config, or an address, such as conn3x_file.web__config["web1"]. A name or a resource address selects all of its instances',
   ...instanceNameParser,
 };
 
@@ -19,14 +30,14 @@ export const stateCommands: readonly CommandDefinition[] = [
     name: "state list",
     summary: "List the instances in the state",
     args: [{ ...address, many: true }],
-    options: [state, stateEngine],
+    options: [state, stateEngine, ...hostOptions],
     load: async () => (await import("../commands/state.ts")).runStateList,
   }),
   command({
     name: "state show",
     summary: "Show the attributes of instances in the state",
     args: [{ ...address, required: true, many: true }],
-    options: [state, stateEngine],
+    options: [state, stateEngine, ...hostOptions],
     load: async () => (await import("../commands/state.ts")).runStateShow,
   }),
   command({
@@ -35,7 +46,7 @@ export const stateCommands: readonly CommandDefinition[] = [
     description:
       "The objects stay on the hosts. If an instance is still in the configuration, the next plan proposes to create it again.",
     args: [{ ...address, required: true, many: true }],
-    options: [state, stateEditEngine, ...lockOptions, dryRun],
+    options: [state, stateEditEngine, ...lockOptions, ...hostOptions, dryRun],
     load: async () => (await import("../commands/state.ts")).runStateRm,
   }),
   command({
@@ -47,11 +58,11 @@ export const stateCommands: readonly CommandDefinition[] = [
       {
         ...address,
         name: "DESTINATION",
-        description: "New address, which must have the same resource type",
+        description: "New step name or address, which must have the same resource type",
         required: true,
       },
     ],
-    options: [state, stateEditEngine, ...lockOptions, dryRun],
+    options: [state, stateEditEngine, ...lockOptions, ...hostOptions, dryRun],
     load: async () => (await import("../commands/state.ts")).runStateMv,
   }),
   command({

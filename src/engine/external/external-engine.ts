@@ -28,6 +28,7 @@ import { skipUnreachableHosts } from "../hosts.ts";
 import { defaultParallelism } from "../run-options.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
+import type { StateMove } from "../state/instance-edits.ts";
 import { validateHosts } from "../validate.ts";
 import type { StateCommand } from "./program/engine-commands.ts";
 import type { EngineSessionOptions } from "./program/engine-session.ts";
@@ -115,11 +116,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
     removeInstances: (request, addresses) =>
       runStateCommand(program, request, { subcommand: ["rm", ...dryRunOption(request)], args: addresses }),
 
-    moveInstances: (request, source, destination) =>
-      runStateCommand(program, request, {
-        subcommand: ["mv", ...dryRunOption(request)],
-        args: [source, destination],
-      }),
+    moveInstances: (request, moves) => moveInstances(program, request, moves),
 
     pushState: (request, text, force) =>
       runStateCommand(program, request, {
@@ -241,6 +238,27 @@ async function runConsole(
 }
 
 const dryRunOption = ({ dryRun }: StateEditRequest): readonly string[] => (dryRun ? ["-dry-run"] : []);
+
+/** Runs `state mv` once for each move, because OpenTofu and Terraform accept only one pair of addresses. */
+async function moveInstances(
+  program: string,
+  request: StateEditRequest,
+  moves: readonly StateMove[],
+): Promise<StateCommandResult> {
+  const { changeEngineState } = await import("./program/engine-commands.ts");
+  const command = { subcommand: ["mv", ...dryRunOption(request)], lockTimeout: request.lockTimeout };
+  return delegateStateCommand(program, request, async (options) => {
+    let output = "";
+    const diagnostics: Diagnostic[] = [];
+    for (const { source, destination } of moves) {
+      const result = await changeEngineState(options, { ...command, args: [source, destination] });
+      output += result.output;
+      diagnostics.push(...result.diagnostics);
+      if (hasErrors(diagnostics)) break;
+    }
+    return { output, diagnostics };
+  });
+}
 
 async function runStateCommand(
   program: string,

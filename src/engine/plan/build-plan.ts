@@ -13,6 +13,7 @@ import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { Plan } from "../plan.ts";
 import { registerConfiguredInstances } from "../select/selection.ts";
+import { resolveReplacements } from "../select/step-reference.ts";
 import { type CheckResult, groupCheckResults } from "../state/check-results.ts";
 import type { StateResource } from "../state/state.ts";
 import { stepAddressExample } from "../step-address.ts";
@@ -183,6 +184,7 @@ function createPlanningState(
   return {
     ...options,
     ...found,
+    replace: resolveReplaceOption(options, found.refreshed, problems),
     values,
     scopes,
     unapplied: new NeverAppliedInstances(),
@@ -235,6 +237,21 @@ function reportUnplannedImports(
     if (instances !== undefined && !instances.some(({ key }) => key === target.key))
       problems.report(importNotConfiguredError(target));
   }
+}
+
+/** Returns the addresses for `-replace`, in which step names have been converted to the selected stored instances. */
+function resolveReplaceOption(
+  { replace, selection }: PlanningOptions,
+  refreshed: RefreshedInstances,
+  problems: DiagnosticCollector,
+): ReadonlySet<string> {
+  if (replace.size === 0) return replace;
+  const stored = [...refreshed].flatMap(([resource, instances]) =>
+    [...instances.values()].map(({ subject }) => ({ ...subject, resource })),
+  );
+  const resolved = resolveReplacements(replace, stored, (one) => selection.includes(one.resource, one));
+  problems.reportAll(resolved.problems);
+  return new Set(resolved.addresses);
 }
 
 /** Reports `-replace` addresses that are not in the state. */

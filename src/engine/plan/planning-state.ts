@@ -41,7 +41,7 @@ export interface PlanningOptions {
   readonly refresh: boolean;
   /** The instances that are selected for this run. */
   readonly selection: InstanceSelection;
-  /** The instance addresses that were passed to `-replace`. */
+  /** The values of `-replace`. Step names are converted to instance addresses before any resource is planned. */
   readonly replace: ReadonlySet<string>;
   readonly events: EventSink;
   readonly onPlanned?: ((part: StreamedResourceChanges) => void) | undefined;

@@ -7,6 +7,7 @@ import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources
 import type { AllOrNamedHosts } from "./reachability.ts";
 import type { SelectableResource } from "./selectable-resources.ts";
 import { createStepMatcher } from "./step-pattern.ts";
+import { matchesStepReference, parseStepReference } from "./step-reference.ts";
 
 export interface SelectionFilter {
   /** Returns the hosts on which this filter may match instances of the resource. */
@@ -41,6 +42,22 @@ export function byAddress(names: readonly string[]): SelectionFilter {
   };
 }
 
+/** Creates the filter for `-target`, whose values are addresses or full step names. */
+export function byTarget(names: readonly string[]): SelectionFilter {
+  const references = names.flatMap((name) => parseStepReference(name) ?? []);
+  const addressed = byAddress(names);
+  if (references.length === 0) return addressed;
+  const isNamed = (subject: InstanceIdentity, anyOwnKey: boolean): boolean =>
+    references.some((reference) => matchesStepReference(reference, subject, anyOwnKey));
+  return {
+    hosts: (candidate) => (isNamed(getResourceSubject(candidate), true) ? "all" : addressed.hosts(candidate)),
+    matches: (candidate, subject) => isNamed(subject, false) || addressed.matches(candidate, subject),
+  };
+}
+
+const getResourceSubject = ({ configured, address }: SelectableResource): InstanceIdentity =>
+  getInstanceSubject(configured?.resource, address, undefined);
+
 export function byStep(patterns: readonly string[]): SelectionFilter {
   const matchers = patterns.map(createStepMatcher);
   return {
@@ -63,7 +80,4 @@ export const allOf = (criteria: readonly SelectionFilter[]): SelectionFilter => 
 
 /** Checks whether a filter matches every instance of a resource, regardless of the instance key. */
 export const matchesAllInstances = (criterion: SelectionFilter, candidate: SelectableResource): boolean =>
-  criterion.matches(
-    candidate,
-    getInstanceSubject(candidate.configured?.resource, candidate.address, undefined),
-  );
+  criterion.matches(candidate, getResourceSubject(candidate));

@@ -6,11 +6,9 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import { getInventory, type Inventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
-import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
-import { expandResource, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
-import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
-import { unknownResources } from "../evaluate/resources/resource-values.ts";
+import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { narrowPlan, type Plan, type SelectedStepAndHostCounts } from "../plan.ts";
+import { listConfiguredInstances } from "./configured-instances.ts";
 import { computeExclusions, type InstanceSelectionContext } from "./exclusions.ts";
 import { buildRelations, ReachableResources, type RelatedResourcesLookup } from "./reachability.ts";
 import {
@@ -19,7 +17,7 @@ import {
   type SelectableResource,
   type StateResourcesByAddress,
 } from "./selectable-resources.ts";
-import { allOf, byAddress, byCircuit, byStep, byTag, type SelectionFilter } from "./selection-filters.ts";
+import { allOf, byCircuit, byStep, byTag, byTarget, type SelectionFilter } from "./selection-filters.ts";
 import {
   isSelective,
   normalizeSelection,
@@ -108,16 +106,8 @@ export function createSelection(
  */
 export function registerConfiguredInstances(selection: InstanceSelection, loaded: LoadedConfiguration): void {
   if (!selection.isPartial) return;
-  const scopes = createScopeFactory(
-    { ...loaded.evalContext, fixed: new Map() },
-    unknownResources,
-    () => undefined,
-  );
-  for (const [address, { resource, module }] of loaded.resources) {
-    const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
-    for (const key of expansion === undefined ? [] : listInstanceKeys(expansion))
-      selection.includes(address, getInstanceSubject(resource, address, key, expansion));
-  }
+  for (const instance of listConfiguredInstances(loaded))
+    if (!instance.hasUnknownKeys) selection.includes(instance.resource, instance);
 }
 
 /**
@@ -128,7 +118,7 @@ function createSelectionPredicate(context: InstanceSelectionContext): SelectionF
   const { names, candidates, inventory } = context;
   const { target, circuit, step, tags, limit } = names;
   const criteria = [
-    ...(target.length === 0 ? [] : [byAddress(target)]),
+    ...(target.length === 0 ? [] : [byTarget(target)]),
     ...(circuit.length === 0 ? [] : [byCircuit(circuit)]),
     ...(step.length === 0 ? [] : [byStep(step)]),
     // As in Ansible, `-tags` also selects steps tagged "always". A destroy run is the exception, because it would

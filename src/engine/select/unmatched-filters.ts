@@ -13,18 +13,19 @@ import {
   unknownNameError,
 } from "../evaluate/hosts/unmatched-filter-errors.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
-import { stepAddressExample } from "../step-address.ts";
 import type { SelectableResource } from "./selectable-resources.ts";
 import {
   byAddress,
   byCircuit,
   byStep,
   byTag,
+  byTarget,
   matchesAllInstances,
   type SelectionFilter,
 } from "./selection-filters.ts";
 import type { RunFilterOptions } from "./selection-options.ts";
 import { formatStepPath } from "./step-pattern.ts";
+import { isStepName, stepNotFoundError } from "./step-reference.ts";
 
 export interface SelectableInstance {
   readonly candidate: SelectableResource;
@@ -50,18 +51,15 @@ export function checkSelectionNames(
   const hosts = [...new Set([...inventory.hosts, ...seen.flatMap(({ subject }) => subject.host ?? [])])];
   const excludedHosts = exclude.filter(matchesNothing(byAddress)).filter(matchesNothing(byStep));
   return [
-    ...target
-      .filter(matchesNothing(byAddress))
-      .map((name) =>
-        unknownNameError(
-          "address",
-          name,
-          addresses(),
-          name.includes(".")
-            ? ""
-            : ` ${stepAddressExample} Run "conn3x state list" to see the addresses, or select a step by name with -step.`,
-        ),
-      ),
+    ...target.filter(matchesNothing(byTarget)).map((name) =>
+      isStepName(name) || !name.includes(".")
+        ? stepNotFoundError(
+            name,
+            seen.map(({ subject }) => subject),
+            "the configuration or the state",
+          )
+        : unknownNameError("address", name, addresses()),
+    ),
     ...circuit
       .filter(matchesNothing(byCircuit))
       .map((name) => unknownNameError("circuit", name, all("circuits"))),

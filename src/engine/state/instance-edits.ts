@@ -12,6 +12,7 @@ import {
   parseAddress,
   parseModule,
 } from "../../values/address.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { stepAddressExample } from "../step-address.ts";
 import { selectInstances } from "./select-instances.ts";
 import type { StateStore } from "./store.ts";
@@ -41,13 +42,29 @@ export function prepareRemoval(
   };
 }
 
-/** Prepares a `state mv` operation for an instance, a resource or a module. */
-export function prepareMove(
+/** The old and the new address of an instance, a resource or a module. */
+export interface StateMove {
+  readonly source: string;
+  readonly destination: string;
+}
+
+/** Prepares a `state mv` operation. The requested moves must not have a source or a destination in common. */
+export function prepareMoves(
   instances: readonly StoredInstance[],
-  source: string,
-  destination: string,
+  requested: readonly StateMove[],
 ): PendingStateEdit {
-  const { moves, problem } = planMoves(instances, source, destination);
+  const byResource = groupBy(instances, ({ resource }) => resource);
+  // Each move is compared only with the two resources that it concerns, because there may be one move for each host.
+  const findRelated = ({ source, destination }: StateMove): readonly StoredInstance[] => {
+    const resources = [source, destination]
+      .map(parseAddress)
+      .map((one) => one && formatAddress({ ...one, key: undefined }));
+    if (requested.length === 1 || resources.includes(undefined)) return instances;
+    return [...new Set(resources)].flatMap((resource) => byResource.get(resource!) ?? []);
+  };
+  const planned = requested.map((one) => planMoves(findRelated(one), one.source, one.destination));
+  const problem = planned.find((one) => one.problem !== undefined)?.problem;
+  const moves = problem === undefined ? planned.flatMap((one) => one.moves) : [];
   const destinations = new Map(moves.map(({ from, to }) => [from.address, to]));
   return {
     problem,

@@ -37,7 +37,7 @@ export interface PlanOptions extends Omit<RunFilterOptions, "skipped"> {
   readonly mode?: Plan["mode"];
   /** Whether to refresh the state from the hosts before planning. Defaults to true. */
   readonly refresh?: boolean;
-  /** The addresses of instances to replace even if they are unchanged, as with `-replace`. */
+  /** The addresses or step names of instances to replace even if they are unchanged, as with `-replace`. */
   readonly replace?: readonly string[];
   /** The maximum number of instances to process concurrently. Defaults to 64. */
   readonly parallelism?: number;

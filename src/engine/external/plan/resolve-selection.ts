@@ -8,6 +8,7 @@ import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import { checkMissedNotifications } from "../../plan/unapplied-instances.ts";
 import type { Plan } from "../../plan.ts";
 import { isSelective, type RunFilterOptions } from "../../select/selection-options.ts";
+import { isStepName, resolveReplacements } from "../../select/step-reference.ts";
 import type { EngineSession } from "../program/engine-session.ts";
 import {
   convertEnginePlan,
@@ -32,22 +33,27 @@ export interface ResolvedTargetSelection {
   readonly fullPlan?: Plan;
   /** The hosts and groups that `-limit` and `-exclude` were matched against. */
   readonly inventory?: Inventory;
+  /** The addresses for `-replace`, with step names resolved. It is absent if no preliminary plan was needed. */
+  readonly replace?: readonly string[];
   readonly problems: readonly Diagnostic[];
 }
 
 /**
- * Converts filters such as `-limit` and `-step` to `-target` addresses. If any filter is set, this runs a preliminary
- * plan without a refresh to list the instances.
+ * Converts filters such as `-limit` and `-step` to `-target` addresses. If any filter is set, or if `-replace` has a step
+ * name, this runs a preliminary plan without a refresh to list the instances.
  *
  * @param lock whether to lock the state during the preliminary plan
  */
 export async function resolveSelection(
   { attached, engine, file }: EngineSession,
   { loaded }: StaticallyKnownConfiguration,
-  options: RunFilterOptions & SharedEngineCommandSettings & Pick<ExternalRunOptions, "mode">,
+  options: RunFilterOptions &
+    SharedEngineCommandSettings &
+    Pick<ExternalRunOptions, "mode"> & { readonly replace?: readonly string[] },
   lock: "locked" | "unlocked" = "locked",
 ): Promise<ResolvedTargetSelection> {
-  if (!isSelective(options)) return { problems: [] };
+  const { replace = [] } = options;
+  if (!isSelective(options) && !replace.some(isStepName)) return { problems: [] };
   const mode: Plan["mode"] = options.mode === "destroy" ? "destroy" : "normal";
   const planOptions = { mode, refresh: false, replace: [], targets: undefined };
   const path = file("everything");
@@ -57,6 +63,13 @@ export async function resolveSelection(
   if (streamed.status !== 0) return { problems: streamed.diagnostics };
   const { json, problems } = await readPlanJson(engine, path, mode);
   if (problems !== undefined) return { problems };
+  const facts = { mode, refresh: false, isPartial: false, diagnostics: [] };
+  const fullPlan = convertEnginePlan(json, facts, attached.log, loaded);
+  const stored = fullPlan.changes.filter(({ before }) => !isNull(before));
+  if (!isSelective(options)) {
+    const { addresses, problems } = resolveReplacements(replace, stored, () => true);
+    return { replace: addresses, problems };
+  }
   const subjects = createSubjectResolver(options.configuration);
   const inventory = await loadEngineInventory(engine, loaded, options);
   const targets = buildTargets(options, json, {
@@ -65,12 +78,13 @@ export async function resolveSelection(
     subjects,
     mode: options.mode,
   });
-  const facts = { mode, refresh: false, isPartial: false, diagnostics: [] };
+  const replaced = resolveReplacements(replace, stored, ({ address }) => targets.includes(address));
   return {
     targets,
     inventory,
-    fullPlan: convertEnginePlan(json, facts, attached.log, loaded),
-    problems: targets.problems,
+    fullPlan,
+    replace: replaced.addresses,
+    problems: targets.problems.length > 0 ? targets.problems : replaced.problems,
   };
 }
 

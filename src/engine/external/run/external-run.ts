@@ -79,13 +79,14 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
 
 async function planInSession(
   session: EngineSession,
-  options: ExternalRunOptions,
+  requested: ExternalRunOptions,
   known: StaticallyKnownConfiguration,
 ): Promise<RunAwaitingApply> {
-  const { mode, refresh, replace = [], events } = options;
   const { engine } = session;
   const { log } = session.attached;
-  const selection = await resolveSelection(session, known, options);
+  const selection = await resolveSelection(session, known, requested);
+  const options = { ...requested, replace: selection.replace ?? requested.replace ?? [] };
+  const { mode, refresh, replace, events } = options;
   if (hasErrors(selection.problems) || engine.isStopped())
     return createRunWithoutPlan(selection.problems, session);
   const { targets, coverage } = selection.targets ?? {};

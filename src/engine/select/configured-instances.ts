@@ -1,0 +1,32 @@
+/** @module Lists the instances of a configuration without reading the state or planning. */
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { expandResource, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
+import { unknownResources } from "../evaluate/resources/resource-values.ts";
+
+/** The identity of an instance, with the address of its resource. */
+export interface ResourceInstanceIdentity extends InstanceIdentity {
+  readonly resource: string;
+  /** Set if this entry stands for a whole resource, because its `for_each` or `count` cannot be evaluated yet. */
+  readonly hasUnknownKeys?: true;
+}
+
+export function listConfiguredInstances(loaded: LoadedConfiguration): readonly ResourceInstanceIdentity[] {
+  const scopes = createScopeFactory(
+    { ...loaded.evalContext, fixed: new Map() },
+    unknownResources,
+    () => undefined,
+  );
+  return [...loaded.resources].flatMap(([address, { resource, module }]): ResourceInstanceIdentity[] => {
+    const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
+    if (expansion === undefined)
+      return [
+        { ...getInstanceSubject(resource, address, undefined), resource: address, hasUnknownKeys: true },
+      ];
+    return listInstanceKeys(expansion).map((key) => ({
+      ...getInstanceSubject(resource, address, key, expansion),
+      resource: address,
+    }));
+  });
+}
