@@ -219,6 +219,8 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly sharesFacts?: boolean;
   /** Set for a handler that has the same name as a step of its circuit. */
   readonly sharesStepName?: true;
+  /** Set for a handler that is skipped only because no step notifies it, so that `-replace` may run it. */
+  readonly runsOnRequest?: true;
   /**
    * Whether the step sets `for_each`. If it does, instance keys have the form `HOST/KEY` and `each.value` is
    * `{ host, key, value }`. Otherwise the instance key is the host name.

@@ -244,6 +244,8 @@ export interface ApplyRequest {
   readonly inheritedPrivate?: Uint8Array;
   /** Whether the approved plan adopts an existing object. The apply then fails if the object is missing. Default: false. */
   readonly adopts?: boolean;
+  /** Whether creating a handler runs it even though its `when` is false, as `-replace` can request. Default: false. */
+  readonly runs?: boolean;
   /** Whether a removal leaves the object on the host because another instance manages it. Defaults to false. */
   readonly keepsObject?: boolean;
   /** See {@link PlanRequest.isMissing}. */

@@ -187,7 +187,8 @@ export interface Decision {
   readonly deletesData?: true;
   /**
    * True if a handler runs as an in-place update. Handlers normally run by being replaced, but that is not possible
-   * once all the steps that notify them have been removed.
+   * once all the steps that notify them have been removed. It is also true if `-replace` runs a handler that no step
+   * notifies.
    */
   readonly runs?: true;
   /**

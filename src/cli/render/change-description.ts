@@ -133,7 +133,7 @@ function describeRemoval({ decision }: PlannedChange): string {
  */
 function describeHandler({ decision }: PlannedChange, names: ChangeReasonLookups): string {
   const { action, reasons, runs } = decision;
-  if (runs) return "will run because a step that notified it was removed";
+  if (runs && action === "update") return "will run because a step that notified it was removed";
   switch (action) {
     case "create":
       return withReasons(isFirstRun(reasons) ? "will run for the first time" : "will run", reasons, names);

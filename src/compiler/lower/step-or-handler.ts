@@ -236,8 +236,13 @@ export function lowerHandler(
   const condition = buildHandlerCondition(circuit, notifying, handler);
   const body =
     condition === undefined ? resolved : prependAttribute(resolved, build.attribute("when", condition));
+  const runsOnRequest = notifying.length === 0 && !circuit.isCalled;
   return {
-    ...buildResourceIdentity(circuit, handler, kind, { role: "handler", ownKeys: false }),
+    ...buildResourceIdentity(circuit, handler, kind, {
+      role: "handler",
+      ownKeys: false,
+      ...(runsOnRequest && { runsOnRequest }),
+    }),
     forEach: build.path("local", hostsLocalName(circuit.name)),
     body: withLogin(body, handler, scope, context),
     dependsOn: position.dependsOn,

@@ -63,7 +63,7 @@ async function applyAction(
   try {
     const plain = plainObject(planned);
     const hasToRun = isNull(prior)
-      ? !wasSkipped(getFields(planned))
+      ? request.runs === true || !wasSkipped(getFields(planned))
       : needsFinalRun(plainObject(prior), plain);
     if (hasToRun) await runAction(context, kind, request, warnings);
     const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });

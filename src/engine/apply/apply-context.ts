@@ -229,7 +229,10 @@ function getRunsField(
 ) {
   if (subject.role !== "handler") return {};
   if (action === "update") return decision.runs ? { runs: true } : {};
-  return action === "create" && object !== undefined && getPath(object, at("skipped"))?.data === true
+  return action === "create" &&
+    !decision.runs &&
+    object !== undefined &&
+    getPath(object, at("skipped"))?.data === true
     ? { runs: false }
     : {};
 }

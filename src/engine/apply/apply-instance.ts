@@ -256,6 +256,7 @@ export function buildApplyRequest(
     onBegin: (seen) => journalCreate(context, instance, { ...plan, plannedPrivate: seen }),
     checked: true,
     ...(plansAdoption(decision) && { adopts: true }),
+    ...(decision.runs && { runs: true }),
     ...(updates && context.decided.forgotten.has(objectName(instance)) && { keepsObject: true }),
     ...(updates && { shared: context.decided.keptParts.get(objectName(instance))?.shared }),
     ...getInheritedPrivate(context, instance),

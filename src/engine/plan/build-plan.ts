@@ -30,6 +30,7 @@ import { evaluateNamedValues, keepStoredIfUnknown, planOutputs } from "./outputs
 import { planResources } from "./plan-resources.ts";
 import { assemblePlan, type PlanningResult } from "./planning-result.ts";
 import type { PlannerWorkingState, PlanningOptions } from "./planning-state.ts";
+import { checkSkippedReplacements } from "./requested-handlers.ts";
 import { createLoginLookup } from "./ssh-settings-lookup.ts";
 import { withConfiguredDrift } from "./stored/classify-drift.ts";
 import { importNotConfiguredError } from "./stored/imports.ts";
@@ -87,7 +88,8 @@ export async function buildPlan(
   const done = assemblePlan(planning, deletes, outputs, hostSchedules, problems);
   problems.reportAll(checkMissedNotifications(done.plan.changes, pendingRemovals(planning)));
   if (problems.failed) return undefined;
-  return { ...done, plan: withChecks(selection.narrow(done.plan), results, options) };
+  const diagnostics = [...done.plan.diagnostics, ...checkSkippedReplacements(done.plan.changes)];
+  return { ...done, plan: withChecks(selection.narrow({ ...done.plan, diagnostics }), results, options) };
 }
 
 function pendingRemovals({

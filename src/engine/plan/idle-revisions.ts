@@ -73,7 +73,7 @@ export function hasOnlyIdleTriggerChanges(
   after: Value,
   idle: ReadonlySet<unknown>,
 ): boolean {
-  const isTriggered = decision.runs || (decision.action === "replace" && decision.requiresReplace.length > 0);
+  const isTriggered = decision.action === "replace" ? decision.requiresReplace.length > 0 : decision.runs;
   if (!isTriggered || existing === undefined) return false;
   const [old, now] = [existing.object, after].map((object) =>
     listRevisions(getFields(object)!.get("triggers")!)

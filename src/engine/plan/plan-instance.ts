@@ -37,6 +37,7 @@ import { applyIgnoreChanges } from "./ignored-changes.ts";
 import { createInstanceReporter, instanceLocation } from "./instance-diagnostics.ts";
 import { internLogin, type ValueInterner } from "./objects/value-interner.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
+import { withRequestedRun } from "./requested-handlers.ts";
 import { hostAddressChangedWarning } from "./stored/host-address-changes.ts";
 import { destroyPreventedError } from "./stored/plan-instance-deletion.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
@@ -348,7 +349,7 @@ function buildDecision(
   const { action } = decision;
   const { needsNoOperation } = final.decision;
   return {
-    ...decision,
+    ...withRequestedRun(decision, loaded.resource.origin, final.planned),
     // The first plan of a replacement inherits unset settings from the old object, which the apply does not enforce.
     ...(needsNoOperation && { needsNoOperation }),
     ...(action === "replace" && loaded.createBeforeDestroy ? { createFirst: true } : {}),

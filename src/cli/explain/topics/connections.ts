@@ -151,6 +151,9 @@ export const connections: ExplanationTopic = {
       ],
       fix: ["Redirect the output of a verbose command to a file on the host:"],
       example: shell("/opt/shop/bin/reindex >/var/log/shop-reindex.log 2>&1"),
+      notes: [
+        "`conn3x fetch` has its own limit for the files of one host, which you can change with `-max-size`.",
+      ],
     },
     {
       codes: ["machine-changed"],

@@ -126,7 +126,7 @@ const describeSkipReason = (role: PlannedChange["role"]): string =>
 function describeRun(change: PlannedChange, why: string, { removed, tense }: PlanRowContext): string {
   const { decision, role } = change;
   const { run } = verbs[tense];
-  if (decision.runs)
+  if (decision.runs && decision.action === "update")
     return withReason(
       run,
       removed.length === 0 ? "a step that notified it was removed" : describeRemovedSteps(removed),

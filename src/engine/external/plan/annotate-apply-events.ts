@@ -63,7 +63,7 @@ function resolveRunsField(
   }
   if (event.action === "update") return change.decision.runs;
   const isSkipped = getPath(change.after, at("skipped"))?.data === true;
-  return event.action === "create" && isSkipped ? false : undefined;
+  return event.action === "create" && isSkipped && !change.decision.runs ? false : undefined;
 }
 
 /**

@@ -23,6 +23,7 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
+import { withoutGeneratedValues } from "../../plan/requested-handlers.ts";
 import {
   affectsFileDiffs,
   type DiffedChange,
@@ -87,6 +88,8 @@ export interface ProviderSideChannel {
    * instead of creating it.
    */
   adopt(type: string, planned: Value): void;
+  /** Records that creating a handler must run it, although no step notifies it. */
+  requestRun(type: string, planned: Value): void;
   /**
    * Returns the other names that the refresh found for an object on its host, or undefined if this process did not
    * refresh the object.
@@ -172,6 +175,7 @@ export function createProviderLog(
   const toKeep = new Map(saved.keeps);
   const keptParts = new Map(saved.keptParts);
   const adopted = new Set<string>();
+  const requestedRuns = new Map<string, Set<string>>();
   const logins = new Map<string, Value>();
   const hostDiagnostics = new Set<string>();
   const secrets = createSecretObjects();
@@ -265,6 +269,9 @@ export function createProviderLog(
         }
         const adopts =
           adopted.size > 0 && adoptionKeys(request.type, request.planned).some((one) => adopted.has(one));
+        const runs =
+          !isNull(request.planned) &&
+          requestedRuns.get(request.type)?.has(valueKey(withoutGeneratedValues(request.planned)));
         const sensitive = secrets.has(request.type, request.prior, request.planned);
         const login = isNull(request.planned) ? logins.get(key) : undefined;
         const response = await provider.applyResource({
@@ -272,6 +279,7 @@ export function createProviderLog(
           ...(sensitive && { sensitive }),
           ...(login && { login }),
           ...(adopts && { adopts }),
+          ...(runs && { runs }),
           ...(toKeep.has(key) && { keepsObject: true }),
           shared: keptParts.get(key),
           stepPath: findStepPath?.(request.type, request.prior, request.planned),
@@ -301,6 +309,12 @@ export function createProviderLog(
     keepReason: (type, prior) => toKeep.get(objectKey(type, prior)),
     adopt(type, planned) {
       for (const key of adoptionKeys(type, planned)) adopted.add(key);
+    },
+    requestRun(type, planned) {
+      requestedRuns.set(
+        type,
+        (requestedRuns.get(type) ?? new Set<string>()).add(valueKey(withoutGeneratedValues(planned))),
+      );
     },
     removalErrors: (type, prior) => removalErrors.get(objectKey(type, prior)),
     realNames: (type, prior) => realNames.get(objectKey(type, prior)),

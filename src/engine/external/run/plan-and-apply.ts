@@ -13,6 +13,7 @@ import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";
 import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
+import { checkSkippedReplacements, withRequestedRun } from "../../plan/requested-handlers.ts";
 import type { Plan, SelectedStepAndHostCounts } from "../../plan.ts";
 import type { RunFilterOptions } from "../../select/selection-options.ts";
 import { buildPlan } from "../plan/build-plan.ts";
@@ -212,15 +213,22 @@ export function convertEnginePlan(
     subjects: createSubjectResolver(loaded.configuration),
   });
   hideSensitiveOutput(plan.changes, log);
-  for (const { type, decision, after } of plan.changes)
+  const changes = plan.changes.map((change) => {
+    const origin = loaded.resources.get(getResourceAddress(change))?.resource.origin;
+    const decision = withRequestedRun(change.decision, origin, change.after);
+    return decision === change.decision ? change : { ...change, decision };
+  });
+  for (const { type, decision, after } of changes) {
     if (plansAdoption(decision)) log.adopt(type, unmarkDeep(after).value);
+    if (decision.runs && decision.action === "replace") log.requestRun(type, after);
+  }
   recordDeletionLogins(plan, log, createStoredLoginResolver(loaded, metadata.mode === "destroy"));
   return {
     ...plan,
     ...(metadata.isPartial ? { isPartial: true } : {}),
     ...(metadata.coverage === undefined ? {} : { coverage: metadata.coverage }),
-    changes: markKeptObjects(markUnreadInstances(plan.changes, metadata, log), log),
-    diagnostics: [...metadata.diagnostics, ...plan.diagnostics],
+    changes: markKeptObjects(markUnreadInstances(changes, metadata, log), log),
+    diagnostics: [...metadata.diagnostics, ...plan.diagnostics, ...checkSkippedReplacements(changes)],
   };
 }
 

@@ -1,0 +1,46 @@
+/**
+ * @module Decides whether `-replace` runs a handler whose compiled `when` is false. A handler that no step notifies is
+ * compiled that way so that it does not run when it is first created.
+ */
+import type { Resource } from "../../compiler/index.ts";
+import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
+import { unmarkDeep } from "../../values/marks.ts";
+import { getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import { displayName } from "../../values/step-name.ts";
+import { nullValue, type Value } from "../../values/value.ts";
+import type { PlannedChange } from "../plan.ts";
+
+const isRequested = ({ reasons }: Decision): boolean => reasons.some(({ kind }) => kind === "requested");
+
+/** Returns a planned handler without the attributes that only the apply determines. */
+export const withoutGeneratedValues = (planned: Value): Value =>
+  ["id", "revision"].reduce(
+    (object, name) => setPath(object, at(name), () => nullValue(getPath(object, at(name))!.type)),
+    unmarkDeep(planned).value,
+  );
+
+/**
+ * Sets `runs` in the decision for a handler that `-replace` names and that no step notifies. Its settings must be known,
+ * because under an external engine the provider can recognise the instance only by its values.
+ */
+export const withRequestedRun = (decision: Decision, origin: Resource["origin"], planned: Value): Decision =>
+  origin?.runsOnRequest && isRequested(decision) && isWhollyKnown(withoutGeneratedValues(planned))
+    ? { ...decision, runs: true }
+    : decision;
+
+/** Returns a warning for each step or handler that `-replace` names, but that is skipped on its host. */
+export const checkSkippedReplacements = (changes: readonly PlannedChange[]): readonly Diagnostic[] =>
+  changes
+    .filter(
+      ({ decision, after }) =>
+        isRequested(decision) && !decision.runs && getPath(after, at("skipped"))?.data === true,
+    )
+    .map((change) =>
+      warningDiagnostic(
+        "replacement-skipped",
+        "-replace has no effect on a skipped step",
+        `${displayName(change)} will not run, because ${change.role === "handler" ? "its own condition is false, or no step that notifies it applies to this host" : "its when condition is false"}.`,
+      ),
+    );
