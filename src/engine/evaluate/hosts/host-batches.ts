@@ -11,7 +11,7 @@ export function parseHostCount(value: string | number, total: number, least: num
   const share = typeof value === "string" ? /^(\d+(?:\.\d+)?)%$/.exec(value) : null;
   if (share !== null && Number(share[1]) <= 100)
     return Math.max(least, Math.floor((total * Number(share[1])) / 100));
-  const number = value === "" ? Number.NaN : Number(value);
+  const number = String(value).trim() === "" ? Number.NaN : Number(value);
   return Number.isInteger(number) && number >= least ? number : undefined;
 }
 
