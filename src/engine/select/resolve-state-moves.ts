@@ -20,6 +20,7 @@ import {
   formatStepReference,
   getMemberPath,
   hasWildcard,
+  matchesStepReference,
   parseStepReference,
   resolveStepName,
   type StepReference,
@@ -109,7 +110,11 @@ function moveToStep(
   const step = path.with(-1, { ...path.at(-1)!, key: "" });
   const text = `${destination.circuit}/${formatStepPath(step)}`;
   const type = (instance: ResourceInstanceIdentity): string => splitResourceAddress(instance.resource).type;
-  const exact = configured.filter((one) => formatStepPath(getMemberPath(one)) === formatStepPath(step));
+  const exact = configured.filter(
+    (one) =>
+      matchesStepReference({ ...destination, path: step, qualifier: undefined }, one) &&
+      formatStepPath(getMemberPath(one)) === formatStepPath(step),
+  );
   const ofType = exact.filter((one) => type(one) === type(from));
   const { instances, problem } = resolveStepName(
     text,

@@ -6,6 +6,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
 import { withKey, withoutModuleKeys } from "../../values/address.ts";
+import type { StepIdentity } from "../../values/step-name.ts";
 import { matchesGlob } from "../evaluate/hosts/host-pattern.ts";
 import { circuitNames, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { formatStepPath, parseStepPath, type StepPath } from "./step-pattern.ts";
@@ -40,7 +41,7 @@ export function parseStepReference(text: string): StepReference | undefined {
 export const isStepName = (text: string): boolean => parseStepReference(text) !== undefined;
 
 /** Returns the modules and the name of an instance's step, with their keys. It is empty for a plain resource. */
-export function getMemberPath({ member, ownKey }: InstanceIdentity): StepPath {
+export function getMemberPath({ member, ownKey }: StepIdentity): StepPath {
   if (member === undefined) return [];
   const path = parseStepPath(member);
   return path.with(-1, { ...path.at(-1)!, key: withKey("", ownKey) });
@@ -107,7 +108,7 @@ function qualify(reference: StepReference, instance: InstanceIdentity): string {
 }
 
 /** Returns the step name of an instance, such as `web/nginx/site["blog"]`, or undefined for a plain resource. */
-export const formatStepReference = (instance: InstanceIdentity): string | undefined =>
+export const formatStepReference = (instance: StepIdentity): string | undefined =>
   instance.circuit && `${instance.circuit}/${formatStepPath(getMemberPath(instance))}`;
 
 /** Returns the error for a step name that matches none of the candidates. */
