@@ -75,6 +75,14 @@ const guides: readonly Guide[] = [
     prepare: (_, hostRoot) => write(join(hostRoot, "etc/shop/app.conf"), "workers = 2\n"),
   },
   { name: "rollout-and-rollback", statuses: [0, 1, 0] },
+  {
+    name: "run-and-fetch",
+    statuses: [1, 0, 0],
+    prepare(_, hostRoot) {
+      write(join(hostRoot, "srv/shop/log/error.log"), "out of memory\n");
+      write(join(hostRoot, "srv/shop/log/access.log"), "GET /index\n");
+    },
+  },
   { name: "modules", statuses: [0, 0, 0, 0] },
 ];
 

@@ -139,7 +139,11 @@ export const safety: ExplanationTopic = {
         "- If you are removing the step, run `conn3x state rm` and delete the step from the configuration.",
         "List the devices with their UUIDs, find the address of the instance, and remove it from the state if necessary:",
       ],
-      example: shell("conn3x run -limit=db1 -- lsblk -fp", "conn3x state list", "conn3x state rm ADDRESS"),
+      example: shell(
+        "conn3x run -limit=db1 -- lsblk -fp",
+        "conn3x state list",
+        "conn3x state rm db/data -limit=db1",
+      ),
       notes: [
         "If you run OpenTofu directly, use `tofu state rm`. Removing an instance from the state does not edit `/etc/fstab`. If a `swap` or `mount` step no longer uses the old device name, delete the old line manually.",
         "While a disk is detached, its UUIDs remain in the state, and the `filesystem`, `swap` and `lvm` steps report `device_missing` as drift. If you run `conn3x destroy` at that point, Conn3x removes the step from the state and deletes its `/etc/fstab` entry. The data stays on the disk.",

@@ -73,7 +73,7 @@ export const state: ExplanationTopic = {
       fix: [
         "Restore the state from a backup such as `terraform.tfstate.backup`, or remove the invalid instance from the state. Removing the instance does not change the host. The next apply adopts the existing object or, for a `command` step, may run the command again:",
       ],
-      example: shell("conn3x state rm ADDRESS", "conn3x apply"),
+      example: shell("conn3x state rm web/config -limit=web1", "conn3x apply"),
     },
     {
       codes: ["backend-init-required", "backend-configuration-changed"],

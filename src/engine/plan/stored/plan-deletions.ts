@@ -180,7 +180,7 @@ export const goneHostWarning = (subject: InstanceIdentity, forgets: boolean): Di
  * objects.
  */
 export const goneHostAdvice = ({ host, circuit }: InstanceIdentity): string =>
-  `Make ${host} reachable and apply again. If the host no longer exists, remove its objects from the state: run "conn3x state rm", add a removed block that sets destroy = false, set CONN3X_FORGET_HOSTS to its address, or set on_host_gone = "forget" in circuit ${circuit}.`;
+  `Make ${host} reachable and apply again. If the host no longer exists, remove its objects from the state: run "conn3x state rm '${circuit}/*' -limit ${host}", add a removed block that sets destroy = false, set CONN3X_FORGET_HOSTS to its address, or set on_host_gone = "forget" in circuit ${circuit}.`;
 
 const unreachableHostWarning = (subject: InstanceIdentity): Diagnostic =>
   warningDiagnostic(
