@@ -11,6 +11,7 @@ import {
   hostLogOptions,
   htmlOutOption,
   json,
+  limit,
   planModes,
   runOptions,
   selectionOptions,
