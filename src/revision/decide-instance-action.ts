@@ -65,6 +65,8 @@ export interface ChangeContext {
    * or Terraform, which do not pass this information to providers.
    */
   readonly dependencies: readonly DependencyChange[];
+  /** Set during the apply if an earlier update of the instance started and did not succeed. */
+  readonly isUnfinished?: true;
 }
 
 /** The configuration and prior state that {@link decide} needs to plan one resource instance. */
@@ -188,7 +190,13 @@ function decideExisting(
   const rewritten = new Set(writeOnlyEdits.map(({ path }) => getRootName(path)));
   const owned = substituteIgnoredSettings(kind.schema, config, prior, applied, rewritten);
   const { exact } = input;
-  const before = { prior, applied, externallyManaged: owned.externallyManaged, ...(exact && { exact }) };
+  const before = {
+    prior,
+    applied,
+    externallyManaged: owned.externallyManaged,
+    isUnfinished: input.unsettled === true,
+    ...(exact && { exact }),
+  };
   const custom = runPlanHook(kind, owned.config, before, input.elsewhere);
   const diagnostics = [...owned.diagnostics, ...custom.diagnostics];
   const planned = custom.planned;
@@ -278,7 +286,7 @@ interface ChangeReasonInputs {
 function runPlanHook(
   kind: PlannableResourceType,
   config: ResourceAttributesAndBlocks,
-  before: Pick<ResourceDiffInput, "prior" | "applied" | "externallyManaged" | "exact">,
+  before: Pick<ResourceDiffInput, "prior" | "applied" | "externallyManaged" | "exact" | "isUnfinished">,
   elsewhere = false,
 ): PlanHookResult {
   const proposed = proposeFields(kind.schema, config, before.prior, elsewhere);

@@ -55,6 +55,8 @@ export interface ResourceDiffInput {
    * version for `"1.*"`.
    */
   readonly exact?: ReadonlyMap<string, string>;
+  /** Whether an earlier update started and did not succeed. */
+  readonly isUnfinished?: boolean;
 }
 
 /**
@@ -75,6 +77,9 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
   readonly #forced: Path[] = [];
   readonly #diagnostics: Diagnostic[] = [];
 
+  /** Whether an earlier update of the instance started and did not succeed. */
+  readonly isUnfinished: boolean;
+
   /** Creates a diff for one resource instance. The `planned` map is not copied, and is modified in place. */
   constructor(instance: ResourceDiffInput, planned: Map<string, Value>) {
     this.#type = instance.type;
@@ -85,6 +90,7 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
     this.#externallyManaged = instance.externallyManaged;
     this.#exact = instance.exact;
     this.#planned = planned;
+    this.isUnfinished = instance.isUnfinished ?? false;
   }
 
   /**

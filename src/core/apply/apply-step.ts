@@ -47,7 +47,7 @@ import {
 } from "./converge.ts";
 import { type InitialHostState, readInitialState } from "./initial-host-state.ts";
 import { dropPriorIfMoved, hasMoved, needsRecreation } from "./moved-instance.ts";
-import { applyDiagnostic, hasTouchedHost, mayStillBeRunning } from "./partial-failure.ts";
+import { applyDiagnostic, hasTouchedHost, hasUnfinishedRun, mayStillBeRunning } from "./partial-failure.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { listExplicitSettings, withAdvisorySettings } from "./resource-hook-inputs.ts";
 import { buildPrivateData, countsAsExisting, reportBegin, withDirectories } from "./step-private-data.ts";
@@ -218,9 +218,12 @@ export async function buildStepFailure(
     warnings,
     failureResponse(request, applyDiagnostic(kind, error, progress)),
   );
-  if (!hasTouchedHost(kind, error, progress)) return failure;
+  const isTouched = hasTouchedHost(kind, error, progress);
   if (!isCreate(dropPriorIfMoved(request, before?.recreate)))
-    return partialUpdateResponse(kind, request, failure);
+    return isTouched || hasUnfinishedRun(kind, progress)
+      ? partialUpdateResponse(kind, request, failure)
+      : failure;
+  if (!isTouched) return failure;
   const data = buildPrivateData(work, before);
   if (data.existedBefore !== false)
     return before !== undefined && (await mayHaveConverged(work, error))

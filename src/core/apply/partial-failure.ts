@@ -6,6 +6,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { ThirdPartyCodeError } from "../../diagnostics/internal-error.ts";
 import { HostError } from "../../host/ssh/index.ts";
+import { isObservable } from "../../values/schema/schema.ts";
 import { toDiagnostic } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 
@@ -15,7 +16,16 @@ export interface OperationProgress {
   done: number;
   /** Whether a command was started, regardless of its outcome. */
   beganCommand?: boolean;
+  /** Whether a wait was started, regardless of its outcome. */
+  beganWait?: boolean;
 }
+
+/**
+ * Checks whether a failed step that cannot be read back, such as a command or a wait, has started to run. It must then
+ * run again even if its settings return to their old values (rule C13).
+ */
+export const hasUnfinishedRun = ({ schema }: AnyStepImplementation, progress: OperationProgress): boolean =>
+  !isObservable(schema) && (progress.beganCommand === true || progress.beganWait === true);
 
 /**
  * Checks whether a failed step may have changed its host. For a plug-in, this is assumed as soon as a command has

@@ -156,6 +156,7 @@ async function performOne(
       progress.beganCommand = true;
       return runCommand(session, operation, isQuiet, instance);
     case "wait":
+      progress.beganWait = true;
       return waitFor(session, operation, { isQuiet, ...(stopping && { stopping }) });
     case "trial":
       await applyWithRollback(session, operation, progress.note, (script) =>

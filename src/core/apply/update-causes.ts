@@ -23,12 +23,13 @@ export async function determineUpdateChanges(
   { update, config, prior, planned, plannedPrivate }: ApplyRequest,
 ): Promise<ChangeContext> {
   const { schema } = kind;
+  const data = decodePrivate(schema, plannedPrivate);
+  const unfinished = data.unsettled === true && ({ isUnfinished: true } as const);
   if (update !== undefined) {
     const { changes, dependencies, sensitivePaths } = update;
-    return { changes: toSettingChanges(changes, schema, sensitivePaths), dependencies };
+    return { changes: toSettingChanges(changes, schema, sensitivePaths), dependencies, ...unfinished };
   }
   const [now, before] = [getFields(planned)!, getFields(prior)!];
-  const data = decodePrivate(schema, plannedPrivate);
   const { edits } = compareObjects(schema, {
     config: getFields(config)!,
     prior: before,
@@ -37,5 +38,5 @@ export async function determineUpdateChanges(
     externallyManaged: findExternallyManagedSettings(schema, now, before),
     writeOnlyEdits: await writeOnlyEdits(hashes, kind, config, data),
   });
-  return { changes: toSettingChanges(edits, schema), dependencies: [] };
+  return { changes: toSettingChanges(edits, schema), dependencies: [], ...unfinished };
 }

@@ -1,6 +1,7 @@
 /** @module Decides when to rerun a step that has no state to read back from the host, such as a command (rule C13). */
 
 import { isDeepStrictEqual } from "node:util";
+import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import type { ModifyRequest } from "./step-definition.ts";
@@ -8,10 +9,14 @@ import type { Desired, Planned, SettingDeclarations, SettingName, Stored } from 
 
 /** Decides when to run a step, such as a command, whose effect cannot be read back from the host. */
 export interface StepRerunCondition<S> {
-  /** Returns true if the step is new, or if a setting that affects the host has changed since the last apply. */
+  /**
+   * Returns true if the step is new, if a setting that affects the host has changed since the last apply, or if its last
+   * run started and did not succeed.
+   */
   readonly hasToRun: (request: {
     readonly desired: Desired<S> | Planned<S>;
     readonly prior: Stored<S> | undefined;
+    readonly changing?: ChangeContext | undefined;
   }) => boolean;
   /**
    * The `plan.modify` hook. If the step will run, its outputs (such as `stdout`) become "known after apply". Otherwise
@@ -38,10 +43,12 @@ export function runsWhenChanged<S extends SettingDeclarations>(
       after == null ||
       settings[name]!.equivalent?.(before as Plain, after as Plain) !== true);
   return {
-    hasToRun: ({ desired, prior }) =>
-      prior === undefined || decisive.some((name) => differ(name, prior[name], desired[name])),
+    hasToRun: ({ desired, prior, changing }) =>
+      prior === undefined ||
+      changing?.isUnfinished === true ||
+      decisive.some((name) => differ(name, prior[name], desired[name])),
     modifyPlan({ diff }) {
-      if (!decisive.some((name) => diff.hasEffectiveChange(name))) return;
+      if (!diff.isUnfinished && !decisive.some((name) => diff.hasEffectiveChange(name))) return;
       for (const name of results) diff.setNewComputed(name);
     },
   };
