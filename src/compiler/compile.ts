@@ -13,6 +13,7 @@ import { generateModuleInterface } from "./calls/module-interface.ts";
 import { removeCircuitCycles } from "./check/circuit-cycles.ts";
 import { type DependencyCycles, findCycles } from "./check/cycles.ts";
 import { findInvalidInstanceReferences } from "./check/instance-references.ts";
+import { checkCreateBeforeDestroy } from "./check/maintenance-lifecycle.ts";
 import { findMissingOutputs } from "./check/module-references.ts";
 import { checkMoved } from "./check/moved-blocks.ts";
 import {
@@ -129,11 +130,12 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   checkReferences(declared, skipped, options.kinds, { report, reportNew });
   const moved = [...circuits.flatMap((lowered) => lowered.circuit.moved), ...found.moved];
   checkMoved(moved, report);
+  checkCreateBeforeDestroy(declared).forEach(report);
   const compiled = circuits.map((lowered) => lowered.circuit);
   checkTopLevelCalls([...declared.modules.values()], report);
   if (options.isModule) warnAboutAnalyzersInModule(declared.analyzers, report);
   else warnAboutUncalledCircuits({ circuits: compiled, modules: declared.modules }, report);
-  const providerSettings = buildProviderSettings(circuits, declared);
+  const providerSettings = buildProviderSettings(circuits, declared, options.isModule === true);
   const providers = withProviderSettings(found.providers, providerSettings, report);
   const procedures = listProcedures(found.procedures, options.isModule === true, report);
   for (const module of modules.values()) diagnostics.push(...module.diagnostics);

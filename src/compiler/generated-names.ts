@@ -7,8 +7,10 @@ import { isIdentifier } from "../values/lexical-rules.ts";
 
 /**
  * Returns the name of the resource or module call that a step, handler or module compiles to, such as `web__config`.
+ * The maintenance action `balancer/drain` compiles to `web__balancer__drain`.
  */
-export const resourceName = (circuit: string, member: string): string => `${circuit}__${member}`;
+export const resourceName = (circuit: string, member: string): string =>
+  `${circuit}__${member.replace("/", "__")}`;
 
 /**
  * Splits a name such as `web__config` into the circuit name and the step, handler or module name. Returns undefined if
@@ -18,7 +20,7 @@ export function splitResourceName(
   name: string,
 ): { readonly circuit: string; readonly member: string } | undefined {
   const at = name.indexOf("__");
-  return at <= 0 ? undefined : { circuit: name.slice(0, at), member: name.slice(at + 2) };
+  return at <= 0 ? undefined : { circuit: name.slice(0, at), member: name.slice(at + 2).replace("__", "/") };
 }
 
 /**
@@ -64,23 +66,29 @@ export const inheritedHostsLocalName = "conn3x_hosts";
 /** Checks whether a name has the form of a generated local value that holds hosts. */
 export const isHostsLocalName = (name: string): boolean => /^conn3x_(.+_)?hosts$/.test(name);
 
+/** The types of blocks whose names become part of a resource name. An `action` belongs to a `maintenance` block. */
+export type NamedBlockType =
+  | "circuit"
+  | "procedure"
+  | "step"
+  | "handler"
+  | "module"
+  | "maintenance"
+  | "action";
+
 /**
  * Validates the name of a circuit, step, handler or module. Returns an error, or undefined if the name is valid.
  *
  * A resource name `CIRCUIT__MEMBER` must split unambiguously. Therefore no name may contain a double underscore, and a
  * circuit name may not end with an underscore.
  */
-export function validateName(
-  role: "circuit" | "procedure" | "step" | "handler" | "module",
-  name: string,
-  range: SourceRange,
-): Diagnostic | undefined {
+export function validateName(role: NamedBlockType, name: string, range: SourceRange): Diagnostic | undefined {
   const problem = !isIdentifier(name)
     ? "A name must start with a letter or underscore and may contain only letters, digits, underscores and dashes."
     : name.includes("__")
       ? "A name cannot contain a double underscore, because it separates the circuit name from the step name in resource names. " +
         `Use a single underscore: ${quoted(name.replace(/__+/g, "_"))}.`
-      : (role === "circuit" || role === "procedure") && name.endsWith("_")
+      : ["circuit", "procedure", "maintenance"].includes(role) && name.endsWith("_")
         ? `A ${role} name cannot end with an underscore, because a double underscore follows it in resource names.`
         : undefined;
   return problem === undefined

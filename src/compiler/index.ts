@@ -88,3 +88,5 @@ export { toNativeSyntax } from "./json/tree.ts";
 export { parseJson } from "./json/parse.ts";
 export { checkRequiredVersion } from "./source/required-version.ts";
 export { getShadowedName, isOverride } from "./source/configuration-files.ts";
+export { createBeforeDestroyError } from "./check/maintenance-lifecycle.ts";
+export { maintenanceRecordType } from "../resources/index.ts";

@@ -121,6 +121,8 @@ export interface Circuit extends AnalyzerAnnotations {
   /** The `moved` blocks declared inside this `circuit` block. They also appear in {@link Configuration.moved}. */
   readonly moved: readonly MovedBlock[];
   readonly rollout: Rollout | undefined;
+  /** Set if the circuit has a `maintenance` block with a `before` action. */
+  readonly drainsHosts?: true;
   /**
    * The execution order. With `step` (the default), a step starts once the previous step has finished on every host.
    * With `host`, hosts do not wait for each other.
@@ -217,6 +219,8 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
    * regardless of `rollout` and `order`.
    */
   readonly sharesFacts?: boolean;
+  /** The part of a `maintenance` block that the resource implements. Such a resource has the role `handler`. */
+  readonly maintenance?: "before" | "after" | "record";
   /** Set for a handler that has the same name as a step of its circuit. */
   readonly sharesStepName?: true;
   /** Set for a handler that is skipped only because no step notifies it, so that `-replace` may run it. */

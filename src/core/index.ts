@@ -54,6 +54,7 @@ export { confirmForecasts } from "./forecast/planned-sequence.ts";
 export { findKeptParts, type KeptParts, withKeptParts } from "./claims/shared-parts.ts";
 export { withDeliveredFiles } from "./objects/unlisted-file-conflicts.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";
+export { hasLaterEdits } from "./later-edits/conceal-edits.ts";
 export { listEditedDeliveries } from "./later-edits/plan-edits.ts";
 export { mayInvalidate } from "./plan/invalidated-steps.ts";
 export { findConflicts } from "./objects/conflict-index.ts";

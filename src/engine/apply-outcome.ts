@@ -1,6 +1,8 @@
 /** @module Types that describe the result of an apply. */
+
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Value } from "../values/value.ts";
+import type { HostInMaintenance } from "./maintenance/hosts-in-maintenance.ts";
 
 /** The result of an apply: instance counts by action, failures, outputs and diagnostics. */
 export interface ApplyOutcome {
@@ -16,6 +18,10 @@ export interface ApplyOutcome {
   readonly failed: readonly FailedInstance[];
   /** The addresses of instances that were skipped because an earlier instance failed or the run was stopped. */
   readonly notDone: readonly string[];
+  /** The addresses of the planned handlers that are missing from the state after the run, and so are pending. */
+  readonly unrecordedHandlers?: readonly string[];
+  /** The hosts that the run has left in maintenance, if any. */
+  readonly inMaintenance?: readonly HostInMaintenance[];
   /** The handlers that had been notified but had not yet run when a step failed on their host, if any. */
   readonly pendingHandlers?: readonly PendingHandler[];
   /**

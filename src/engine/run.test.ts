@@ -125,10 +125,10 @@ describe("a circuit", () => {
     ).toEqual([{ kind: "triggers", dependencies: ['test_file.web__b["h1"]'] }]);
     expect(await apply(circuit("two"))).toMatchObject({ updated: 2, replaced: 2, created: 0, deleted: 0 });
     expect(hosts.log).toEqual([
-      "forget h1:nginx",
-      "forget h2:nginx",
       "write h1:/b",
       "write h2:/b",
+      "forget h1:nginx",
+      "forget h2:nginx",
       "run h1:nginx",
       "run h2:nginx",
     ]);
@@ -158,7 +158,7 @@ describe("a circuit", () => {
       'test_action.web__reload["h2"]': "replace triggers",
     });
     await apply(circuit());
-    expect(hosts.log).toEqual(["forget h2:nginx", "write h2:/b", "run h2:nginx"]);
+    expect(hosts.log).toEqual(["write h2:/b", "forget h2:nginx", "run h2:nginx"]);
   });
 
   test("reads no host when refresh is disabled", async () => {
@@ -174,7 +174,7 @@ describe("a circuit", () => {
     hosts.files.delete("h1:/b");
     expect(actions(await plan(circuit()))['test_file.web__b["h1"]']).toBe("create gone");
     await apply(circuit());
-    expect(hosts.log).toEqual(["forget h1:nginx", "write h1:/b", "run h1:nginx"]);
+    expect(hosts.log).toEqual(["write h1:/b", "forget h1:nginx", "run h1:nginx"]);
   });
 
   test("reports one warning for an unreachable host and keeps its state", async () => {
@@ -247,7 +247,7 @@ describe("failure handling", () => {
       failed: [{ address: 'test_file.web__b["h1"]', host: "h1", member: "b", reason: "It failed" }],
       notDone: ['test_action.web__reload["h1"]'],
     });
-    expect(hosts.log).toEqual(["forget h1:nginx", "forget h2:nginx", "write h2:/b", "run h2:nginx"]);
+    expect(hosts.log).toEqual(["write h2:/b", "forget h2:nginx", "run h2:nginx"]);
     hosts.failing.clear();
     expect(actions(await plan(circuit("two")))).toMatchObject({
       'test_file.web__b["h1"]': "update config",
@@ -427,7 +427,7 @@ describe("a host that changed between plan and apply", () => {
       notDone: ['test_action.web__reload["h1"]'],
     });
     expect(outcome.diagnostics[0]!.detail).toContain("has changed (content, sha)");
-    expect(hosts.log).toEqual(["forget h2:nginx", "write h2:/b", "run h2:nginx"]);
+    expect(hosts.log).toEqual(["write h2:/b", "forget h2:nginx", "run h2:nginx"]);
     expect(actions(await plan(circuit("two")))['test_action.web__reload["h1"]']).toBe("replace triggers");
   });
 
@@ -456,7 +456,7 @@ test("starts no further changes once the state cannot be saved", async () => {
   // The handler's removal from the state could not be recorded, and no file may be written before that succeeds.
   expect(hosts.log.filter((line) => line.startsWith("write"))).toEqual([]);
   expect(outcome.diagnostics.map(({ summary }) => summary)).toContain("Failed to save state");
-  expect(outcome.notDone).toContain('test_file.web__b["h1"]');
+  expect(outcome.failed.map(({ address }) => address)).toContain('test_file.web__b["h1"]');
 });
 
 test("plans a new instance on an unreachable host and fails during the apply", async () => {

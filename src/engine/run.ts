@@ -1,4 +1,5 @@
 /** @module Creates and applies plans in the embedded engine. */
+
 import { findDeclaredProviderSource } from "../compiler/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { resourceAddress } from "../values/address.ts";
@@ -9,6 +10,7 @@ import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-con
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
+import { checkMaintenance } from "./maintenance-warnings.ts";
 import { buildPlan } from "./plan/build-plan.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import type { PlanningOptions } from "./plan/planning-state.ts";
@@ -153,7 +155,11 @@ async function planUnderLock(
   );
   if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
   if (decided === undefined || problems.failed) return createFailedRun(problems.all, lock);
-  const diagnostics = [...decided.plan.diagnostics, ...runOnceWarnings(decided.plan, loaded, options)];
+  const diagnostics = [
+    ...decided.plan.diagnostics,
+    ...runOnceWarnings(decided.plan, loaded, options),
+    ...checkMaintenance(decided.plan, loaded),
+  ];
   const plan = {
     ...(saved?.fileDiffs ? restoreFileDiffs(decided.plan, saved.fileDiffs) : decided.plan),
     diagnostics,

@@ -11,6 +11,7 @@ import {
   inModule,
   parseAddress,
   parseModule,
+  resourceAddress,
   type StepInstanceKeyParts,
   splitHostKey,
   splitResourceAddress,
@@ -78,3 +79,11 @@ export function qualifyByModuleAddress(
 /** Splits an instance key into the host name and the step's `for_each` key. */
 export const parseHostKey = (key: InstanceKey): StepInstanceKeyParts | undefined =>
   typeof key === "string" ? splitHostKey(key) : undefined;
+
+/** Returns the address of the resource that a planned change belongs to, without the instance key. */
+export const getChangeResource = ({
+  address,
+  type,
+  name,
+}: Readonly<Record<"address" | "type" | "name", string>>): string =>
+  resourceAddress({ module: formatModulePath(parseAddress(address) ?? { modules: [] }), type, name });

@@ -44,6 +44,7 @@ import { downloadKind } from "./software/download/download.ts";
 import { archiveKind } from "./software/archive/archive.ts";
 import { gitKind } from "./software/git/git.ts";
 import { certificateKind } from "./access/certificate/certificate.ts";
+import { maintenanceKind } from "./control/maintenance_action/maintenance-action.ts";
 import { waitForActionKind } from "./control/wait_for_action/wait-for-action.ts";
 import { rebootKind } from "./control/reboot/reboot.ts";
 import { serviceKind } from "./services/service/service.ts";
@@ -188,6 +189,9 @@ const registered = new Map<string, Kind>(
     // Handlers
     serviceActionKind,
     commandActionKind,
+    waitForActionKind,
+    // The resource type that records a `maintenance` block
+    maintenanceKind,
   ].map((kind) => [kind.type, withIdSensitivity(addVerification(kind))]),
 );
 
@@ -235,6 +239,7 @@ export {
   withPositions,
 } from "./access/firewall_rule/rule.ts";
 export { factsData, templateStep };
+export const maintenanceRecordType = maintenanceKind.type;
 
 // The core applies these guards to the steps of every kind.
 export * from "./access/guards/index.ts";

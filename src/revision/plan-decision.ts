@@ -44,8 +44,10 @@ export type ChangeReasonKind =
   | "dependency_replaced"
   /** A value in the resource's `triggers` has changed or will change during the apply. */
   | "triggers"
-  /** The handler has not run since the steps that notify it last changed. */
+  /** The handler is not in the state although its notifying steps are: it is new, or an earlier apply left it pending. */
   | "pending"
+  /** An earlier apply left the host in maintenance, so this `after` action is pending. */
+  | "maintenance"
   /** A setting that identifies the resource, such as a file's `path`, has changed. */
   | "identity"
   | "cannot_update"

@@ -57,3 +57,6 @@ export function metadataOwnershipCases(
     ),
   ];
 }
+
+/** An invalid value for the `maintenance` setting, which every handler kind has. */
+export const invalidMaintenance = [{ maintenance: { phase: "during" } }, "maintenance"] as const;

@@ -33,5 +33,7 @@ test("conceals every derived attribute that could reveal a secret", () => {
 
 test("conceals the IDs that contain free text or its digest", () => {
   const concealed = [...kinds.values()].filter(({ schema }) => schema.attributes.id!.concealed);
-  expect(concealed.map(({ name }) => name)).toEqual(["line", "replace", "http_request", "wait_for"]);
+  expect(concealed.map(({ type }) => type)).toEqual(
+    ["line", "replace", "http_request", "wait_for", "wait_for_action"].map((name) => `conn3x_${name}`),
+  );
 });

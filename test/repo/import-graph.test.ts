@@ -80,8 +80,9 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
   state: [],
   evaluate: ["graph", "state"],
   select: ["state", "evaluate"],
-  plan: ["graph", "state", "evaluate", "select"],
-  apply: ["state", "evaluate", "plan"],
+  maintenance: [],
+  plan: ["graph", "state", "evaluate", "select", "maintenance"],
+  apply: ["state", "evaluate", "maintenance", "plan"],
   saved: ["state", "evaluate", "select", "plan"],
 };
 

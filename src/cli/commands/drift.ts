@@ -17,7 +17,7 @@ import type {
 import { readConfiguration } from "../configuration/configuration.ts";
 import { getSelectionNames, toProject } from "../engine-requests.ts";
 import { toRedactedJson } from "../json/value-json.ts";
-import { type DriftedInstance, findDriftedInstances, renderDrift } from "../render/drift.ts";
+import { type DriftedInstance, findDriftedInstances, isPendingAction, renderDrift } from "../render/drift.ts";
 import { planReport } from "../render/report.ts";
 import { wereAllHostsReached } from "../render/unrefreshed-hosts.ts";
 import { preparePoolOptions, withSessions } from "../ssh-sessions.ts";
@@ -95,22 +95,25 @@ function formatDriftJson(
   return JSON.stringify(
     {
       format_version: "1.0",
-      drift: drifted.map(({ change: { host, circuit, member, address }, gone, missing, mode, changes }) => ({
-        host: host ?? null,
-        circuit: circuit ?? null,
-        step: member ?? null,
-        address,
-        urn: urnOf(address),
-        mode,
-        gone,
-        ...(missing && { not_in_state: true }),
-        changes: changes.map(({ path, before, after }) => ({
-          path: formatPath(path),
-          owner: mode === "warn" ? "host" : "configuration",
-          expected: toRedactedJson(before),
-          found: toRedactedJson(after),
-        })),
-      })),
+      drift: drifted.map(
+        ({ change, change: { host, circuit, member, address }, gone, missing, mode, changes }) => ({
+          host: host ?? null,
+          circuit: circuit ?? null,
+          step: member ?? null,
+          address,
+          urn: urnOf(address),
+          mode,
+          gone,
+          ...(missing && { not_in_state: true }),
+          ...(isPendingAction(change) && { in_maintenance: true }),
+          changes: changes.map(({ path, before, after }) => ({
+            path: formatPath(path),
+            owner: mode === "warn" ? "host" : "configuration",
+            expected: toRedactedJson(before),
+            found: toRedactedJson(after),
+          })),
+        }),
+      ),
       unread_hosts: [...new Set(unread)],
       skipped_hosts: plan?.coverage?.skipped,
       diagnostics: shown,

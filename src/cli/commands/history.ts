@@ -1,5 +1,6 @@
 /** @module Implements the subcommands of `conn3x history`. */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import {
   describeStoreError,
@@ -25,7 +26,6 @@ import { locateHistory } from "../history/describe-run.ts";
 import { runJson, runListJson } from "../history/record-json.ts";
 import { renderRun, renderRunList } from "../history/record-text.ts";
 import { parseTimeArgument } from "../history/time-argument.ts";
-import { formatNameList } from "../render/change-description.ts";
 import { recordHtml } from "../render/html/record-html.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 

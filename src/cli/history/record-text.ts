@@ -1,8 +1,10 @@
 /** @module Renders recorded runs for the terminal, and provides the wording that the other formats share. */
+
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import type { ChangeGroup, RunRecord, RunSummary } from "../../engine/history/index.ts";
 import { at } from "../../values/path.ts";
-import { describeReason, formatNameList } from "../render/change-description.ts";
+import { describeReason } from "../render/change-description.ts";
 import { formatElapsed } from "../render/progress.ts";
 
 /** Renders a table with one row for each run. */

@@ -55,7 +55,7 @@ test("every link points to an existing page", () => {
 describe("examples", () => {
   test("each handler example contains a handler and a step that notifies it", () => {
     const handlers = [...pages].filter(([path]) => path.startsWith("handlers/"));
-    expect(handlers).toHaveLength(2);
+    expect(handlers).toHaveLength(3);
     for (const [path, text] of handlers) {
       const [, example = ""] = text.split("```");
       expect(example, path).toMatch(/notify = \[handler\.(\w+)\][\s\S]*^handler "\1"/m);

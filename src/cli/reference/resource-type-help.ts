@@ -5,7 +5,13 @@ import type { KindReference } from "../../resources/framework/kind.ts";
 import { friendlyConstraintName } from "../../values/format-type.ts";
 import { explainIgnoreRestriction } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
-import { firstSentence, getHandlerBlockName, isFacts, splitSettings } from "./resource-type-page.ts";
+import {
+  firstSentence,
+  getHandlerBlockName,
+  isFacts,
+  isMaintenanceRecord,
+  splitSettings,
+} from "./resource-type-page.ts";
 
 /** The maximum width of help text in columns, even on a wider terminal. Longer lines are hard to read. */
 const maxWidth = 100;
@@ -13,6 +19,7 @@ const maxWidth = 100;
 /** Returns the name that help output uses for a resource type, such as `file`, `handler service` or `host.facts`. */
 export function getKindDisplayName(kind: KindReference): string {
   if (isFacts(kind)) return "host.facts";
+  if (isMaintenanceRecord(kind)) return "maintenance";
   return kind.role === "action" ? `handler ${getHandlerBlockName(kind.name)}` : kind.name;
 }
 

@@ -1,5 +1,7 @@
 /** @module Renders the Markdown reference page for a step or handler type, such as `file` or `service`. */
+
 import type { KindReference } from "../../resources/framework/kind.ts";
+import { maintenanceRecordType } from "../../resources/index.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { code, codeBlock, page } from "./markdown.ts";
 import { attributesTable, settingsTable } from "./settings-tables.ts";
@@ -10,8 +12,12 @@ import { attributesTable, settingsTable } from "./settings-tables.ts";
  */
 export const isFacts = ({ type }: KindReference): boolean => type === "conn3x_facts";
 
+/** Checks whether a resource type is the record of a `maintenance` block, which only the compiler declares. */
+export const isMaintenanceRecord = ({ type }: KindReference): boolean => type === maintenanceRecordType;
+
 /** Returns the title of the reference page for a step or handler type, such as "Step `file`" or "Handler `service`". */
 export function formatKindTitle(kind: KindReference): string {
+  if (isMaintenanceRecord(kind)) return `Record of a ${code("maintenance")} block`;
   if (isFacts(kind)) return `Facts: ${code("host.facts")}`;
   const { name, role } = kind;
   return role === "action" ? `Handler ${code(getHandlerBlockName(name))}` : `Step ${code(name)}`;
@@ -26,6 +32,7 @@ export const firstSentence = (text: string): string =>
 
 export function getKindPagePath(kind: KindReference): string {
   if (isFacts(kind)) return "facts.md";
+  if (isMaintenanceRecord(kind)) return "maintenance.md";
   const { name, role } = kind;
   return role === "action" ? `handlers/${getHandlerBlockName(name)}.md` : `steps/${name}.md`;
 }
@@ -48,7 +55,11 @@ const sharedGeneratedSettings = ["ssh_settings", "delegated", "removal_scopes"];
 /** Splits a kind's schema into the part that its block accepts and the settings that only its resource has. */
 export function splitSettings(kind: KindReference): Record<"block" | "resourceOnly", ResourceSchema> {
   const { schema, role } = kind;
-  const names = isFacts(kind) ? [] : role === "action" ? [...compilerSettings, "triggers"] : compilerSettings;
+  const names = isFacts(kind)
+    ? []
+    : role === "action"
+      ? [...compilerSettings, "triggers", "maintenance"]
+      : compilerSettings;
   const select = (isResourceOnly: boolean): ResourceSchema => ({
     ...schema,
     attributes: Object.fromEntries(
@@ -63,7 +74,7 @@ export function splitSettings(kind: KindReference): Record<"block" | "resourceOn
 export function renderKindPage(kind: KindReference): string {
   const { schema, example } = kind;
   const { block, resourceOnly } = splitSettings(kind);
-  const root = isFacts(kind) ? "" : "../";
+  const root = isFacts(kind) || isMaintenanceRecord(kind) ? "" : "../";
   const shared = [
     ...(kind.role === "step" && !isFacts(kind)
       ? [`Set \`when\` in the enclosing [\`step\` block](${root}language.md#step).`]
@@ -98,6 +109,8 @@ export function renderKindPage(kind: KindReference): string {
 }
 
 function describeCompiledResource(kind: KindReference): string {
+  if (isMaintenanceRecord(kind))
+    return `Conn3x adds a ${code(kind.type)} resource for each [${code("maintenance")} block](../language.md#maintenance). The settings on this page belong to that resource.`;
   if (isFacts(kind))
     return `You do not need to declare a step to gather facts. If a circuit references ${code("host.facts")}, Conn3x automatically adds a ${code(kind.type)} resource for each host of the circuit. The settings on this page belong to that resource.`;
   const subject = kind.role === "action" ? "each notified handler" : "this step";

@@ -7,7 +7,7 @@ import type { KindReference } from "../../resources/framework/kind.ts";
 import { driftBlock } from "../../resources/framework/settings.ts";
 import { documentedKinds } from "../../resources/index.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
-import { compilerSettings, getHandlerBlockName, isFacts } from "./resource-type-page.ts";
+import { compilerSettings, getHandlerBlockName, isFacts, isMaintenanceRecord } from "./resource-type-page.ts";
 import {
   formatDocComment,
   formatTypeScriptType,
@@ -34,7 +34,9 @@ export function constructKinds(form: GeneratedModuleVariant): string {
     `${formatDocComment(driftBlock.description)}export interface Drift ${settingsType(driftBlock, [])}`,
     `${formatDocComment("The facts that Conn3x gathers from each host.")}export interface Facts ${resultsType(facts)}`,
     `${formatDocComment("The read-only attributes that all kinds share.")}export interface CommonAttributes ${objectType(common.map(property))}\n`,
-    ...kinds.filter((kind) => !isFacts(kind)).map((kind) => kindConstant(kind, form === "source")),
+    ...kinds
+      .filter((kind) => !isFacts(kind) && !isMaintenanceRecord(kind))
+      .map((kind) => kindConstant(kind, form === "source")),
   ]);
 }
 
@@ -42,7 +44,7 @@ function kindConstant({ name, role, schema }: KindReference, withValue: boolean)
   const isStep = role === "step";
   const block = getHandlerBlockName(name);
   const word = isStep ? '"step"' : '"handler"';
-  const settings = settingsType(schema, isStep ? stepOptions : [...stepOptions, "triggers"]);
+  const settings = settingsType(schema, isStep ? stepOptions : [...stepOptions, "triggers", "maintenance"]);
   const typed = `${identifier(isStep ? block : `${block}_action`)}: Kind<${word}, ${settings}, ${resultsType(schema)}>`;
   return (
     formatDocComment(schema.description) +

@@ -45,10 +45,17 @@ describe("renderOutcome", () => {
 
   it("reports that handlers which did not run remain pending", () => {
     const due = "Handlers that did not run remain pending and will run during the next apply.";
-    const notDone = (address: string) => ({ ...emptyOutcome, notDone: [address] });
+    const notDone = (address: string) => ({
+      ...emptyOutcome,
+      notDone: [address],
+      unrecordedHandlers: [address],
+    });
     const of = (outcome: ApplyOutcome) => renderOutcome(plan(changes), outcome, { colors, width: 78 });
     expect(of(notDone('conn3x_service_action.web__reload["web1"]'))).toContain(due);
-    expect(of(notDone('conn3x_file.web__site["web1"]'))).not.toContain(due);
+    expect(of({ ...emptyOutcome, notDone: ['conn3x_service_action.web__reload["web1"]'] })).not.toContain(
+      due,
+    );
+    expect(of({ ...emptyOutcome, notDone: ['conn3x_file.web__site["web1"]'] })).not.toContain(due);
   });
 
   const failed: ApplyOutcome = {
@@ -65,6 +72,10 @@ describe("renderOutcome", () => {
     ],
     notDone: [
       'conn3x_file.web__site["web1"]',
+      'conn3x_service_action.web__reload["web1"]',
+      'conn3x_service_action.web__reload["web2"]',
+    ],
+    unrecordedHandlers: [
       'conn3x_service_action.web__reload["web1"]',
       'conn3x_service_action.web__reload["web2"]',
     ],
@@ -229,6 +240,7 @@ describe("the report of failed steps and handlers", () => {
     ["Handlers that failed remain pending and will run again", [handler]],
   ])("contains %j", (text, changes) => {
     const failed = changes.map(({ address, host, member }) => ({ address, host, member, reason: "no" }));
-    expect(renderOutcome(plan(changes), { ...emptyOutcome, failed }, { colors, width: 100 })).toContain(text);
+    const outcome = { ...emptyOutcome, failed, unrecordedHandlers: [handler.address] };
+    expect(renderOutcome(plan(changes), outcome, { colors, width: 100 })).toContain(text);
   });
 });

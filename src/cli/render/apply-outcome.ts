@@ -2,6 +2,7 @@
 
 import type { Colors } from "picocolors/types";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, sanitizeText, wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
 import {
   type ApplyOutcome,
@@ -10,11 +11,15 @@ import {
   type PlannedChange,
   parseStepPath,
 } from "../../engine/index.ts";
-import type { AppliedChangeResult } from "../../engine/json/index.ts";
+import {
+  type AppliedChangeResult,
+  classifyEffect,
+  describeHostsInMaintenance,
+  getMaintenancePhase,
+} from "../../engine/json/index.ts";
 import { withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
-import { formatNameList } from "./change-description.ts";
 import { type HostApplyResults, summarizeHostResults } from "./circuits/host-results.ts";
 import { formatResultCounts } from "./circuits/summary-counts.ts";
 import { describeSkippedHosts } from "./circuits/targeting-and-rollout-lines.ts";
@@ -54,7 +59,10 @@ export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: ApplyO
   const table = failureTable(plan, outcome, hosts.notStarted, width);
   const pending =
     renderPendingHandlerAdvice(plan, outcome, width) +
-    wrapToString(renderPendingHandlerNotice(plan, outcome, hosts.notStarted), width);
+    wrapToString(
+      renderPendingHandlerNotice(plan, outcome, hosts.notStarted) + renderMaintenanceNotice(outcome),
+      width,
+    );
   return `${hosts.table}${table === "" ? "" : `\n${table}`}${pending}\n${summary}\n`;
 }
 
@@ -153,18 +161,18 @@ export function renderPendingHandlerAdvice(
  */
 function renderPendingHandlerNotice(
   { changes, procedure }: Plan,
-  { failed, notDone }: ApplyOutcome,
+  { unrecordedHandlers, notDone }: ApplyOutcome,
   notStarted: HostApplyResults["notStarted"],
 ): string {
   // A procedure has no state in which a handler could remain pending.
   if (procedure !== undefined) return "";
-  const missing = new Set([...failed.map(({ address }) => address), ...notDone]);
+  const missing = new Set(unrecordedHandlers);
   const pending = changes.filter(
-    ({ address, role, host, decision: { action } }) =>
-      role === "handler" &&
-      missing.has(address) &&
-      !notStarted.has(host) &&
-      (action === "create" || action === "replace"),
+    (change) =>
+      missing.has(change.address) &&
+      !notStarted.has(change.host) &&
+      getMaintenancePhase(change) === undefined &&
+      classifyEffect(change) === "runs",
   );
   if (pending.length === 0) return "";
   const skipped = new Set(notDone);
@@ -174,6 +182,15 @@ function renderPendingHandlerNotice(
   const outcome = skippedCount === pending.length ? "did not run" : "failed or did not run";
   return `\nHandlers that ${outcome} remain pending and will run during the next apply.\n`;
 }
+
+/** Returns a notice for each `maintenance` block that still has hosts in maintenance, or an empty string. */
+export const renderMaintenanceNotice = ({ inMaintenance = [] }: ApplyOutcome): string =>
+  describeHostsInMaintenance(
+    inMaintenance,
+    "Apply a working configuration, such as the previous one, to run them.",
+  )
+    .map(({ summary, detail }) => `\n${summary}. ${sanitizeText(detail)}\n`)
+    .join("");
 
 interface FailureTableRow {
   readonly host: string;

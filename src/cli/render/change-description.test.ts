@@ -1,8 +1,9 @@
 import { describe, expect, it, test } from "vitest";
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Decision, InstancePlanAction, Reason } from "../../revision/plan-decision.ts";
 import { at } from "../../values/path.ts";
 import { boolValue } from "../../values/value.ts";
-import { describeChange, formatNameList } from "./change-description.ts";
+import { describeChange } from "./change-description.ts";
 import { change } from "./testing/plan-builders.ts";
 
 const names = { name: String, becomes: (address: string) => (address === "made" ? "created" : "updated") };
@@ -78,7 +79,10 @@ describe("X8: describeChange", () => {
     ],
     [step("delete", { kind: "destroy" }), "will be destroyed"],
     [handler("create", { kind: "create" }), "will run for the first time"],
-    [handler("create", { kind: "pending" }), "will run because it is still pending from an earlier apply"],
+    [
+      handler("create", { kind: "pending" }),
+      "will run because it is new or still pending from an earlier apply",
+    ],
     [
       handler("replace", { kind: "triggers", dependencies: ["made", "b"] }),
       "will run because made will be created and b will be updated",

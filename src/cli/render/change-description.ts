@@ -1,6 +1,8 @@
 /** @module Describes the planned action for an instance and its reasons in one line. */
+
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../engine/index.ts";
-import { classifyEffect } from "../../engine/json/index.ts";
+import { classifyEffect, runsBeforeAction } from "../../engine/json/index.ts";
 import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
@@ -20,9 +22,6 @@ interface ChangeReasonContext extends ChangeReasonLookups {
   /** Whether the instance is imported in this run. */
   readonly isImport?: boolean;
 }
-
-/** The number of names that an abbreviated list shows before "and N more". */
-const maxListedNames = 3;
 
 /** Returns the phrase that follows an instance's address, such as `will be created`. */
 export function describeChange(change: PlannedChange, names: ChangeReasonLookups): string {
@@ -131,8 +130,11 @@ function describeRemoval({ decision }: PlannedChange): string {
  * Describes the planned change to a handler. The handler will run if its resource is created or replaced (rule C9), or
  * if `decision.runs` is set.
  */
-function describeHandler({ decision }: PlannedChange, names: ChangeReasonLookups): string {
-  const { action, reasons, runs } = decision;
+function describeHandler(change: PlannedChange, names: ChangeReasonLookups): string {
+  const { action, reasons, runs } = change.decision;
+  if (runsBeforeAction(change)) return withReasons("will run first", reasons, names);
+  if (action !== "update" && classifyEffect(change) === "recorded")
+    return "will be recorded in the state without running";
   if (runs && action === "update") return "will run because a step that notified it was removed";
   switch (action) {
     case "create":
@@ -190,7 +192,9 @@ export function describeReason(
     case "triggers":
       return describeTriggers(dependencies);
     case "pending":
-      return "it is still pending from an earlier apply";
+      return "it is new or still pending from an earlier apply";
+    case "maintenance":
+      return "the host is still in maintenance";
     case "cannot_update":
       return `${paths.length === 0 ? "it" : pathList(paths)} cannot be changed in place`;
     case "last_apply_failed":
@@ -255,15 +259,4 @@ const settingsToQuote: ReadonlySet<string> = new Set([
 function pathList(paths: readonly Path[]): string {
   const names = paths.map(formatPath).map((name) => (settingsToQuote.has(name) ? `"${name}" setting` : name));
   return `its ${formatNameList(names)}`;
-}
-
-/**
- * Formats names as an English list, such as `a and b` or `a, b and c`. Long lists are abbreviated, as in
- * `a, b, c and 4 more`.
- */
-export function formatNameList(names: readonly string[]): string {
-  if (names.length > maxListedNames + 1) {
-    return `${names.slice(0, maxListedNames).join(", ")} and ${names.length - maxListedNames} more`;
-  }
-  return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }

@@ -46,12 +46,16 @@ export interface DriftedInstance {
 export const findDriftedInstances = (changes: readonly PlannedChange[]): readonly DriftedInstance[] =>
   changes.flatMap((change) => {
     const gone = change.decision.reasons.some(({ kind }) => kind === "gone");
-    const missing = change.decision.reasons.some(({ kind }) => kind === "create");
+    const missing = change.decision.reasons.some(({ kind }) => kind === "create" || kind === "maintenance");
     const { drift } = change.decision;
     return gone || missing || drift.length > 0
       ? [{ change, gone, missing, mode: getDriftMode(change), changes: drift }]
       : [];
   });
+
+/** Checks whether an entry of a drift report is an `after` action of a host that is in maintenance. */
+export const isPendingAction = ({ decision }: PlannedChange): boolean =>
+  decision.reasons.some(({ kind }) => kind === "maintenance");
 
 function getDriftMode({ before }: PlannedChange): DriftMode {
   const fields = getFields(before);
@@ -76,7 +80,9 @@ function describeDrift(change: PlannedChange, expand: boolean): InstanceDisplayD
   if (drifted.missing)
     return {
       state: "new",
-      why: "not in the state (never applied, or deleted before the last refresh)",
+      why: isPendingAction(change)
+        ? "has not run, so the host is still in maintenance"
+        : "not in the state (never applied, or deleted before the last refresh)",
       body: [],
       sideEffects: [],
     };

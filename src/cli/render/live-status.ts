@@ -3,10 +3,10 @@
  * current step of each host.
  */
 import type { Colors } from "picocolors/types";
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, graphemes, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Event, EventSubject, Plan } from "../../engine/index.ts";
 import { displayName } from "../../values/step-name.ts";
-import { formatNameList } from "./change-description.ts";
 import { formatElapsed } from "./progress.ts";
 
 /** The maximum number of running steps that are listed. */

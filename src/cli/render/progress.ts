@@ -56,7 +56,7 @@ export function stillRunningLine(
   options: ProgressOptions,
 ): string | undefined {
   const { live, effects } = options;
-  if (live || isHandlerDeletion(event)) return undefined;
+  if (live || isHidden(event, effects)) return undefined;
   const doing = describeStart(event, effects).replace("...", "").toLowerCase();
   return `${subjectText(event, options)} Still ${doing} after ${formatElapsed(elapsed)}\n`;
 }
@@ -70,10 +70,10 @@ export function progressLine(event: Event, options: ProgressOptions): string | u
     case "diagnostic":
       return undefined;
     case "apply_start":
-      if (live || isHandlerDeletion(event)) return undefined;
+      if (live || isHidden(event, effects)) return undefined;
       return `${subjectText(event, options)} ${describeStart(event, effects)}\n`;
     case "apply_complete":
-      if (isHandlerDeletion(event)) return undefined;
+      if (isHidden(event, effects)) return undefined;
       return `${subjectText(event, options)} ${describeCompletion(event, effects)} after ${formatElapsed(event.elapsed)}\n`;
     case "apply_errored":
       return `${subjectText(event, options)} ${colors.red("Failed")} after ${formatElapsed(event.elapsed)}\n`;
@@ -154,16 +154,18 @@ function describeCompletion(
 }
 
 /**
- * Checks whether an event deletes a handler resource. This only updates the state and does not affect the host (rule
- * C9).
+ * Checks whether an event is the half of a handler's replacement that only updates the state. That is the deletion
+ * (rule C9), except for a `before` action, which runs when it is deleted (rule C16).
  */
-const isHandlerDeletion = ({
-  subject,
-  action,
-}: {
-  readonly subject: EventSubject;
-  readonly action: ApplyAction;
-}): boolean => isAction(subject) && action === "delete";
+function isHidden(
+  event: Extract<Event, { kind: "apply_start" | "apply_complete" }>,
+  effects: ChangeEffectLookup,
+): boolean {
+  const { subject, action, runs } = event;
+  if (!isAction(subject)) return false;
+  if (action === "delete") return runs !== true;
+  return action === "create" && runs === false && effects?.get(subject.address) === "runs";
+}
 
 /** Checks whether an event runs a handler, as opposed to only updating its settings in the state. */
 const isHandlerRun = ({

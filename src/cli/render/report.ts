@@ -9,7 +9,7 @@ import { renderDiagnostic } from "../../diagnostics/render.ts";
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import type { AppliedChangeResult } from "../../engine/json/index.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { outcomeSummary, renderPendingHandlerAdvice } from "./apply-outcome.ts";
+import { outcomeSummary, renderMaintenanceNotice, renderPendingHandlerAdvice } from "./apply-outcome.ts";
 import {
   createPlanListing,
   type DescribedInstanceList,
@@ -89,7 +89,10 @@ export function applyReport(
   if (plan.mode === "refresh-only") return { ...driftReport(plan), title: "Conn3x refresh", summary };
   const title = plan.mode === "destroy" ? "Conn3x destroy" : "Conn3x apply";
   const advice = renderPendingHandlerAdvice(plan, outcome, plainStyle.width).trim();
-  const appendices = advice === "" ? [] : [{ title: "Pending handlers", text: advice }];
+  const appendices = [
+    { title: "Hosts in maintenance", text: renderMaintenanceNotice(outcome).trim() },
+    { title: "Pending handlers", text: advice },
+  ].filter(({ text }) => text !== "");
   return { title, summary, listing: resultListing(plan, outcome, results), appendices };
 }
 

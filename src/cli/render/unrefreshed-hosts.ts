@@ -2,13 +2,14 @@
  * @module Determines which hosts were not refreshed, or only partly refreshed, during planning. Hosts and steps that
  * options such as `-limit` exclude are not counted.
  */
+
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import { changesHost } from "../../engine/json/index.ts";
 import { kinds } from "../../resources/index.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { compareText } from "../../values/set-order.ts";
 import { isNull } from "../../values/value.ts";
-import { formatNameList } from "./change-description.ts";
 
 /** The sorted names of the hosts that were not fully refreshed during planning. */
 export interface UnrefreshedHosts {

@@ -2,10 +2,10 @@
 
 import { describeWeakening } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
-import { formatNameList } from "./change-description.ts";
 
 /** The wording for each cause of a removal. */
 const causes = {

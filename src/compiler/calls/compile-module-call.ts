@@ -100,7 +100,7 @@ function buildCallValue(call: ModuleCallDeclaration, circuit: CircuitDeclaration
   const names = hasOwnOrder(circuit)
     ? build.path("local", orderedHostsLocalName(circuit.name))
     : buildOrderedHostNames(circuit, build);
-  const notifies = call.notify.length > 0;
+  const notifies = call.notify.length > 0 || circuit.maintenance.length > 0;
   return build.object({
     circuit: call.circuit === undefined ? build.nullValue() : build.string(call.circuit),
     names: call.runOnce ? buildFirstHostName(circuit, build, names) : names,

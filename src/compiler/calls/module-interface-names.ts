@@ -16,7 +16,7 @@ import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
  *
  * - `circuit`: the name of the module's `circuit` block to run, or null if the caller does not specify it.
  * - `names`: the names of the hosts to run on, in rollout order.
- * - `notifies`: whether the caller needs {@link changesOutput} to trigger handlers.
+ * - `notifies`: whether the caller needs {@link changesOutput} to trigger handlers or maintenance actions.
  * - `hosts`: all hosts of the outermost `circuit` block, keyed by name.
  *
  * Each host has `name`, `address`, `port`, `vars`, `groups` and two sets of SSH settings. `ssh` is used to connect to
@@ -52,7 +52,7 @@ export const failedWhenPlaceholder = ({
 
 /**
  * The name of the generated module output that reports changes, so that the caller can trigger its handlers. It maps
- * host names to `{ revisions = list(string), applied = bool }`.
+ * host names to `{ revisions = list(string), applied = bool, handlers = list(string) }`.
  */
 export const changesOutput = "conn3x_changes";
 

@@ -14,9 +14,9 @@ import { changesOutput } from "./module-interface-names.ts";
 /**
  * The expressions that decide whether a handler runs on a host. `revisions` lists each step's `revision` attribute,
  * which changes when the step changes the host. `applied` is true if any step is enabled, or was enabled before its
- * `when` became false.
+ * `when` became false. `handlers` lists the revisions of the module's handlers, which only a `maintenance` block watches.
  */
-type ModuleTriggerExpressions = Readonly<Record<"revisions" | "applied", Expression>>;
+type ModuleTriggerExpressions = Readonly<Record<"revisions" | "applied" | "handlers", Expression>>;
 
 /**
  * Builds the expressions that a handler uses to detect changes on one host. They cover every step and module call in
@@ -29,17 +29,38 @@ export function buildCircuitChanges(
   circuits: readonly CircuitDeclaration[],
   build: SyntaxNodeBuilder,
 ): ModuleTriggerExpressions {
-  const all = circuits.flatMap((circuit) => [
+  const all = circuits.flatMap((circuit): readonly Partial<ModuleTriggerExpressions>[] => [
     ...circuit.steps.map((step) => buildStepChanges(host, step, circuit, build)),
     ...circuit.calls.map((call) => buildCallChanges(host, call, circuit, build)),
+    ...buildHandlerRevisions(host, circuit, build).map((handlers) => ({ handlers })),
   ]);
   const flat = (part: keyof ModuleTriggerExpressions) =>
-    build.call("flatten", build.tuple(all.map((one) => one[part])));
+    build.call("flatten", build.tuple(all.flatMap((one) => one[part] ?? [])));
   return {
     revisions: build.call("compact", flat("revisions")),
     applied: build.call("anytrue", flat("applied")),
+    handlers: build.call("compact", flat("handlers")),
   };
 }
+
+/**
+ * Builds the revision of each handler of a circuit on one host. Handlers with `run_on` are omitted, because they do not
+ * change that host.
+ *
+ * @param host an expression for the host name
+ */
+export const buildHandlerRevisions = (
+  host: Expression,
+  circuit: CircuitDeclaration,
+  build: SyntaxNodeBuilder,
+): readonly Expression[] =>
+  circuit.handlers.flatMap((handler) => {
+    if (handler.kind === undefined || handler.runOn !== undefined) return [];
+    const instances = build.path(handler.kind.type, resourceName(circuit.name, handler.name));
+    const revision = build.attributeOf(build.index(instances, host), "revision");
+    // A module may have no instance on the host, for example because of `run_once`.
+    return circuit.isCalled ? build.call("try", revision, build.string("")) : revision;
+  });
 
 /**
  * Builds the expressions that a handler uses to detect whether a module changed a host. They cover every instance of
@@ -57,7 +78,11 @@ export function buildCallChanges(
   const of = (instance: Expression, part: keyof ModuleTriggerExpressions) =>
     build.attributeOf(build.index(build.attributeOf(instance, changesOutput), host), part);
   if (call.forEach === undefined)
-    return { revisions: of(module, "revisions"), applied: of(module, "applied") };
+    return {
+      revisions: of(module, "revisions"),
+      applied: of(module, "applied"),
+      handlers: of(module, "handlers"),
+    };
   // Iterate over the `for_each` value, because a reference to the whole module would depend on its outputs for every
   // host. Errors in `for_each` are ignored here, since they are reported when the call itself is compiled.
   const collection = resolveModuleArgument(call.forEach, "for_each", call, {
@@ -75,6 +100,7 @@ export function buildCallChanges(
   return {
     revisions: build.call("flatten", each("revisions")),
     applied: build.call("anytrue", each("applied")),
+    handlers: build.call("flatten", each("handlers")),
   };
 }
 
@@ -88,7 +114,7 @@ function buildStepChanges(
   step: StepDeclaration,
   circuit: CircuitDeclaration,
   build: SyntaxNodeBuilder,
-): ModuleTriggerExpressions {
+): Omit<ModuleTriggerExpressions, "handlers"> {
   const instances = buildInstancesOnHost(
     { ...step, runOnce: false },
     { circuit, hostName: () => host },

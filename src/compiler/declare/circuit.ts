@@ -16,6 +16,7 @@ import { declareHandler } from "./handler.ts";
 import { declareFleet, fleetAttributes } from "./host-execution-settings.ts";
 import { readNameLabel, removeDuplicateNames } from "./labels.ts";
 import { declareLocals } from "./locals-and-outputs.ts";
+import { declareMaintenanceBlocks } from "./maintenance.ts";
 import { readReferenceList } from "./reference-list.ts";
 import { declareSsh } from "./ssh.ts";
 import { declareStep } from "./step.ts";
@@ -24,7 +25,7 @@ const rules: BlockBodySchema = {
   where: "a circuit",
   attributes: ["hosts", "ssh", "depends_on", "allow_findings", "keep_on_removal", ...fleetAttributes],
   nullable: ["ssh", "depends_on", "allow_findings", "keep_on_removal", ...fleetAttributes],
-  blocks: ["ssh", "step", "module", "handler", "rollout", "moved", "locals"],
+  blocks: ["ssh", "step", "module", "handler", "maintenance", "rollout", "moved", "locals"],
   advice: (name) => playKeywordAdvice.get(name),
 };
 
@@ -69,6 +70,7 @@ export function declareCircuit(
     steps: removeDuplicateNames(steps, "step", report),
     calls: removeDuplicateNames(calls, "module", report),
     handlers: removeDuplicateNames(handlers, "handler", report),
+    maintenance: isCalled ? [] : declareMaintenanceBlocks(ofType("maintenance"), calls, kinds, report),
   };
 }
 
@@ -84,7 +86,7 @@ function rejectFleetSettings(
   const written = [
     ...fleetAttributes.flatMap((name) => attributes.get(name) ?? []),
     ...blocks.flatMap(({ type, typeRange }) =>
-      type === "rollout" ? [{ name: type, nameRange: typeRange }] : [],
+      type === "rollout" || type === "maintenance" ? [{ name: type, nameRange: typeRange }] : [],
     ),
   ];
   for (const { name, nameRange: range } of written) {

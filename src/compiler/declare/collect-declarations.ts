@@ -31,7 +31,7 @@ import { explainUnsupportedBlock, isBackend, topLevelTypes } from "../source/uns
 import { declareAnalyzer } from "./analyzer.ts";
 import { declareCheck } from "./check.ts";
 import { declareCircuit } from "./circuit.ts";
-import type { CircuitDeclaration, KindRegistry } from "./declaration.ts";
+import { type CircuitDeclaration, type KindRegistry, listMaintenanceActions } from "./declaration.ts";
 import { checkNoLabels } from "./labels.ts";
 import { declareLocals, declareOutput } from "./locals-and-outputs.ts";
 import { declareModule } from "./module.ts";
@@ -241,7 +241,7 @@ function checkLabelCount(block: Block, report: DiagnosticCallback): boolean {
 /** Records the steps and handlers whose resources are missing or incomplete because of errors. */
 function recordSkippedMembers(circuit: CircuitDeclaration, { skipped }: DirectoryDeclarations): void {
   const { name, steps, handlers } = circuit;
-  for (const member of [...steps, ...handlers]) {
+  for (const member of [...steps, ...handlers, ...listMaintenanceActions(circuit)]) {
     if (member.kind === undefined || hasGap(member.block))
       skipped.members.add(resourceName(name, member.name));
   }

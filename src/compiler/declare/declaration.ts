@@ -46,7 +46,26 @@ export interface CircuitDeclaration {
   /** The nested `module` blocks, in source order. Modules and steps run in the order in which they are written. */
   readonly calls: readonly ModuleCallDeclaration[];
   readonly handlers: readonly HandlerDeclaration[];
+  /** The `maintenance` blocks, in source order. */
+  readonly maintenance: readonly MaintenanceDeclaration[];
 }
+
+/** A `maintenance` block, which takes each host out of service while the watched members change it. */
+export interface MaintenanceDeclaration {
+  readonly name: string;
+  readonly nameRange: SourceRange;
+  readonly block: Block;
+  /** The `watch` argument and its references. Undefined if the block watches every member of its circuit. */
+  readonly watch: { readonly range: Expression; readonly items: readonly Expression[] } | undefined;
+  /** The `before` actions, in execution order. Each is named `BLOCK/ACTION`, and its `kind` is a handler kind. */
+  readonly before: readonly StepDeclaration[];
+  /** The `after` actions, in the same form as {@link before}. */
+  readonly after: readonly StepDeclaration[];
+}
+
+/** Returns the `before` and `after` actions of all `maintenance` blocks in a circuit. */
+export const listMaintenanceActions = ({ maintenance }: CircuitDeclaration): readonly StepDeclaration[] =>
+  maintenance.flatMap(({ before, after }) => [...before, ...after]);
 
 /** The settings that control how changes are rolled out across hosts and how host failures are handled. */
 export type HostExecutionSettings = Pick<

@@ -6,12 +6,12 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block, BlockLabel } from "../../lang/hcl/syntax-tree.ts";
 import { isIdentifier } from "../../values/lexical-rules.ts";
-import { validateName } from "../generated-names.ts";
+import { type NamedBlockType, validateName } from "../generated-names.ts";
 
 /** Returns the name label of a circuit, step, handler or module. Returns undefined after reporting invalid labels. */
 export function readNameLabel(
   block: Block,
-  role: "circuit" | "procedure" | "step" | "handler" | "module",
+  role: NamedBlockType,
   report: DiagnosticCallback,
 ): BlockLabel | undefined {
   const [label, extra] = block.labels;
@@ -71,7 +71,7 @@ export function checkNoLabels(block: Block, report: DiagnosticCallback): void {
 /** Reports and removes every declaration that has the same name as an earlier one. */
 export function removeDuplicateNames<D extends { readonly name: string; readonly nameRange: SourceRange }>(
   members: readonly D[],
-  role: "circuit" | "procedure" | "step" | "handler" | "module",
+  role: NamedBlockType,
   report: DiagnosticCallback,
 ): readonly D[] {
   const seen = new Map<string, D>();

@@ -5,11 +5,14 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
-import { templateStep } from "../../resources/index.ts";
+import { maintenanceRecordType, templateStep } from "../../resources/index.ts";
 import { factsType } from "../generated-names.ts";
 import { kindByAnsibleModule } from "./ansible-keywords.ts";
 import type { KindRegistry, ResourceTypeDeclaration } from "./declaration.ts";
 import { convertTemplateToFile } from "./template.ts";
+
+/** The resource types that only the compiler adds to a circuit. */
+const generatedTypes = [factsType, maintenanceRecordType];
 
 export interface DeclaredResourceType {
   readonly kind: ResourceTypeDeclaration | undefined;
@@ -20,12 +23,12 @@ export interface DeclaredResourceType {
  * Finds the block that selects the kind (resource type) of a step or handler, such as `file { … }`. Reports an error if
  * that block is missing or unknown, or if more than one is present.
  *
- * @param member the `step` or `handler` block
+ * @param member the `step`, `handler`, `before` or `after` block
  * @param blocks the nested blocks, excluding those with a fixed meaning such as `ssh`
  */
 export function declareKind(
   member: Block,
-  role: "step" | "handler",
+  role: "step" | "handler" | "action",
   blocks: readonly Block[],
   kinds: KindRegistry,
   report: DiagnosticCallback,
@@ -33,7 +36,7 @@ export function declareKind(
   const wanted = role === "step" ? "step" : "action";
   const known = new Map<string, ResourceTypeDeclaration>();
   for (const kind of kinds.values()) {
-    if (kind.role === wanted && kind.type !== factsType) known.set(kind.name, kind);
+    if (kind.role === wanted && !generatedTypes.includes(kind.type)) known.set(kind.name, kind);
   }
   const file = kinds.get(templateStep.type);
   if (role === "step" && file !== undefined) known.set(templateStep.name, file);
@@ -48,7 +51,7 @@ export function declareKind(
       errorDiagnostic(
         "multiple-kinds",
         `Multiple kind blocks in ${role}`,
-        `This ${role} already has a "${first!.type}" block. ${role === "step" ? "Put each block in a separate step. Steps run in the order in which they are written." : "Put each block in a separate handler."}`,
+        `This ${role} already has a "${first!.type}" block. ${role === "step" ? "Put each block in a separate step. Steps run in the order in which they are written." : `Put each block in a separate ${role}.`}`,
         { range: second.header },
       ),
     );
@@ -106,7 +109,7 @@ function reportMissingKind(
     errorDiagnostic(
       "missing-kind",
       `Missing kind block in ${role}`,
-      `A ${role} must contain exactly one block that defines its action. Add one of these: ${known.map((name) => `${name} { … }`).join(", ")}.`,
+      `${role === "action" ? "An" : "A"} ${role} must contain exactly one block that defines its action. Add one of these: ${known.map((name) => `${name} { … }`).join(", ")}.`,
       { range: member.header },
     ),
   );

@@ -25,6 +25,7 @@ import type {
   SshDeclaration,
   StepDeclaration,
 } from "../declare/declaration.ts";
+import { listMaintenanceActions } from "../declare/declaration.ts";
 import { resolveRunOn } from "../declare/run-on.ts";
 import { hostsLocalName } from "../generated-names.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
@@ -99,7 +100,7 @@ export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
   const inHosts =
     byHost &&
     (hostsMayHaveSecrets(context) || (mayHaveSecrets(circuit.ssh) && hasPerHostSecrets(circuit.ssh)));
-  const members = [...circuit.steps, ...circuit.handlers].filter(
+  const members = [...circuit.steps, ...circuit.handlers, ...listMaintenanceActions(circuit)].filter(
     (member) =>
       byHost &&
       !context.usesTargetLogin?.(member) &&
@@ -333,7 +334,9 @@ function checkSecretExpressions(context: SshSecretsContext): void {
   const perHostSecrets = [
     ...(hasPerHostSecrets(circuit.ssh) ? findSecretExpressions(circuit.ssh) : []),
     ...hosts.secrets,
-    ...[...circuit.steps, ...circuit.handlers].flatMap((member) => findSecretExpressions(member.ssh)),
+    ...[...circuit.steps, ...circuit.handlers, ...listMaintenanceActions(circuit)].flatMap((member) =>
+      findSecretExpressions(member.ssh),
+    ),
   ];
   const sharedSecrets = hasPerHostSecrets(circuit.ssh) ? [] : findSecretExpressions(circuit.ssh);
   for (const secret of [...sharedSecrets, ...perHostSecrets]) {

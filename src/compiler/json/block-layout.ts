@@ -85,7 +85,11 @@ export function getBlockLayout(
     case "finally":
     case "step":
     case "handler":
+    case "before":
+    case "after":
       return memberLayout;
+    case "maintenance":
+      return layoutFromLabelCounts({ before: 1, after: 1 });
     case "provider":
       return path[1] === "conn3x" ? layoutFromLabelCounts({ ssh: 0 }) : argumentsOnly;
     case "resource":
@@ -120,6 +124,7 @@ const circuitBlocks = new Map([
   ["step", 1],
   ["module", 1],
   ["handler", 1],
+  ["maintenance", 1],
   ["rollout", 0],
   ["moved", 0],
   ["locals", 0],

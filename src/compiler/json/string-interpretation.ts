@@ -14,6 +14,7 @@ export type JsonStringInterpretation = "reference" | "static" | "evaluated";
 const referenceArguments: Readonly<Record<string, readonly string[]>> = {
   circuit: ["depends_on"],
   step: ["depends_on"],
+  maintenance: ["watch"],
   dynamic: ["iterator"],
   resource: ["depends_on", "provider"],
   data: ["depends_on", "provider"],

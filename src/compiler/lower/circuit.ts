@@ -21,6 +21,7 @@ import {
   type KindRegistry,
   listStepsAndCalls,
   type SshDeclaration,
+  type StepDeclaration,
   type StepOrModuleCall,
 } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
@@ -42,6 +43,7 @@ import {
 } from "./dependencies.ts";
 import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "./execution-order.ts";
 import { declareFacts, lowerFacts, sharesFacts } from "./facts.ts";
+import { lowerMaintenance } from "./maintenance.ts";
 import { usesTargetLogin } from "./member-login.ts";
 import { lowerMoves } from "./moved-blocks.ts";
 import { checkKeepOnRemoval } from "./removal-settings.ts";
@@ -133,7 +135,9 @@ export function lowerCircuit(
   // Shared facts may be gathered before some of the circuit's dependencies, so the first step keeps all of them.
   const first =
     factsResource === undefined ? before : [factsResource.address, ...(sharesFacts(circuit) ? before : [])];
-  const members = lowerMembers(context, first, circuits);
+  const ordered = lowerMembers(context, first, circuits);
+  const last = ordered.length === 0 ? first : [getMemberAddress(ordered.at(-1)!)];
+  const members = [...ordered, ...lowerMaintenance(context, last, kinds)];
   const inRole = (role: ExecutionOrderEntry["role"]) =>
     members
       .filter(isResource)
@@ -161,6 +165,7 @@ export function lowerCircuit(
       ...circuit.fleet,
       ...(circuit.fleet.forgetsRemovedHosts &&
         current.inventory === undefined && { hidesHostsFromProvider: true }),
+      ...(circuit.maintenance.some((block) => block.before.length > 0) && { drainsHosts: true }),
       ...getAnnotations(circuit),
     },
     hosts: { name: hostsLocalName(circuit.name), expression: hosts.expression, range: expression },
@@ -214,11 +219,17 @@ function withLoginShapes(circuit: CircuitDeclaration, values: VariablesAndLocals
     if (one.ssh?.form !== "object") return one;
     return { ...one, ssh: { ...one.ssh, attributes: inferShape(one.ssh.object, values)?.attributes } };
   };
+  const shapedStep = (step: StepDeclaration): StepDeclaration => ({
+    ...shaped(step),
+    runOnAttributes: step.runOn && inferShape(step.runOn, values)?.attributes,
+  });
   return {
     ...shaped(circuit),
-    steps: circuit.steps.map((step) => ({
-      ...shaped(step),
-      runOnAttributes: step.runOn && inferShape(step.runOn, values)?.attributes,
+    steps: circuit.steps.map(shapedStep),
+    maintenance: circuit.maintenance.map((block) => ({
+      ...block,
+      before: block.before.map(shapedStep),
+      after: block.after.map(shapedStep),
     })),
     handlers: circuit.handlers.map(shaped),
   };

@@ -5,6 +5,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { maintenanceRecordType } from "../../resources/index.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
 import { resourceName } from "../generated-names.ts";
@@ -22,6 +23,9 @@ function findFinalAddresses(
   circuit: CircuitDeclaration,
   circuits: CircuitDeclarationsByName,
 ): readonly string[] {
+  const [outermost] = circuit.maintenance;
+  if (outermost !== undefined)
+    return [`${maintenanceRecordType}.${resourceName(circuit.name, outermost.name)}`];
   const last = orderMembers(circuit).at(-1)?.member;
   if (last !== undefined) return getMemberAddress(circuit, last);
   return resolveCircuitDependencies(circuit, circuits, () => undefined);

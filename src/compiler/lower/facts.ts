@@ -97,9 +97,10 @@ function findFirstFactsReference({
   steps,
   calls,
   handlers,
+  maintenance,
   locals,
 }: CircuitDeclaration): SourceRange | undefined {
-  for (const { block } of [...steps, ...calls, ...handlers]) {
+  for (const { block } of [...steps, ...calls, ...handlers, ...maintenance]) {
     for (const expression of collectBodyExpressions(block.body)) {
       const found = findFactsReference(expression);
       if (found !== undefined) return found;

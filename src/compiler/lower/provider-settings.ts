@@ -7,14 +7,19 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { allCircuitsKey } from "../../host/login/index.ts";
 import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
-import type { Configuration } from "../model.ts";
+import type { Configuration, Resource } from "../model.ts";
 import type { CircuitCompileResult } from "./circuit.ts";
 import { buildAt } from "./syntax-builder.ts";
 
-/** Builds the provider's arguments whose names start with `circuit_`, omitting the empty ones. */
+/**
+ * Builds the provider's `maintenance_actions` and its arguments that start with `circuit_`, omitting the empty ones.
+ *
+ * @param isModule whether the configuration is a child module. Its maintenance actions are listed by the root module.
+ */
 export function buildProviderSettings(
   circuits: readonly CircuitCompileResult[],
   declared: Pick<Configuration, "resources" | "modules">,
+  isModule: boolean,
 ): readonly Attribute[] {
   const hosts = circuits.flatMap(({ current }) => current.addresses ?? []);
   const inventories = circuits.flatMap(({ current }) => current.inventory ?? []);
@@ -44,6 +49,7 @@ export function buildProviderSettings(
           ...buildMergedMap("circuit_inventory", withCoverage(inventories)),
           buildForgettingCircuits(forgetting),
         ]),
+    ...(isModule ? [] : buildActionList(declared)),
   ];
 }
 
@@ -54,6 +60,24 @@ function buildForgettingCircuits(circuits: readonly CircuitCompileResult[]): Att
     build.tuple(circuits.map(({ circuit }) => build.string(circuit.name))),
   );
 }
+
+function buildActionList(declared: Pick<Configuration, "resources" | "modules">): readonly Attribute[] {
+  const actions = listBeforeActions(declared);
+  if (actions.length === 0) return [];
+  const build = buildAt(actions[0]!.range);
+  const names = new Set(actions.map(({ origin }) => `${origin!.circuit}/${origin!.member}`));
+  return [build.attribute("maintenance_actions", build.tuple([...names].map(build.string)))];
+}
+
+const listBeforeActions = ({
+  resources,
+  modules,
+}: Pick<Configuration, "resources" | "modules">): readonly Resource[] => [
+  ...resources.filter(({ origin }) => origin?.maintenance === "before"),
+  ...[...modules.values()].flatMap(({ configuration }) =>
+    configuration ? listBeforeActions(configuration) : [],
+  ),
+];
 
 function buildAllCircuits(origin: Expression): Expression {
   const build = buildAt(origin);

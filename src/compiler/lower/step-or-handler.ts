@@ -76,12 +76,19 @@ const misplacedAdvice = {
     "Remove this setting. Conn3x sets it automatically to the list of packages that later steps uninstall.",
   pinned_by_steps:
     'Use "exclude" instead. Conn3x sets this setting automatically to the list of packages that other steps pin.',
+  maintenance:
+    'Remove this setting. To run an action around changes, add a "maintenance" block to the circuit.',
   later_edits:
     "Remove this setting. Conn3x sets it automatically to the later steps that edit the files of this step.",
   delegated: 'Remove this setting. Conn3x sets it automatically if the step has "run_on".',
   removal_scopes: 'Remove this setting. Conn3x sets it automatically if the circuit has "keep_on_removal".',
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
+};
+
+const actionAdvice = {
+  ...misplacedAdvice,
+  triggers: "Remove this setting. A maintenance action is triggered by the steps and handlers in watch.",
 };
 
 /**
@@ -95,13 +102,17 @@ export function lowerStep(
   const { kind, settings } = step;
   if (kind === undefined || settings === undefined) return undefined;
   const { circuit, report } = context;
-  const setting = createScopeBase(context, `step "${step.name}"`, position);
+  const setting = createScopeBase(context, `${kind.role} "${step.name}"`, position);
   const scope = step.forEach === undefined ? createHostScope(setting) : createHostKeyScope(setting);
   const written = withOnRemove(settings.body, step, kind, report);
   const body = checkSettings(
     written,
     kind.schema,
-    { blockName: kind.name, block: settings, misplacedAdvice },
+    {
+      blockName: kind.name,
+      block: settings,
+      misplacedAdvice: kind.role === "step" ? misplacedAdvice : actionAdvice,
+    },
     report,
   );
   const drift = withIgnoredSettings(
@@ -347,7 +358,7 @@ const prependAttribute = (body: HclBody, attribute: Attribute): HclBody => ({
 });
 
 /** Inserts an argument after the last existing argument of a body. */
-function withAttribute(body: HclBody, attribute: Attribute): HclBody {
+export function withAttribute(body: HclBody, attribute: Attribute): HclBody {
   const last = body.items.findLastIndex((item) => item.kind === "attribute");
   return { ...body, items: body.items.toSpliced(last + 1, 0, attribute) };
 }

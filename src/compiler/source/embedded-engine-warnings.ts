@@ -25,6 +25,7 @@ export const findEmbeddedOnlyFeatures = ({
         : circuit,
     ),
   ),
+  ...circuits.filter(({ rollout, drainsHosts }) => rollout && drainsHosts).map(simultaneousDrainWarning),
   ...circuits.flatMap(checkHostMoves),
   ...resources.flatMap(checkStep),
   ...removed.flatMap(checkRemoved),
@@ -105,6 +106,14 @@ function checkRemoved({ from: { modules, resource }, range }: RemovedBlock): rea
     ),
   ];
 }
+
+const simultaneousDrainWarning = ({ name, range }: Circuit): Diagnostic =>
+  warningDiagnostic(
+    "maintenance-without-rollout",
+    "OpenTofu takes all changing hosts out of service at once",
+    `Plain OpenTofu and Terraform run the "before" actions of circuit "${name}" on every changing host before any host returns to service. To change one batch at a time, run "conn3x apply -engine=tofu".`,
+    { range },
+  );
 
 const analyzerWarning = ({ name, range }: AnalyzerBlock): Diagnostic =>
   warningDiagnostic(

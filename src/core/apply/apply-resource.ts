@@ -5,7 +5,16 @@ import type { ActionKind } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { isNull } from "../../values/value.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { willBeForgotten } from "../login/forget-gone-host.ts";
+import {
+  encodeActionPrivate,
+  getDeletionCause,
+  isBeforeAction,
+  withBeforeActionAdvice,
+  withCauseVariable,
+} from "../maintenance/before-action.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { extractRemovedPrivateData } from "../stored/planned-private-data.ts";
@@ -58,18 +67,19 @@ async function applyAction(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { prior, planned } = request;
-  if (isNull(planned)) return deletedResponse(request);
+  if (isNull(planned)) return deleteAction(context, kind, request);
   const warnings: Diagnostic[] = [];
   try {
     const plain = plainObject(planned);
     const hasToRun = isNull(prior)
       ? request.runs === true || !wasSkipped(getFields(planned))
       : needsFinalRun(plainObject(prior), plain);
-    if (hasToRun) await runAction(context, kind, request, warnings);
+    if (hasToRun && !isBeforeAction(planned))
+      await runAction(context, kind, request, { settings: plain, login: getSshBlock(planned) }, warnings);
     const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
     return {
       state: assignRevision(object, context.generateRevision),
-      private: new Uint8Array(),
+      private: encodeActionPrivate(context, planned),
       diagnostics: warnings,
     };
   } catch (error) {
@@ -77,16 +87,41 @@ async function applyAction(
   }
 }
 
+/** Deletes the instance of an action. Only a `before` action runs at this point, with its stored settings (rule C16). */
+async function deleteAction(
+  context: ProviderContext,
+  kind: ActionKind,
+  request: ApplyRequest,
+): Promise<ApplyResponse> {
+  const { prior, plannedPrivate, keepsObject } = request;
+  const cause = keepsObject ? undefined : getDeletionCause(prior, plannedPrivate);
+  if (cause === undefined) return deletedResponse(request);
+  const warnings: Diagnostic[] = [];
+  const login = request.login ?? getSshBlock(prior);
+  try {
+    const settings = withCauseVariable(plainObject(prior), cause);
+    await runAction(context, kind, request, { settings, login }, warnings);
+  } catch (error) {
+    const failure = toDiagnostic(error);
+    // The plan does not read the host of an action, so only the apply finds out that the host is gone.
+    if (cause === "change" || !willBeForgotten(context, login, failure)) {
+      const response = failureResponse(request, withBeforeActionAdvice(failure, prior));
+      return prependDiagnostics(warnings, { ...response, private: encodeActionPrivate(context, prior) });
+    }
+  }
+  return prependDiagnostics(warnings, deletedResponse(request));
+}
+
 async function runAction(
   context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
+  { settings: desired, login }: { readonly settings: PlainObject; readonly login: Value | undefined },
   warnings: Diagnostic[],
 ): Promise<void> {
   const { restarts: renewals, stopping } = context;
-  const { planned, instance, sensitive = false, onWatching } = request;
-  const desired = plainObject(planned);
-  const session = getSession(context, getSshBlock(planned));
+  const { instance, sensitive = false, onWatching } = request;
+  const session = getSession(context, login);
   const host = getHostIdentity(session);
   assertWritesAllowed(context.writes.refusal(host));
   const renewal = kind.renewal?.(desired);

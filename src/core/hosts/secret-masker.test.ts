@@ -69,6 +69,7 @@ const settings: Readonly<Record<string, PlainObject>> = {
   conn3x_package: { name: "x" },
   conn3x_service: { name: "x", running: true },
   conn3x_service_action: { name: "x", action: "reload" },
+  conn3x_wait_for_action: { command: "x", timeout: 1, interval: 1 },
   conn3x_wait_for: { command: "x", timeout: 1, interval: 1 },
   conn3x_reboot: {},
   conn3x_facts: {},
@@ -165,8 +166,9 @@ describe.each(["status", "connection"] as const)("when programs fail with a %s e
       ...end.diagnostics,
     ]);
     expect(text).not.toContain("bug in Conn3x");
-    // An assertion does not connect.
-    if (fails === "connection" && type !== "conn3x_assert") expect(text).toContain("(sensitive value)");
+    // An assertion and the record of a maintenance block do not connect.
+    if (fails === "connection" && !["conn3x_assert", "conn3x_maintenance_action"].includes(type))
+      expect(text).toContain("(sensitive value)");
   });
 });
 

@@ -20,6 +20,8 @@ export interface ProviderSettings extends ProviderSshSettings {
   readonly goneHosts: GoneHostRules;
   /** Checks whether the host of a stored `ssh` block was removed from a circuit with `on_host_removed = "forget"`. */
   readonly isHostForgotten: (ssh: Value | undefined) => boolean;
+  /** The names of the declared `before` actions, in the form `CIRCUIT/BLOCK/ACTION`. */
+  readonly maintenanceActions: ReadonlySet<string>;
   /** Whether an object that the refresh cannot read is an error instead of a warning. */
   readonly isRefreshStrict: boolean;
   /** The session for each `ssh` block. It is cached because a run uses each block several times. */
@@ -38,9 +40,8 @@ export function readProviderSettings(
 ): ProviderSettings {
   const fields = config && getFields(config);
   const strict = fields?.get("strict_refresh")?.data;
-  const listed = fields?.has("forget_hosts") ? toPlain(fields.get("forget_hosts")!) : null;
   const forgotten = [
-    ...(Array.isArray(listed) ? listed.filter((host) => typeof host === "string") : []),
+    ...listStrings(fields?.get("forget_hosts")),
     ...(environment.CONN3X_FORGET_HOSTS?.split(/[\s,]+/) ?? []),
   ];
   return {
@@ -52,9 +53,15 @@ export function readProviderSettings(
       fields?.get("circuit_inventory"),
       fields?.get("circuit_forgets"),
     ),
+    maintenanceActions: new Set(listStrings(fields?.get("maintenance_actions"))),
     isRefreshStrict: typeof strict === "boolean" ? strict : parseStrictRefresh(environment) === true,
     sessions: new WeakMap(),
   };
+}
+
+function listStrings(setting: Value | undefined): readonly string[] {
+  const items = setting && toPlain(setting);
+  return Array.isArray(items) ? items.filter((item) => typeof item === "string") : [];
 }
 
 /** Reports an invalid `CONN3X_STRICT_REFRESH`. Ignoring a misspelt value would let a drift check pass silently. */

@@ -29,6 +29,11 @@ import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, getPlanSchema, recordPlannedRestores } from "../later-edits/plan-edits.ts";
 import { withStoredPaths } from "../login/current-login.ts";
+import {
+  findReasonNotToRun,
+  isBeforeAction,
+  planBeforeActionDeletion,
+} from "../maintenance/before-action.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { inheritComputedValues, lacksInheritedValue } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
@@ -98,7 +103,10 @@ export async function planResource(context: ProviderContext, request: PlanReques
     // it from the diff.
     const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
     const fileDiffs = getVisibleFileDiffs(request, [removalResult, checkResult]);
-    const ownPrivate = plannedPrivate(kind, request, outcome, checkResult);
+    const ownPrivate =
+      decision.action === "delete" && isBeforeAction(request.prior)
+        ? planBeforeActionDeletion(context, request)
+        : plannedPrivate(kind, request, outcome, checkResult);
     return {
       planned: checkResult.planned ?? planned,
       decision: {
@@ -118,7 +126,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
           needsNoOperationWithout: checkResult.besides.pendingPaths,
         }),
         ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
-        ...(isUndone ? {} : getKeepDecision(kind, request, data, decision)),
+        ...(isUndone ? {} : getKeepDecision(context, kind, request, data, decision)),
       },
       diagnostics: [...reported, ...guarded.flatMap((one) => one.diagnostics)],
       requiresReplace: decision.requiresReplace,
@@ -179,18 +187,23 @@ function getVisibleFileDiffs(
  * empty if there is no such reason.
  */
 function getKeepDecision(
+  context: ProviderContext,
   kind: Kind,
-  { config, prior }: PlanRequest,
+  request: PlanRequest,
   data: PrivateData,
   { action }: Decision,
 ) {
+  const { config, prior } = request;
   const ends =
     action === "delete" ||
     action === "replace" ||
     (action === "update" && isSkippedByCondition(getFields(config)!));
-  if (!ends || kind.role === "action") return {};
-  if (wasSkipped(getFields(prior))) return {};
-  const keeps = getKeepReason(kind, plainObject(prior), data);
+  if (!ends || wasSkipped(getFields(prior))) return {};
+  if (kind.role === "action" && (action === "update" || !isBeforeAction(prior))) return {};
+  const keeps =
+    kind.role === "action"
+      ? findReasonNotToRun(context, request)
+      : getKeepReason(kind, plainObject(prior), data);
   return keeps === undefined ? {} : { keeps };
 }
 

@@ -15,14 +15,16 @@ import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
 import { type Event, type EventSink, now } from "../event.ts";
 import { getEventId } from "../event-object-id.ts";
+import { getMaintenanceRunsField } from "../maintenance/actions.ts";
 import { withInstanceLocation } from "../plan/instance-diagnostics.ts";
-import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { StateStore } from "../state/store.ts";
 import { encodeInstance } from "../state/stored-object.ts";
 import type { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
 import type { ApplyTimePlan } from "./apply-time-plan.ts";
 import type { FailureTracker } from "./failure-tracker.ts";
+import type { HandlerInvalidation } from "./handler-invalidation.ts";
 
 export interface ApplyOptions {
   readonly loaded: LoadedConfiguration;
@@ -42,6 +44,7 @@ export interface ApplyContext extends ApplyOptions {
   readonly scopes: ScopeFactory;
   readonly failureTracker: FailureTracker;
   readonly counter: ApplyOutcomeCollector;
+  readonly invalidation: HandlerInvalidation;
   /**
    * Caches `for_each` results by resource address, for resources whose `for_each` values were unknown at plan time and
    * had to be evaluated again during the apply.
@@ -222,12 +225,11 @@ export function emitApplyStart(
  * Returns the `runs` field of a progress event, which indicates whether a handler executes. By default, creating a
  * handler resource executes it and updating it does not, so the field is only set when that default is wrong.
  */
-function getRunsField(
-  { subject, decision }: PlannedInstance,
-  action: ApplyEventAction,
-  object: Value | undefined,
-) {
+function getRunsField(instance: PlannedInstance, action: ApplyEventAction, object: Value | undefined) {
+  const { subject, decision } = instance;
   if (subject.role !== "handler") return {};
+  const runs = getMaintenanceRunsField(toActionChange(instance), action);
+  if (runs !== undefined) return { runs };
   if (action === "update") return decision.runs ? { runs: true } : {};
   return action === "create" &&
     !decision.runs &&

@@ -28,7 +28,9 @@ import {
   skipIfBlocked,
   storeInstance,
 } from "./apply-context.ts";
+import { isDeletedLate } from "./apply-task.ts";
 import { type ApplyTimePlan, computeFinalPlan } from "./apply-time-plan.ts";
+import { destroyObject } from "./destroy-instance.ts";
 import { postponeNotifications } from "./postponed-notifications.ts";
 import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
 import { recordIdleRevisions, skipUntriggeredHandler } from "./untriggered-handler.ts";
@@ -46,6 +48,10 @@ export async function applyInstance(
 ): Promise<void> {
   const { loaded, decision, existing, resource, key, type } = instance;
   if (skipIfBlocked(context, instance, loaded!.allPredecessors)) return;
+  if (isDeletedLate(instance)) {
+    await destroyObject(context, instance, undefined);
+    if (context.failureTracker.isFailedOrSkipped(instance)) return;
+  }
   const updates = decision.action === "update";
   const emitEnd = emitApplyStart(context, instance, updates ? "update" : "create");
   const self = resolveCurrentSelf(context, instance);
@@ -74,6 +80,7 @@ export async function applyInstance(
   const isCreate = !updates && skipResponse === undefined;
   const deposedKey = isCreate && decision.createFirst === true ? depose(context, instance) : undefined;
   if (isCreate) journalCreate(context, instance, plan);
+  if (context.invalidation.begin(instance)) await context.store.durable();
   // Do not change the host if the state can no longer be saved, for example because the disk is full.
   if (context.store.problem !== undefined) {
     emitEnd("apply_errored");

@@ -16,6 +16,7 @@ import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
 import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { withMaintenanceOutcome } from "../maintenance/maintenance-outcome.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "../plan/checks/checks.ts";
 import { listCheckables } from "../plan/checks/configured-checks.ts";
 import { conditionResult } from "../plan/checks/instance-conditions.ts";
@@ -51,6 +52,7 @@ import { applyStepBatch } from "./batching/apply-step-batch.ts";
 import { createServiceWatches } from "./batching/service-monitors.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
 import { FailureTracker } from "./failure-tracker.ts";
+import { HandlerInvalidation } from "./handler-invalidation.ts";
 import { getCircuitFleet } from "./instance-scheduling-groups.ts";
 import { withPendingHandlers } from "./pending-handlers.ts";
 import { readAgain, runPreflightCheck } from "./preflight.ts";
@@ -77,7 +79,10 @@ export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
   storeChecks(context);
   reportAll(context, await store.close());
   const outcome = withPendingHandlers(
-    context.counter.outcome(outputValues(store.state.outputs)),
+    withMaintenanceOutcome(
+      { ...context.counter.outcome(outputValues(store.state.outputs)), ...findUnrecordedHandlers(context) },
+      decided.plan,
+    ),
     decided.plan,
     options.loaded,
   );
@@ -88,6 +93,16 @@ export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
     const instance = unread.get(address);
     return instance && readAgain(instance, provider);
   });
+}
+
+function findUnrecordedHandlers({ decided, store }: ApplyContext): Pick<ApplyOutcome, "unrecordedHandlers"> {
+  const unrecordedHandlers = decided.others
+    .filter(
+      ({ subject, resource, key }) =>
+        subject.role === "handler" && store.state.get(resource, key) === undefined,
+    )
+    .map(({ subject }) => subject.address);
+  return unrecordedHandlers.length === 0 ? {} : { unrecordedHandlers };
 }
 
 function createApplyContext(options: ApplyOptions): ApplyContext {
@@ -121,6 +136,7 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
     values,
     scopes,
     counter,
+    invalidation: new HandlerInvalidation(decided, options.store),
     failureTracker: new FailureTracker(
       [...decided.deletes, ...decided.others],
       listStopOnFailureCircuits(decided),

@@ -1,8 +1,14 @@
 /** @module Defines the tasks that an apply runs, and the plan data needed to schedule them. */
+
 import type { StepBatchProviderMethods } from "../../core/index.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
-import type { PlannedDataSourceRead, PlannedInstance } from "../plan/planned-instance.ts";
+import { getPhase } from "../maintenance/actions.ts";
+import {
+  type PlannedDataSourceRead,
+  type PlannedInstance,
+  toActionChange,
+} from "../plan/planned-instance.ts";
 import type { TaskGroup } from "./task-scheduler.ts";
 
 /**
@@ -46,7 +52,7 @@ export interface TaskGraphInput {
 
 /**
  * Returns the resource instances that are deleted before any create or update starts. These are the removed instances
- * and the destroy-before-create replacements.
+ * and the destroy-before-create replacements, except for those of handlers.
  */
 export const listEarlyDeletions = ({
   deletes,
@@ -54,8 +60,20 @@ export const listEarlyDeletions = ({
   loaded,
 }: Omit<TaskGraphInput, "hostSchedules">): readonly PlannedInstance[] => [
   ...deletes.filter((instance) => !isLeftoverDeposed(instance, loaded)),
-  ...others.filter(({ decision }) => decision.action === "replace" && decision.createFirst !== true),
+  ...others.filter((instance) => isDeletedFirst(instance) && !isDeletedLate(instance)),
 ];
+
+const isDeletedFirst = ({ decision }: PlannedInstance): boolean =>
+  decision.action === "replace" && decision.createFirst !== true;
+
+/**
+ * Checks whether the old instance of a handler stays in the state until a notifying step starts, or until the handler's
+ * own turn (rule C17). A maintenance action is deleted early, because that begins the maintenance (rule C16).
+ */
+export const isDeletedLate = (instance: PlannedInstance): boolean =>
+  instance.subject.role === "handler" &&
+  isDeletedFirst(instance) &&
+  (instance.decision.isIdle === true || getPhase(toActionChange(instance)) === undefined);
 
 /** Returns the instances with a deposed object, which is deleted only after all dependents have been applied (rule U2). */
 export const listDeposedDeletions = ({

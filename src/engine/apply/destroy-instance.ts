@@ -7,7 +7,8 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { stepPath } from "../../values/step-name.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
-import { objectName, type PlannedInstance } from "../plan/planned-instance.ts";
+import { drainsRemovedHost, runsBeforeAction } from "../maintenance/actions.ts";
+import { objectName, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import { goneHostAdvice, isOnGoneHost } from "../plan/stored/plan-deletions.ts";
 import {
   type ApplyContext,
@@ -41,7 +42,7 @@ export async function destroyDeposed(context: ApplyContext, instance: PlannedIns
  *
  * @param deposed the key of the deposed object, or undefined for the instance's current object
  */
-async function destroyObject(
+export async function destroyObject(
   context: ApplyContext,
   instance: PlannedInstance,
   deposed: string | undefined,
@@ -49,6 +50,7 @@ async function destroyObject(
   const { store, failureTracker } = context;
   const { resource, key, existing, decision, subject } = instance;
   const emitEnd = emitApplyStart(context, instance, "delete", deposed);
+  if (deposed === undefined && context.invalidation.begin(instance)) await store.durable();
   const isForgotten = context.decided.forgotten.has(objectName(instance));
   const shared = context.decided.keptParts.get(objectName(instance))?.shared;
   const response = isForgotten
@@ -61,11 +63,15 @@ async function destroyObject(
   if (isNull(response.state)) store.remove(resource, key, deposed);
   else if (deposed === undefined)
     storeInstance(context, instance, response, existing!.marks, existing!.stored.tainted);
-  // Flush the handler's removal from the state to storage before any step changes the host. After a crash, the next run
-  // then sees that the handler still has to run.
+  // Flush the handler's removal from the state to storage before anything else runs on the host. After a crash, the next
+  // run then sees that the handler still has to run.
   if (subject.role === "handler") await store.durable();
   if (hasErrors(response.diagnostics)) {
-    failureTracker.recordFailure(instance, `${subject.address} could not be destroyed`);
+    const change = toActionChange(instance);
+    const because = `${subject.address} ${runsBeforeAction(change) ? "failed" : "could not be destroyed"}`;
+    failureTracker.recordFailure(instance, because);
+    // A retry needs the other circuits as they were, for example a load balancer that still lists the host.
+    if (drainsRemovedHost(change)) failureTracker.blockOtherCircuits(instance, because);
     emitEnd("apply_errored");
     const advice = isOnGoneHost(instance) ? [unreachableHostError(instance)] : [];
     failInstance(context, instance, [...problems, ...advice]);
@@ -88,6 +94,7 @@ const requestDelete = (
   provider.applyResource({
     type: type.name,
     stepPath: stepPath(subject),
+    ...(subject.role === "handler" && { instance: subject.address }),
     prior: existing!.object,
     planned: nullValue(type.objectType),
     config: nullValue(type.objectType),
@@ -96,7 +103,9 @@ const requestDelete = (
     sensitivePaths: existing!.marks.map(({ path }) => path),
     checked: true,
     shared,
-    ...(decision.keeps === "host_replaced" && { keepsObject: true }),
+    ...((decision.keeps === "host_replaced" || (subject.role === "handler" && decision.isIdle)) && {
+      keepsObject: true,
+    }),
     plannedPrivate: decision.action === "delete" ? plannedPrivate : existing!.private,
   });
 

@@ -19,6 +19,8 @@ export class FailureTracker {
   readonly #members = new Map<string, Set<string>>();
   /** The `circuit` blocks whose rollout was aborted, each with the reason to show for its skipped steps. */
   readonly #stopped = new Map<string, string>();
+  /** The resources that must not change on any host, each with the failed instance of another circuit that needs them. */
+  readonly #needed = new Map<string, InstanceFailureRecord>();
   readonly #stopAll: ReadonlySet<string>;
   /** The failures of steps with `ignore_errors`, keyed by resource address and then by instance key. */
   readonly #ignored = new Map<string, Map<InstanceKey, string>>();
@@ -77,6 +79,12 @@ export class FailureTracker {
     this.#ignored.set(instance.resource, resource.set(instance.key, because));
   }
 
+  /** Skips the changes of all resources in other circuits that a failed instance depends on. */
+  blockOtherCircuits(instance: PlannedInstance, because: string): void {
+    for (const resource of instance.loaded?.allPredecessors ?? [])
+      this.#needed.set(resource, { instance, because });
+  }
+
   /** Aborts a `circuit` block on all of its hosts. Steps that have not started yet will be skipped. */
   stop(circuit: string, because: string): void {
     if (!this.#stopped.has(circuit)) this.#stopped.set(circuit, because);
@@ -107,6 +115,8 @@ export class FailureTracker {
     const stopped = circuit === undefined ? undefined : this.#stopped.get(circuit);
     if (stopped !== undefined) return stopped;
     if (this.#resources.size === 0 && this.#ignored.size === 0) return undefined;
+    const needed = this.#needed.get(instance.resource);
+    if (needed !== undefined && needed.instance.subject.circuit !== circuit) return needed.because;
     const host = hostKey(instance);
     const onHost = host === undefined ? undefined : this.#hosts.get(host);
     // All instances of a step start together, so a failed instance only blocks later steps, not its siblings.

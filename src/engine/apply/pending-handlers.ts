@@ -3,14 +3,17 @@
  * is ordered before the restart handler will fail on every apply until the user adds the handler to the check's
  * `depends_on`.
  */
-import { formatModulePath, parseAddress, resourceAddress } from "../../values/address.ts";
+
+import { maintenanceRecordType } from "../../compiler/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { ApplyOutcome, PendingHandler } from "../apply-outcome.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { listCallers } from "../evaluate/modules/module-instance.ts";
+import { getPhase } from "../maintenance/actions.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
+import { getChangeResource } from "../step-address.ts";
 
 /**
  * Extends the result of an apply with the handlers that were notified but never ran because a step failed. It is used
@@ -50,12 +53,13 @@ function wasPending(
   { resources }: LoadedConfiguration,
 ): boolean {
   const { action } = handler.decision;
+  if (getPhase(handler) !== undefined || handler.type === maintenanceRecordType) return false;
   if (handler.role !== "handler" || handler.circuit !== step.circuit) return false;
   if ((action !== "create" && action !== "replace") || getPath(handler.after, at("skipped"))?.data === true)
     return false;
   const [handlerResource, stepResource] = [
-    resources.get(getResourceAddress(handler)),
-    resources.get(getResourceAddress(step)),
+    resources.get(getChangeResource(handler)),
+    resources.get(getChangeResource(step)),
   ];
   if (handlerResource === undefined || stepResource === undefined) return false;
   const enclosingModules = [
@@ -64,15 +68,12 @@ function wasPending(
   ];
   if (!enclosingModules.includes(handlerResource.module)) return false;
   const { notifiers, allPredecessors } = handlerResource;
-  if (notifiers.includes(getResourceAddress(step)) || !allPredecessors.includes(getResourceAddress(step)))
+  if (notifiers.includes(getChangeResource(step)) || !allPredecessors.includes(getChangeResource(step)))
     return false;
   // A handler that is not in the state was notified in an earlier run, so its notifying steps count even if they are
   // unchanged now.
   return done
     .filter(({ decision }) => action === "create" || decision.action !== "none")
-    .map(getResourceAddress)
+    .map(getChangeResource)
     .some((resource) => notifiers.includes(resource) && stepResource.allPredecessors.includes(resource));
 }
-
-const getResourceAddress = ({ address, type, name }: PlannedChange): string =>
-  resourceAddress({ module: formatModulePath(parseAddress(address) ?? { modules: [] }), type, name });

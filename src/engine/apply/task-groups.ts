@@ -6,7 +6,8 @@
 import { groupBy } from "../../values/group-by.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
-import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { drainsRemovedHost } from "../maintenance/actions.ts";
+import { type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import {
   type ApplyTask,
@@ -56,6 +57,11 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
   const dependents = destroyDependencies(byResource, work.loaded);
   const groups: Group[] = [];
   const ended = new Map<string, string[]>([[allDeletedBarrier, []]]);
+  // Removed hosts form the first batch. They are drained before any other circuit changes, because that circuit may
+  // be the load balancer, which is about to drop them.
+  const drainsFirst = (resource: string) =>
+    byResource.get(resource)!.map(toActionChange).some(drainsRemovedHost);
+  const draining = new Set([...byResource.keys()].filter(drainsFirst));
   for (const [resource, before] of dependents) {
     const instances = byResource.get(resource)!;
     const { circuit } = instances[0]!.subject;
@@ -65,6 +71,7 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
     const waitsFor = before.filter(
       (other) =>
         isSameCircuit(other) ||
+        draining.has(other) ||
         (getCircuitFleet(work, byResource.get(other)![0]!.subject.circuit)?.batches ?? 1) === 1,
     );
     const batches = groupBy(instances, (instance) => (inBatches ? getPartition(instance, fleet).batch : 0));
@@ -78,6 +85,7 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
       groups.push({ name, after: [...after, ...gate], tasks });
       const join = inBatches ? deletedBarrierName(fleet.circuit, batch) : allDeletedBarrier;
       if (ended.get(join)?.push(name) === undefined) ended.set(join, [name]);
+      if (inBatches && batch === 0 && draining.has(resource)) ended.get(allDeletedBarrier)!.push(name);
     }
   }
   return [...groups, ...[...ended].map(([name, after]): Group => ({ name, after, tasks: [] }))];

@@ -2,13 +2,20 @@
  * @module Skips a handler at apply time if the steps that notify it were expected to change but did not. The handler is
  * written back to the state without being run.
  */
+
 import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { getRevision, hasOnlyIdleTriggerChanges, isQuiet } from "../plan/idle-revisions.ts";
-import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { getPhase } from "../maintenance/actions.ts";
+import {
+  getRevision,
+  hasOnlyIdleTriggerChanges,
+  isNewSkippedHandler,
+  isQuiet,
+} from "../plan/idle-revisions.ts";
+import { type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import type { ApplyContext } from "./apply-context.ts";
 import type { ApplyTimePlan } from "./apply-time-plan.ts";
 
@@ -28,6 +35,8 @@ export async function skipUntriggeredHandler(
   // run.
   const isReplaced = decision.action === "replace" && decision.requiresReplace.length > 0;
   if (subject.role !== "handler" || !(isReplaced || decision.isIdle)) return undefined;
+  // A `before` action has already run when its instance was deleted, so it needs the new revision.
+  if (!decision.isIdle && getPhase(toActionChange(instance)) === "before") return undefined;
   const { object, private: priorPrivate } = existing!;
   const prior =
     !instance.hasPendingNotification && hasOnlyIdleTriggerChanges(instance, config, idleRevisions)
@@ -62,6 +71,7 @@ export function recordIdleRevisions(
   { state, wasUpToDate }: ApplyResponse,
 ): void {
   const { decision, existing, subject } = instance;
+  if (isNewSkippedHandler(instance)) idleRevisions.add(getRevision(state)?.data);
   if (subject.role === "handler" || !decision.isIdle || !isQuiet(instance)) return;
   if (decision.needsNoOperation && !wasUpToDate) return;
   for (const object of [existing?.object, state]) idleRevisions.add(object && getRevision(object)?.data);

@@ -3,7 +3,9 @@
  * resource, sorts the resources by dependency, and reports every error that can be detected without evaluating an
  * instance.
  */
+
 import type { Circuit, Configuration, Resource } from "../../compiler/index.ts";
+import { createBeforeDestroyError } from "../../compiler/index.ts";
 import type { ProviderSchema } from "../../core/index.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestName } from "../../diagnostics/suggestions.ts";
@@ -276,6 +278,10 @@ function loadResources(
   if (cycle !== undefined) problems.report(dependencyCycleError(cycle, partial));
   const all = computeTransitiveClosure(dependencies);
   const created = findCreateBeforeDestroy(partial, all);
+  const action = [...created]
+    .map((address) => partial.get(address)?.resource)
+    .find((one) => one?.origin?.maintenance);
+  if (action !== undefined) problems.report(createBeforeDestroyError(action));
   return new Map(
     names.map((address) => {
       const allPredecessors = [...all.get(address)!].sort(compareText);

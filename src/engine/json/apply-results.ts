@@ -1,6 +1,7 @@
 /** @module Determines the result of each planned change from the events of an apply. */
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { Event } from "../event.ts";
+import { runsBeforeAction } from "../maintenance/actions.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { type ChangeEffect, classifyEffect } from "./change-effect.ts";
 
@@ -89,11 +90,12 @@ const asActive = ({ isIdle: _, ...decision }: PlannedChange["decision"]): Planne
   decision;
 
 function wasUnneeded(
-  { decision }: PlannedChange,
+  change: PlannedChange,
   effect: ChangeEffect,
   last: ApplyCompleteEvent | undefined,
 ): boolean {
-  if (effect === "left_out" || effect === "recorded") return false;
+  const { decision } = change;
+  if (effect === "left_out" || effect === "recorded" || runsBeforeAction(change)) return false;
   // OpenTofu emits no event for an update that turns out to be a no-op.
   if (last === undefined) return decision.action === "update";
   if (last.unchanged === true) return true;

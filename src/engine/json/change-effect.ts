@@ -7,6 +7,7 @@ import { at } from "../../values/path.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import { isCreatedWithoutRunning, runsBeforeAction } from "../maintenance/actions.ts";
 import type { PlannedChange } from "../plan.ts";
 
 /**
@@ -42,6 +43,7 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (change.condition !== undefined) return classifyProcedureStep(change);
   if (change.importing !== undefined && (action === "none" || action === "update"))
     return changesHost(change) ? "taken_over" : "adopted";
+  if (runsBeforeAction(change)) return "runs";
   switch (action) {
     case "none":
       return change.movedFrom === undefined ? "none" : "recorded";
@@ -54,7 +56,7 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (decision.runs) return "runs";
   if (isSkipped(after))
     return action === "update" && !isSkipped(before) ? classifyRemoval(change) : "left_out";
-  if (role === "handler") return action === "update" ? "recorded" : "runs";
+  if (role === "handler") return action === "update" || isCreatedWithoutRunning(change) ? "recorded" : "runs";
   if (action === "update" && (!changesRevision(change) || (decision.isIdle && !isSkipped(before))))
     return "recorded";
   if (!hasReadableObject(type)) return "runs";

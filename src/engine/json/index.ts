@@ -2,6 +2,9 @@
  * @module The public interface of the JSON formats: plans, states and outputs as OpenTofu prints them, with Conn3x's additions.
  * Source: https://opentofu.org/docs/internals/json-format/
  */
+
+export { getPhase as getMaintenancePhase, runsBeforeAction } from "../maintenance/actions.ts";
+export { describeHostsInMaintenance } from "../maintenance-warnings.ts";
 export { getUiReason, reasonData, uiActionNames } from "./action-names.ts";
 export { type AppliedChangeResult, ApplyEventRecorder, type ChangeApplyStatus } from "./apply-results.ts";
 export { type ChangeEffect, changesHost, classifyEffect } from "./change-effect.ts";

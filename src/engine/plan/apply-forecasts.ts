@@ -13,7 +13,13 @@ import { isUnknown, nullValue } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { findReferencedInstances, indexByResource } from "./change-reasons.ts";
-import { getRevision, hasOnlyIdleTriggerChanges, hasRunFor, isQuiet } from "./idle-revisions.ts";
+import {
+  getRevision,
+  hasOnlyIdleTriggerChanges,
+  hasRunFor,
+  isNewSkippedHandler,
+  isQuiet,
+} from "./idle-revisions.ts";
 import { withInstanceLocation } from "./instance-diagnostics.ts";
 import { objectName, type PlannedInstance } from "./planned-instance.ts";
 
@@ -42,8 +48,8 @@ export function applyForecasts(
       problems.escalate(withInstanceLocation(subject, loaded?.resource, error));
   }
   const steps = [...idle].map(({ instance }) => instance);
-  const marked = new Set([...steps, ...findIdleHandlers(changing, steps)]);
   const pending = new Set(findPendingHandlers(changing, steps, getSuccessor));
+  const marked = new Set([...steps, ...findIdleHandlers(changing, steps, pending)]);
   const staying = new Set([...blocked].map(({ instance }) => instance));
   return (instance) => {
     if (pending.has(instance)) return { ...instance, hasPendingNotification: true };
@@ -96,12 +102,16 @@ function toSequencedChange(instance: PlannedInstance, shared: ReadonlyMap<string
   };
 }
 
-/** Returns the handlers that are planned to run although none of their notifying steps changes a host. */
+/**
+ * Returns the handlers that are planned to run although none of their notifying steps changes a host. A maintenance
+ * action is also triggered by handlers, so each result counts as idle for the handlers that follow it.
+ */
 function findIdleHandlers(
   changing: readonly PlannedInstance[],
   idleSteps: readonly PlannedInstance[],
+  pending: ReadonlySet<PlannedInstance>,
 ): readonly PlannedInstance[] {
-  const quiet = new Set(idleSteps.filter(isQuiet));
+  const quiet = new Set([...idleSteps.filter(isQuiet), ...changing.filter(isNewSkippedHandler)]);
   const revisions = new Set([...quiet].map(({ existing }) => existing && getRevision(existing.object)?.data));
   const notifying = indexByResource(
     changing.filter((one) => {
@@ -109,10 +119,13 @@ function findIdleHandlers(
       return !quiet.has(one) && revision !== undefined && isUnknown(revision);
     }),
   );
-  return changing.filter(
-    (handler) =>
-      handler.subject.role === "handler" &&
-      hasOnlyIdleTriggerChanges(handler, handler.planned, revisions) &&
-      findReferencedInstances(handler, notifying).length === 0,
-  );
+  const idle = new Set<PlannedInstance>();
+  for (const handler of changing) {
+    if (handler.subject.role !== "handler" || pending.has(handler)) continue;
+    if (!hasOnlyIdleTriggerChanges(handler, handler.planned, revisions)) continue;
+    if (!findReferencedInstances(handler, notifying).every((one) => idle.has(one))) continue;
+    idle.add(handler);
+    revisions.add(getRevision(handler.existing!.object)?.data);
+  }
+  return [...idle];
 }

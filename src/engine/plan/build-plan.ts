@@ -11,6 +11,7 @@ import { isNull } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { withMaintenanceReasons } from "../maintenance/hosts-in-maintenance.ts";
 import type { Plan } from "../plan.ts";
 import { registerConfiguredInstances } from "../select/selection.ts";
 import { resolveReplacements } from "../select/step-reference.ts";
@@ -89,7 +90,12 @@ export async function buildPlan(
   problems.reportAll(checkMissedNotifications(done.plan.changes, pendingRemovals(planning)));
   if (problems.failed) return undefined;
   const diagnostics = [...done.plan.diagnostics, ...checkSkippedReplacements(done.plan.changes)];
-  return { ...done, plan: withChecks(selection.narrow({ ...done.plan, diagnostics }), results, options) };
+  const plan = selection.narrow({
+    ...done.plan,
+    diagnostics,
+    changes: withMaintenanceReasons(done.plan.changes),
+  });
+  return { ...done, plan: withChecks(plan, results, options) };
 }
 
 function pendingRemovals({

@@ -8,9 +8,10 @@ import { evaluateHostSchedule, type HostRolloutSchedule } from "../evaluate/host
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { findPriorityHosts } from "../maintenance/rollout-priority.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { instanceLocation } from "./instance-diagnostics.ts";
-import type { PlannedInstance } from "./planned-instance.ts";
+import { type PlannedInstance, toActionChange } from "./planned-instance.ts";
 
 /**
  * Computes the host batches, ordering and failure policy for each `circuit` block, keyed by name. Blocks that leave
@@ -35,7 +36,18 @@ export function buildHostSchedules(
       if (decision.action !== "none") changing.add(subject.host);
     }
     const scope = scopes.scope({}, undefined, module);
-    const found = { planned: [...hosts], changing: [...changing], inventory: getInventory(loaded) };
+    const priority =
+      circuit.drainsHosts &&
+      findPriorityHosts(
+        own.map((one) => ({ ...one.subject, ...toActionChange(one), origin: one.loaded?.resource.origin })),
+        ({ origin }) => origin?.runOnce === true,
+      );
+    const found = {
+      planned: [...hosts],
+      changing: [...changing],
+      ...priority,
+      inventory: getInventory(loaded),
+    };
     hostSchedules.set(name, evaluateHostSchedule(circuit, found, scope, problems));
     if (order === "host") problems.reportAll(checkCrossHostReferences(own));
   }

@@ -2,10 +2,12 @@
  * @module Recognises changes of a handler's triggers that do not stem from a change on a host (rule C15). A step gets a
  * new revision when it is created or replaced, and loses it when it is removed, even if it performs no operation.
  */
+
 import { decodePrivate } from "../../core/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isElements, isEntries } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
@@ -27,6 +29,10 @@ export function isQuiet(step: PlannedInstance): boolean {
   if (action !== "update" && hasUnrevisedChange(step)) return false;
   return drift.length === 0 && !edits.some(({ path }) => getRootName(path) === "ssh");
 }
+
+/** Checks whether a handler is added to the state without running, so that its first revision stands for no change. */
+export const isNewSkippedHandler = ({ subject, decision, planned }: PlannedInstance): boolean =>
+  subject.role === "handler" && decision.action === "create" && wasSkipped(getFields(planned));
 
 const wasRefreshed = ({ unread, object }: RefreshedInstance): boolean =>
   !unread && parseDriftPolicy(getFields(object)!).mode !== "disabled";
@@ -52,8 +58,11 @@ export function hasRunFor(handler: PlannedInstance, steps: readonly PlannedInsta
 }
 
 /** Returns the revisions in the stored triggers of a handler. */
-export const getSeenRevisions = ({ existing }: PlannedInstance): ReadonlySet<unknown> =>
-  new Set(existing && listRevisions(getFields(existing.object)!.get("triggers")!));
+export function getSeenRevisions({ existing }: PlannedInstance): ReadonlySet<unknown> {
+  // The record of a maintenance block has no triggers.
+  const triggers = existing && getFields(existing.object)!.get("triggers");
+  return new Set(triggers && listRevisions(triggers));
+}
 
 function listRevisions({ data }: Value): readonly string[] {
   if (typeof data === "string") return [data];

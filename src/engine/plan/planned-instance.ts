@@ -14,6 +14,7 @@ import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load-configur
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
+import type { ActionChange } from "../maintenance/actions.ts";
 import type { PlannedChange } from "../plan.ts";
 import type { CheckResult } from "../state/check-results.ts";
 import type { MovedInstance } from "./stored/moved-blocks.ts";
@@ -159,6 +160,14 @@ export function toPlannedChange(
     after,
   };
 }
+
+/** Returns the parts of a planned instance that determine its role in a `maintenance` block. */
+export const toActionChange = ({ type, decision, existing, planned }: PlannedInstance): ActionChange => ({
+  type: type.name,
+  decision,
+  before: existing?.object ?? nullValue(planned.type),
+  after: planned,
+});
 
 const repetitionKind = ({ resource: { forEach, count } }: LoadedResource) =>
   forEach !== undefined ? "each" : count !== undefined ? "count" : "single";

@@ -170,14 +170,18 @@ export function assemblePlan(
 
 /**
  * Converts newly planned instances to changes that can be displayed while planning is still in progress. Replacements
- * are omitted, and so are edits of files, whose diffs can depend on an instance that is planned later.
+ * are omitted, and so are edits of files and maintenance actions, whose description can depend on an instance that is planned later.
  */
 export function toPlanPart(
   planning: PlannerWorkingState,
   instances: readonly PlannedInstance[],
 ): StreamedResourceChanges {
   const settled = instances.filter(
-    ({ decision, currentFiles }) => decision.action !== "replace" && !decision.fileDiffs && !currentFiles,
+    ({ decision, currentFiles, loaded }) =>
+      decision.action !== "replace" &&
+      !decision.fileDiffs &&
+      !currentFiles &&
+      !loaded?.resource.origin?.maintenance,
   );
   const referred = new Set(settled.flatMap(({ accesses }) => accesses.map(({ resource }) => resource)));
   const others = [...referred].flatMap((address) => planning.planned.get(address) ?? []);

@@ -66,7 +66,7 @@ test("applies a saved plan with its stored variables and does not refresh again"
     replaced: 1,
   });
   expect(engine.hosts.files.get("h1:/a")).toBe("two t0ps3cret");
-  expect(engine.hosts.log).toEqual(["forget h1:run", "write h1:/a", "run h1:run"]);
+  expect(engine.hosts.log).toEqual(["write h1:/a", "forget h1:run", "run h1:run"]);
 });
 
 test("applies saved plans for an initial apply and for a destroy", async () => {

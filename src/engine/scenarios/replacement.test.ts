@@ -269,7 +269,7 @@ describe("create_before_destroy", () => {
       `${file("web__a", `/a${version}`, createBeforeDestroy)}resource "test_action" "web__run" {\n  name = "run"\n  triggers = [test_file.web__a.revision]\n  depends_on = [test_file.web__a]\n  ssh {\n    address = "h"\n  }\n}\n`;
     await engine.apply(text("1"));
     await engine.apply(text("2"));
-    expect(engine.hosts.log).toEqual(["forget h:run", "write h:/a2", "run h:run", "remove h:/a1"]);
+    expect(engine.hosts.log).toEqual(["write h:/a2", "forget h:run", "run h:run", "remove h:/a1"]);
   });
 });
 

@@ -33,10 +33,10 @@ export const formatEntryName = (parts: LoginSecretsMapKeyParts): string => entry
 
 /**
  * Returns the last segment of a `circuit_logins` key: `NAME` for a step, or `handler.NAME` for a handler. The prefix is
- * needed because a step and a handler can have the same name.
+ * needed because a step and a handler can have the same name. A maintenance action has the form `BLOCK.ACTION`.
  */
 export const entryMember = (role: "step" | "handler", name: string): string =>
-  role === "step" ? name : `handler.${name}`;
+  role === "step" ? name.replace("/", ".") : `handler.${name}`;
 
 /**
  * Extracts the step or handler name from the last segment of a `circuit_logins` key, so `handler.reload` becomes

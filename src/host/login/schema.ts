@@ -325,6 +325,11 @@ export const providerBlock: BlockSchema = {
       description:
         'The names of the circuits that set `on_host_removed = "forget"`. Conn3x generates this list when it compiles circuits.',
     }),
+    maintenance_actions: ofType(listOf(stringType), {
+      optional: true,
+      description:
+        "The names of the `before` actions that the configuration declares. Conn3x generates this list when it compiles circuits, so that removing an action from the configuration does not run it.",
+    }),
     circuit_logins: ofType(mapOf(mapOf(stringType)), {
       optional: true,
       sensitive: true,

@@ -1,6 +1,7 @@
 /** @module Provides `defineAction`, which defines the resource types for handlers, such as a service restart. */
 
 import type { PlainObject } from "../../values/plain-data.ts";
+import { stringMap } from "../../values/schema/schema.ts";
 import { commonMembers, definedMembers, HookArgumentsBuilder } from "./common-resource-type-fields.ts";
 import type { ActionKind, HostCheck, ServiceRestart, ServiceStart } from "./kind.ts";
 import type { IsSetAccessor } from "./object-request.ts";
@@ -69,6 +70,18 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
   readonly display?: DisplayHooks<NoInfer<S>>;
 }
 
+/** The setting that turns the resource of a handler into an action of a `maintenance` block (rule C16). */
+const maintenanceSetting = stringMap({
+  optional: true,
+  hostEffect: false,
+  description:
+    "The `phase` (`before` or `after`), `name` and `host` of an action in a `maintenance` block. A `before` action runs when its instance is destroyed instead of when it is created.",
+  check: ({ phase = "after", ...others }) => {
+    if (Object.values<unknown>(others).includes(null)) return "must not contain null values";
+    return phase === "before" || phase === "after" ? undefined : 'must have the phase "before" or "after"';
+  },
+});
+
 /** Defines a handler type, such as a service restart. Its resource type is named `conn3x_NAME_action`. */
 export function defineAction<S extends SettingDeclarations>(definition: ActionDefinition<S>): ActionKind {
   const { name, description, settings, id, plan, run, runInParts, restarts } = definition;
@@ -78,7 +91,7 @@ export function defineAction<S extends SettingDeclarations>(definition: ActionDe
   return definedMembers<ActionKind>({
     role: "action",
     type: `conn3x_${name}_action`,
-    schema: buildHostResourceSchema(description, settings),
+    schema: buildHostResourceSchema(description, { ...settings, maintenance: maintenanceSetting }),
     ...commonMembers(definition, requests),
     id: { from: id.from, of: (object) => id.format({ settings: typed(object) }) },
     planCheck: check && ((object) => check(requests.config(object))),

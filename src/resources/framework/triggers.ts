@@ -41,13 +41,16 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
   if (diff.creating || !diff.hasChange("triggers")) return;
   const [before, after] = [diff.prior("triggers"), diff.get("triggers")];
   if (areTriggersEquivalent(before, after)) return;
-  if (diff.config("when") !== false) diff.forceReplace("triggers");
+  // A skipped maintenance action is replaced too, because its new revision triggers the next action.
+  if (diff.config("when") !== false || isMaintenanceAction(diff)) diff.forceReplace("triggers");
   else if (
     needsFinalRun({ triggers: before, skipped: diff.prior("skipped") }, { triggers: after, when: false })
   ) {
     diff.setNewComputed("revision");
   }
 }
+
+const isMaintenanceAction = (diff: ResourceDiff): boolean => diff.config("maintenance") !== null;
 
 /** Checks whether a handler must run one final time because the last step that notified it has been removed. */
 export const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>

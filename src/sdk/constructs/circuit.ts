@@ -2,6 +2,7 @@
  * @module Defines the `Circuit` construct, which is similar to an Ansible play, and the `host` and `each` objects that
  * its steps can refer to.
  */
+
 import type { Construct } from "constructs";
 import { type CommonCircuitBlockOptions, ConfigBlockConstruct, type Dependency } from "./block-construct.ts";
 import { recordCallSite } from "./call-site.ts";
@@ -9,6 +10,7 @@ import { expr, reference } from "./expression.ts";
 import type { Input, Inputs, Reference } from "./input-types.ts";
 import type { Definition } from "./kind.ts";
 import type { Facts, Ssh } from "./kinds.generated.ts";
+import { Maintenance, type MaintenanceOptions } from "./maintenance.ts";
 import {
   Handler,
   type HandlerOptions,
@@ -127,6 +129,11 @@ export class Circuit extends ConfigBlockConstruct {
     options: ModuleOptions<Source>,
   ): Module<Outputs, Source> {
     return recordCallSite(new Module(this, id, options), this.module);
+  }
+
+  /** Adds a block whose actions take each host out of service while it changes, and returns it. */
+  maintenance(id: string, options?: MaintenanceOptions): Maintenance {
+    return recordCallSite(new Maintenance(this, id, options), this.maintenance);
   }
 
   toBody(): object {

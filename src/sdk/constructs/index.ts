@@ -19,6 +19,7 @@ export {
   Step,
   type StepOptions,
 } from "./step-handler-module.ts";
+export { Maintenance, type MaintenanceActionOptions, type MaintenanceOptions } from "./maintenance.ts";
 export { Block, type BlockProps, Output, type OutputProps, Variable, type VariableProps } from "./blocks.ts";
 export type { ReadyMadeCircuits } from "./circuits.generated.ts";
 export type { Dependency } from "./block-construct.ts";

@@ -107,6 +107,23 @@ interface ModuleCallOptions<Source extends string> extends StepAndModuleOptions 
   circuit?: string;
 }
 
+/**
+ * Returns the circuit in which a new construct is created.
+ *
+ * @param type the block type of the new construct, for the error message
+ * @throws SynthesisError if `scope` is not inside a circuit
+ */
+export function findCircuit(scope: Construct, type: string, id: string): IConstruct {
+  const circuit = scope.node.scopes.findLast(
+    (one) => one instanceof ConfigBlockConstruct && ["circuit", "procedure"].includes(one.blockType),
+  );
+  if (circuit !== undefined) return circuit;
+  throw new SynthesisError(
+    scope,
+    `The ${type} "${id}" must be created inside a Circuit, either directly or in a nested construct.`,
+  );
+}
+
 abstract class StepHandlerOrModuleConstruct<
   Options extends CommonCircuitBlockOptions,
 > extends ConfigBlockConstruct {
@@ -115,15 +132,7 @@ abstract class StepHandlerOrModuleConstruct<
   readonly options: Omit<Options, "name">;
 
   protected constructor(scope: Construct, id: string, type: string, { name, ...options }: Options) {
-    const circuit = scope.node.scopes.findLast(
-      (one) => one instanceof ConfigBlockConstruct && ["circuit", "procedure"].includes(one.blockType),
-    );
-    if (circuit === undefined)
-      throw new SynthesisError(
-        scope,
-        `The ${type} "${id}" must be created inside a Circuit, either directly or in a nested construct.`,
-      );
-    super(scope, id, type, name, circuit);
+    super(scope, id, type, name, findCircuit(scope, type, id));
     this.options = options;
   }
 

@@ -39,12 +39,14 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
 }
 
 /**
- * Converts a `circuit` block to JSON. The body is written as an array to preserve the order of its steps and module
- * calls (HCL JSON Syntax Specification, "Structural Elements").
+ * Converts a `circuit` or `maintenance` block to JSON. The body is written as an array to preserve the order of its
+ * members (HCL JSON Syntax Specification, "Structural Elements").
  */
 function circuitJson(circuit: ConfigBlockConstruct): Json<number> {
   const members = ConfigBlockConstruct.ownedBy(circuit).map((member) => ({
-    [member.blockType]: { [member.name]: elementJson(member) },
+    [member.blockType]: {
+      [member.name]: member.blockType === "maintenance" ? circuitJson(member) : elementJson(member),
+    },
   }));
   return [[elementJson(circuit), ...members]];
 }

@@ -1,13 +1,10 @@
 import type { KindContract } from "../kind-contract.ts";
-import { runsOnce } from "../shared-cases.ts";
+import { invalidMaintenance, runsOnce } from "../shared-cases.ts";
 
 export const contract: KindContract = {
   type: "conn3x_service_action",
   valid: { name: "nginx", action: "reload" },
-  invalid: [
-    [{ name: "a b" }, "name"],
-    [{ action: "stop" }, "action"],
-  ],
+  invalid: [invalidMaintenance, [{ name: "a b" }, "name"], [{ action: "stop" }, "action"]],
   life: [
     {
       settings: () => ({ name: "web", action: "restart", triggers: ["a"] }),

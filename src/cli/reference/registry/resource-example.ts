@@ -1,8 +1,10 @@
 /** @module Converts the example of a kind, which consists of steps and handlers, to handwritten resources. */
+
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
 import { formatText } from "../../../lang/hcl/format/format.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import type { Block } from "../../../lang/hcl/syntax-tree.ts";
+import { maintenanceRecordType } from "../../../resources/index.ts";
 
 const hostName = "web1";
 const sshBlock = `ssh {\naddress = "${hostName}.example.com"\n}`;
@@ -40,16 +42,28 @@ export function convertToResources(example: string): string {
 }
 
 function readResource({ type, labels, body }: Block): ExampleResource {
+  const name = labels[0]!.value;
+  if (type === "maintenance") {
+    const actions = body.items.flatMap((item) =>
+      item.kind === "block" && item.type === "after" ? `${name}/${item.labels[0]!.value}` : [],
+    );
+    return {
+      type: maintenanceRecordType,
+      name,
+      settings: `actions = ${JSON.stringify(actions)}`,
+      notify: "",
+    };
+  }
   const kind = body.items.find((item) => item.kind === "block")!;
-  const readArgument = (name: string): string => {
-    const found = body.items.find((item) => item.kind === "attribute" && item.name === name);
+  const readArgument = (argument: string): string => {
+    const found = body.items.find((item) => item.kind === "attribute" && item.name === argument);
     return found === undefined ? "" : getSource(found);
   };
   // The settings move up by one level. The formatter does not indent heredocs, so the indentation is removed here.
   const settings = kind.body.items.map((item) => getSource(item).replace(/^ {2}/gm, "")).join("\n");
   return {
     type: `conn3x_${kind.type}${type === "handler" ? "_action" : ""}`,
-    name: labels[0]!.value,
+    name,
     settings: [readArgument("for_each"), settings].filter((part) => part !== "").join("\n\n"),
     notify: readArgument("notify"),
   };

@@ -2,12 +2,13 @@
  * @module Renders a table with the apply result for each host. It is shown if the hosts were updated in batches, or if
  * the apply did not finish on every host.
  */
+
+import { formatNameList } from "../../../diagnostics/name-list.ts";
 import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan } from "../../../engine/index.ts";
 import type { AppliedChangeResult } from "../../../engine/json/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { compareText } from "../../../values/set-order.ts";
-import { formatNameList } from "../change-description.ts";
 import { formatCompletedCounts } from "./summary-counts.ts";
 
 export interface HostApplyResults {

@@ -3,14 +3,16 @@
  */
 
 import { describeDataLoss } from "../../../core/index.ts";
+import { formatNameList } from "../../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { ChangeEffect } from "../../../engine/json/index.ts";
+import { getMaintenancePhase, runsBeforeAction } from "../../../engine/json/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import type { Reason } from "../../../revision/plan-decision.ts";
 import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
-import { describeReason, formatNameList, keepReasonTexts, whenFalseReason } from "../change-description.ts";
+import { describeReason, keepReasonTexts, whenFalseReason } from "../change-description.ts";
 import { instanceFromAddress } from "../parse-resource-address.ts";
 import { findRevertedDifferences } from "./drift-descriptions.ts";
 import { describeProcedureAction } from "./procedure-action-text.ts";
@@ -72,7 +74,7 @@ function formerName({ member, role, host }: PlannedChange, movedFrom: string): s
 }
 
 function describeAction(change: PlannedChange, effect: ChangeEffect, context: PlanRowContext): string {
-  const { decision, role, condition } = change;
+  const { decision, condition } = change;
   const { be, exists, run } = verbs[context.tense];
   if (condition !== undefined && effect !== "left_out") {
     const action = effect === "runs" ? run : `${be} ${effect === "new" ? "created" : "updated"}`;
@@ -106,13 +108,13 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
         return `${be} forgotten without connecting to the host (${kept})`;
       return isDelete
         ? withReason(`${be} removed from the state`, why)
-        : withReason(`${be} skipped`, describeSkipReason(role));
+        : withReason(`${be} skipped`, describeSkipReason(change));
     case "recorded":
       if (decision.isIdle && decision.needsNoOperation)
         return `${why && `${why}; `}the host ${context.tense === "past" ? "was" : "is"} already up to date, so only the state ${be} updated`;
       return `${why && `${why}; `}only the state ${be} updated`;
     case "left_out":
-      return withReason(`${be} skipped`, describeSkipReason(role));
+      return withReason(`${be} skipped`, describeSkipReason(change));
     case "runs":
       return describeRun(change, why, context);
     case "none":
@@ -120,12 +122,17 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
   }
 }
 
-const describeSkipReason = (role: PlannedChange["role"]): string =>
-  role === "handler" ? "no step notifies it" : whenFalseReason;
+const describeSkipReason = (change: PlannedChange): string =>
+  change.role === "handler" && getMaintenancePhase(change) === undefined
+    ? "no step notifies it"
+    : whenFalseReason;
 
 function describeRun(change: PlannedChange, why: string, { removed, tense }: PlanRowContext): string {
   const { decision, role } = change;
   const { run } = verbs[tense];
+  if (runsBeforeAction(change)) return withReason(`${run} first`, why);
+  if (getMaintenancePhase(change) === "after" && decision.reasons.some(({ kind }) => kind === "triggers"))
+    return `${run} to end the maintenance`;
   if (decision.runs && decision.action === "update")
     return withReason(
       run,

@@ -4,7 +4,7 @@
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
-import { classifyEffect } from "../../../engine/json/index.ts";
+import { classifyEffect, getMaintenancePhase, runsBeforeAction } from "../../../engine/json/index.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
@@ -123,7 +123,7 @@ export function groupIntoSections(
   expand: boolean,
 ): readonly CircuitPlanSection[] {
   return [...groupBy(all, getSectionTitle)].flatMap(([circuit, changes]) => {
-    const described = changes.map((change) => ({ change, ...describe(change, expand) }));
+    const described = inExecutionOrder(changes).map((change) => ({ change, ...describe(change, expand) }));
     const rows = groupIntoRows(
       described.filter(({ state }) => !statesWithoutRow.has(state)),
       createRowNamer(changes),
@@ -133,6 +133,24 @@ export function groupIntoSections(
       ? []
       : [{ circuit, hosts: collectHosts(changes), tally: formatHostTally(described, verb), rows }];
   });
+}
+
+/** Moves the `before` actions that run to the front. The plan lists them last, in the order in which they are created. */
+function inExecutionOrder(changes: readonly PlannedChange[]): readonly PlannedChange[] {
+  const first = changes.filter(runsBeforeAction);
+  if (first.length === 0) return changes;
+  // Deletions are already listed in the order in which they run.
+  const replaced = groupBy(
+    first.filter(({ decision }) => decision.action === "replace"),
+    ({ member }) => member,
+  );
+  return [
+    ...new Set([
+      ...first.filter(({ decision }) => decision.action === "delete"),
+      ...[...replaced.values()].reverse().flat(),
+      ...changes,
+    ]),
+  ];
 }
 
 type ChangeWithDescription = InstanceDisplayDetails & { readonly change: PlannedChange };
@@ -163,14 +181,26 @@ function groupIntoRows(
     subject: objectTitle(change),
     why,
   });
+  // A maintenance action nearly always names its host, which would give each host a row of its own.
+  const key = (one: ChangeWithDescription) =>
+    getMaintenancePhase(one.change) === undefined ? head(one) : { ...head(one), subject: "" };
   const rows = groupBy(described, (one) =>
-    JSON.stringify([expand ? one.change.address : one.change.type, head(one)]),
+    JSON.stringify([expand ? one.change.address : one.change.type, key(one)]),
   );
   return [...rows.values()].map((row) => ({
     ...head(row[0]!),
+    subject: summarizeTitles(extractChanges(row)),
     changes: extractChanges(row),
     variants: groupIntoVariants(row),
   }));
+}
+
+/** Returns the title of a row's first change, followed by `(and similar)` if another change has a different title. */
+function summarizeTitles(changes: readonly PlannedChange[]): string {
+  const title = objectTitle(changes[0]!);
+  const varies =
+    getMaintenancePhase(changes[0]!) !== undefined && changes.some((change) => objectTitle(change) !== title);
+  return varies ? `${title} (and similar)` : title;
 }
 
 function groupIntoVariants(described: readonly ChangeWithDescription[]): readonly RowDiffVariant[] {

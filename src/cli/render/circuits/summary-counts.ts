@@ -4,10 +4,11 @@
  */
 
 import type { Colors } from "picocolors/types";
+import { formatNameList } from "../../../diagnostics/name-list.ts";
 import { wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
 import type { AppliedChangeResult } from "../../../engine/json/index.ts";
-import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
+import { type ChangeEffect, classifyEffect, getMaintenancePhase } from "../../../engine/json/index.ts";
 import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { plannedLabel, stateAppearances } from "./status-labels.ts";
 import { describeCoverage } from "./targeting-and-rollout-lines.ts";
@@ -125,13 +126,15 @@ function formatSummary(
 
 /** Counts commands and handlers: `1 command and 3 handlers to run`. */
 function formatRunCounts(running: readonly PlannedChange[], wording: SummaryWording): string {
-  const handlers = running.filter(({ role }) => role === "handler").length;
-  const commands = running.length - handlers;
+  const actions = running.filter((change) => getMaintenancePhase(change) !== undefined).length;
+  const handlers = running.filter(({ role }) => role === "handler").length - actions;
+  const commands = running.length - handlers - actions;
   const words = [
     formatNonZeroCount(commands, commands === 1 ? "command" : "commands"),
     formatNonZeroCount(handlers, handlers === 1 ? "handler" : "handlers"),
+    formatNonZeroCount(actions, actions === 1 ? "maintenance action" : "maintenance actions"),
   ];
-  return running.length === 0 ? "" : `${joinNonEmpty(words, " and ")} ${wording.run}`;
+  return running.length === 0 ? "" : `${formatNameList(words.filter((word) => word !== ""))} ${wording.run}`;
 }
 
 const formatNonZeroCount = (count: number, words: string): string => (count === 0 ? "" : `${count} ${words}`);

@@ -2,9 +2,10 @@
  * @module Renders the lines of a plan that describe the run as a whole: the selected steps and hosts, and the rollout
  * order.
  */
+
+import { formatNameList } from "../../../diagnostics/name-list.ts";
 import { sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, SelectedStepAndHostCounts } from "../../../engine/index.ts";
-import { formatNameList } from "../change-description.ts";
 import { formatHostCount } from "../unrefreshed-hosts.ts";
 
 /**

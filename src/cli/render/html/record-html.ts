@@ -1,7 +1,8 @@
 /** @module Renders a recorded run as a self-contained HTML page, which has the style of a plan and no script. */
+
+import { formatNameList } from "../../../diagnostics/name-list.ts";
 import type { ChangeGroup, RunRecord } from "../../../engine/history/index.ts";
 import { explainChange, listRunDetails } from "../../history/record-text.ts";
-import { formatNameList } from "../change-description.ts";
 import historyStyle from "./page/history.css?raw" with { type: "text" };
 import pageStyle from "./page/page.css?raw" with { type: "text" };
 import { escapeHtml, toCspHash } from "./report-html.ts";

@@ -137,7 +137,9 @@ function journalStart(context: ApplyContext, instance: PlannedInstance, plan: Ap
   const { resource, key, decision } = instance;
   const wasOpen = store.begun.has(resource, key) || store.begun.isUpdating(resource, key);
   (decision.action === "update" ? journalUpdate : journalCreate)(context, instance, plan);
+  context.invalidation.begin(instance);
   return () => {
+    context.invalidation.withdraw(instance);
     if (!wasOpen) store.settle(resource, key);
   };
 }

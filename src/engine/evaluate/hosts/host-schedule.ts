@@ -50,6 +50,10 @@ export interface RolloutHostLists {
   readonly planned: readonly string[];
   /** The hosts that have planned changes. */
   readonly changing: readonly string[];
+  /** The changing hosts that leave the circuit and are drained. They form a batch of their own, which comes first. */
+  readonly leaving?: readonly string[];
+  /** The changing hosts that are already in maintenance. They precede the hosts in `rollout.first`. */
+  readonly resuming?: readonly string[];
   readonly inventory: Inventory;
 }
 
@@ -92,7 +96,15 @@ export function evaluateHostSchedule(
   if (inventory.hosts.length + inventory.incomplete.length > 0)
     problems.reportAll(checkFirstPatterns(circuit, first, all, inventory));
   const sizes = rollout === undefined ? [] : reader.sizes(rollout.batch);
-  const batchOf = assignBatches(sortInRolloutOrder(hosts.changing, first, inventory), sizes);
+  const leaving = new Set(rollout === undefined ? [] : hosts.leaving);
+  const staying = hosts.changing.filter((host) => !leaving.has(host));
+  const batchOf = assignBatches(
+    [
+      ...[...leaving].sort(compareText),
+      ...new Set([...(hosts.resuming ?? []), ...sortInRolloutOrder(staying, first, inventory)]),
+    ],
+    leaving.size === 0 ? sizes : [leaving.size, ...sizes],
+  );
   return {
     ...common,
     batchOf,

@@ -8,6 +8,7 @@ import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Event, EventSink } from "../../event.ts";
+import { getMaintenanceRunsField } from "../../maintenance/actions.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { isConn3xType } from "./instance-identities.ts";
@@ -62,6 +63,8 @@ function resolveRunsField(
     return isApplied && log.wasIdle(change.type, unmarkDeep(change.after).value) ? false : undefined;
   }
   if (event.action === "update") return change.decision.runs;
+  const runs = getMaintenanceRunsField(change, event.action);
+  if (runs !== undefined) return runs;
   const isSkipped = getPath(change.after, at("skipped"))?.data === true;
   return event.action === "create" && isSkipped && !change.decision.runs ? false : undefined;
 }

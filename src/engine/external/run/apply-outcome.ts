@@ -66,7 +66,16 @@ export function computeApplyOutcome(
     streamed.status === 0
       ? []
       : activeChanges.filter((change) => !isCompleted(change) && !failed.has(change.address));
+  const unrecordedHandlers = activeChanges
+    .filter(
+      ({ role, decision: { action }, address }) =>
+        role === "handler" &&
+        (action === "create" || (action === "replace" && done.has(`delete ${address}`))),
+    )
+    .filter((change) => !isCompleted(change))
+    .map(({ address }) => address);
   return {
+    ...(unrecordedHandlers.length > 0 && { unrecordedHandlers }),
     created: count("create"),
     updated: count("update"),
     replaced: count("replace"),

@@ -8,6 +8,7 @@ import { withLateReads } from "../../apply/retry-failed-reads.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { withoutReads } from "../../event.ts";
+import { withMaintenanceOutcome } from "../../maintenance/maintenance-outcome.ts";
 import type { Plan } from "../../plan.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import { isTargeted, withEmptyTargets } from "../plan/targets.ts";
@@ -63,5 +64,9 @@ export async function applyRollout(
       return runEngineApply(session, path, options, annotateApplyEvents(stagePlan, log, sink));
     },
   });
-  return withLateReads(withPendingHandlers(outcome, plan, loaded), plan, log.retryRead);
+  return withLateReads(
+    withPendingHandlers(withMaintenanceOutcome(outcome, plan), plan, loaded),
+    plan,
+    log.retryRead,
+  );
 }

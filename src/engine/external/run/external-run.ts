@@ -9,6 +9,7 @@ import { isNull } from "../../../values/value.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
+import { checkMaintenance } from "../../maintenance-warnings.ts";
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
 import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
@@ -162,7 +163,14 @@ async function checkAndNarrowPlan(
   if (errors.length > 0) return { refusals: mergeErrorsAcrossHosts(errors) };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
   return {
-    plan: { ...plan, diagnostics: [...plan.diagnostics, ...runOnceWarnings(plan, loaded, options)] },
+    plan: {
+      ...plan,
+      diagnostics: [
+        ...plan.diagnostics,
+        ...runOnceWarnings(plan, loaded, options),
+        ...checkMaintenance(plan, loaded),
+      ],
+    },
     taken: { ...whole, changes: whole.changes.slice(0, fullPlan.changes.length) },
   };
 }

@@ -13,6 +13,7 @@ import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";
 import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
+import { withMaintenanceReasons } from "../../maintenance/hosts-in-maintenance.ts";
 import { checkSkippedReplacements, withRequestedRun } from "../../plan/requested-handlers.ts";
 import type { Plan, SelectedStepAndHostCounts } from "../../plan.ts";
 import type { RunFilterOptions } from "../../select/selection-options.ts";
@@ -227,7 +228,7 @@ export function convertEnginePlan(
     ...plan,
     ...(metadata.isPartial ? { isPartial: true } : {}),
     ...(metadata.coverage === undefined ? {} : { coverage: metadata.coverage }),
-    changes: markKeptObjects(markUnreadInstances(changes, metadata, log), log),
+    changes: withMaintenanceReasons(markKeptObjects(markUnreadInstances(changes, metadata, log), log)),
     diagnostics: [...metadata.diagnostics, ...plan.diagnostics, ...checkSkippedReplacements(changes)],
   };
 }

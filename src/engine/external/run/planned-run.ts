@@ -2,11 +2,13 @@
  * @module Creates {@link RunAwaitingApply} objects for two cases: a plan that is applied with a single `apply` command, and
  * a failed plan that cannot be applied.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withPendingHandlers } from "../../apply/pending-handlers.ts";
 import { withLateReads } from "../../apply/retry-failed-reads.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { Event } from "../../event.ts";
+import { withMaintenanceOutcome } from "../../maintenance/maintenance-outcome.ts";
 import type { Plan } from "../../plan.ts";
 import type { RunAwaitingApply } from "../../run.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
@@ -38,7 +40,11 @@ export function createSinglePassRun(
       session.attached.checkConflictsDuringApply();
       session.attached.log.nameSteps(plan.changes);
       const streamed = await runEngineApply(session, file, options, events);
-      const outcome = withPendingHandlers(computeApplyOutcome(plan, received, streamed), plan, loaded);
+      const outcome = withPendingHandlers(
+        withMaintenanceOutcome(computeApplyOutcome(plan, received, streamed), plan),
+        plan,
+        loaded,
+      );
       return withLateReads(outcome, plan, session.attached.log.retryRead);
     },
     close: () => session.close().then(() => []),

@@ -20,8 +20,10 @@ import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/host-
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
+import { findPriorityHosts } from "../../maintenance/rollout-priority.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
+import { getChangeResource } from "../../step-address.ts";
 import { getResourceAddress } from "../plan/instance-identities.ts";
 
 /** One stage of a rolling update, usually a batch of hosts. Each stage is applied with a separate `apply` command. */
@@ -64,6 +66,8 @@ export function splitIntoStages(
 > {
   const problems = new DiagnosticCollector();
   if (plan.mode !== "normal") return { stages: [], problems: [] };
+  const runsOnce = (change: PlannedChange): boolean =>
+    source.configured.resources.get(getChangeResource(change))?.resource.origin?.runOnce === true;
   const batchedCircuits = [...source.configured.circuits.values()].flatMap(({ circuit, module }) => {
     if (circuit.rollout === undefined) return [];
     const scope = source.scope((problem) => problems.report(problem), module);
@@ -78,7 +82,12 @@ export function splitIntoStages(
     const changing = hosts(circuitChanges.filter(isChanging));
     const fleet = evaluateHostSchedule(
       circuit,
-      { planned: hosts(circuitChanges), changing, inventory: source.inventory },
+      {
+        planned: hosts(circuitChanges),
+        changing,
+        ...findPriorityHosts(circuitChanges, runsOnce),
+        inventory: source.inventory,
+      },
       scope,
       problems,
     );
@@ -163,6 +172,8 @@ export interface RolloutProgress {
   readonly failedHosts: ReadonlyMap<string | undefined, ReadonlySet<string | undefined>>;
   /** Maps the name of each `circuit` block that was stopped early to a message that explains why. */
   readonly stopped: ReadonlyMap<string | undefined, string>;
+  /** The failed `before` actions of removed hosts. A retry needs the circuits that they depend on to be unchanged. */
+  readonly failedDrains?: readonly PlannedChange[];
 }
 
 /**
@@ -172,13 +183,17 @@ export interface RolloutProgress {
 export function findSkipReason(
   { circuit, batch, maxFailures, after }: RolloutStage,
   change: PlannedChange,
-  { failedHosts, stopped }: RolloutProgress,
+  { failedHosts, stopped, failedDrains = [] }: RolloutProgress,
 ): string | undefined {
   const earlier = circuit === undefined ? undefined : stopped.get(circuit);
   if (earlier !== undefined) return earlier;
   const failed = circuit === undefined ? 0 : (failedHosts.get(circuit)?.size ?? 0);
   if (failed > maxFailures)
     return `the rollout stopped before batch ${batch + 1} because ${failed === 1 ? "1 host" : `${failed} hosts`} failed`;
+  const drain = failedDrains.find(
+    (one) => change.circuit !== undefined && after(one.circuit).has(change.circuit),
+  );
+  if (drain !== undefined) return `${drain.address} failed`;
   const before = [...after(change.circuit)].find((other) => failedHosts.has(other) || stopped.has(other));
   return before === undefined ? undefined : `the preceding circuit ${before} did not complete on every host`;
 }

@@ -2,9 +2,11 @@
  * @module Applies a plan one batch of hosts at a time, running OpenTofu's or Terraform's `plan` and `apply` for each
  * batch.
  */
+
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import { type Event, type EventSink, now } from "../../event.ts";
+import { drainsRemovedHost } from "../../maintenance/actions.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../plan/instance-identities.ts";
 import { toTargetAddresses } from "../plan/targets.ts";
@@ -52,11 +54,13 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
   const failedHosts = new Map<string | undefined, Set<string | undefined>>();
   const stopped = new Map<string | undefined, string>();
   const settled = new Set<string>();
+  const drains = plan.changes.filter(drainsRemovedHost);
   const results: StreamedCommandResult[] = [];
   for (const stage of stages) {
     const ready: PlannedChange[] = [];
+    const failedDrains = drains.filter(({ address }) => failed.has(address));
     for (const change of stage.changes) {
-      const skipReason = findSkipReason(stage, change, { failedHosts, stopped });
+      const skipReason = findSkipReason(stage, change, { failedHosts, stopped, failedDrains });
       if (skipReason === undefined) ready.push(change);
       else if (isChanging(change)) emitSkippedEvent(change, skipReason, events);
       if (skipReason !== undefined) stopped.set(change.circuit, skipReason);

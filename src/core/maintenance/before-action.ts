@@ -1,0 +1,77 @@
+/**
+ * @module Decides whether deleting the instance of a `before` action runs the action (rule C16).
+ *
+ * The instance is deleted in three cases. A watched change replaces it, and removing the host destroys it. Both must run
+ * the action. Removing the action from the configuration also destroys it, but must not drain a host that no `after`
+ * action would return to service. The plugin protocol does not distinguish the last two cases, so the compiler lists
+ * the declared actions in the provider's `maintenance_actions` setting.
+ */
+
+import { appendDetail, type Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { getMaintenanceField, getMaintenancePhase } from "../../revision/maintenance-action.ts";
+import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isPlainObject, type PlainObject } from "../../values/plain-data.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import type { PlanRequest } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import { decodePrivateField, encodePrivateField } from "../stored/private-data.ts";
+
+/** The purpose of a `before` action's run: a watched `change`, or the `removal` of the host from the configuration. */
+export type MaintenanceCause = "change" | "removal";
+
+export const isBeforeAction = (object: Value): boolean => getMaintenancePhase(object) === "before";
+
+/**
+ * Returns the private data to store with an action. The compiler cannot list the actions of downloaded modules and
+ * hand-written resources, so these are marked, and run on every deletion.
+ */
+export const encodeActionPrivate = (context: ProviderContext, object: Value): Uint8Array =>
+  isBeforeAction(object) && !isListed(context, object)
+    ? encodePrivateField({ unlisted: true })
+    : new Uint8Array();
+
+const isListed = ({ configured }: ProviderContext, object: Value): boolean =>
+  configured.now.maintenanceActions.has(getMaintenanceField(object, "name") ?? "");
+
+/** Returns the reason why deleting or replacing the instance of a `before` action does not run it, if there is one. */
+export function findReasonNotToRun(
+  context: ProviderContext,
+  { prior, config, priorPrivate }: Pick<PlanRequest, "prior" | "config" | "priorPrivate">,
+): KeepOnHostReason | undefined {
+  const { abandoned, unlisted } = decodePrivateField(priorPrivate) ?? {};
+  if (abandoned === "host_gone" || abandoned === "host_replaced") return abandoned;
+  return isNull(config) && unlisted !== true && !isListed(context, prior) ? "no_object" : undefined;
+}
+
+/** Returns the private data that passes the planned deletion of a `before` action to the apply. */
+export function planBeforeActionDeletion(context: ProviderContext, request: PlanRequest): Uint8Array {
+  const deletion = findReasonNotToRun(context, request) === undefined ? "removal" : "silent";
+  return encodePrivateField({ ...decodePrivateField(request.priorPrivate), deletion });
+}
+
+/** Returns the cause for which the deletion of an action's instance runs the action, or undefined if it does not. */
+export function getDeletionCause(prior: Value, plannedPrivate: Uint8Array): MaintenanceCause | undefined {
+  if (!isBeforeAction(prior) || wasSkipped(getFields(prior))) return undefined;
+  const { deletion, abandoned } = decodePrivateField(plannedPrivate) ?? {};
+  if (deletion === "silent" || abandoned !== undefined) return undefined;
+  return deletion === "removal" ? "removal" : "change";
+}
+
+/** Passes the cause to a command in `CONN3X_MAINTENANCE`. Actions without an `environment` setting are unchanged. */
+export function withCauseVariable(settings: PlainObject, cause: MaintenanceCause): PlainObject {
+  const { environment } = settings;
+  if (environment === undefined) return settings;
+  return {
+    ...settings,
+    environment: { CONN3X_MAINTENANCE: cause, ...(isPlainObject(environment) && environment) },
+  };
+}
+
+/** Adds the ways past a failed `before` action to its error. Editing the action does not help on its own. */
+export const withBeforeActionAdvice = (error: Diagnostic, prior: Value): Diagnostic =>
+  appendDetail(
+    error,
+    `A "before" action uses the settings of its last apply, and the next apply tries it again. If those settings no longer work, do the action's work manually, run "conn3x state rm ${getMaintenanceField(prior, "name") ?? "ADDRESS"} -limit ${getMaintenanceField(prior, "host") ?? "HOST"}" to skip the action once, and apply again.`,
+  );

@@ -1,0 +1,107 @@
+/**
+ * @module Makes a handler pending just before the first step that notifies it starts (rule C17).
+ *
+ * A handler that is missing from the state runs in the next apply. Removing it at the start of the run would restart a
+ * service after a failure that changed nothing, and removing it after the step would lose it if the run is killed.
+ */
+
+import { hasLaterEdits } from "../../core/index.ts";
+import { splitResourceAddress } from "../../values/address.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { isUnknown } from "../../values/value.ts";
+import { findReferencedInstances, indexByResource } from "../plan/change-reasons.ts";
+import { getRevision, getSeenRevisions, isQuiet } from "../plan/idle-revisions.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
+import type { PlanningResult } from "../plan/planning-result.ts";
+import type { StateInstance } from "../state/state.ts";
+import type { StateStore } from "../state/store.ts";
+import { isDeletedLate } from "./apply-task.ts";
+
+/** A handler's instance that has been removed from the state, and the number of started steps that notify it. */
+interface InvalidatedHandler {
+  readonly stored: StateInstance;
+  starts: number;
+}
+
+export class HandlerInvalidation {
+  readonly #store: StateStore;
+  readonly #handlersByStep: ReadonlyMap<PlannedInstance, readonly PlannedInstance[]>;
+  readonly #invalidated = new Map<PlannedInstance, InvalidatedHandler>();
+
+  constructor(decided: Pick<PlanningResult, "deletes" | "others">, store: StateStore) {
+    this.#store = store;
+    this.#handlersByStep = findNotifiedHandlers(decided);
+  }
+
+  /**
+   * Removes the handlers that a step notifies from the state.
+   *
+   * @returns whether the step notifies a handler. If so, the state must be durable before the step changes its host.
+   */
+  begin(step: PlannedInstance): boolean {
+    const handlers = this.#handlersByStep.get(step) ?? [];
+    for (const handler of handlers) {
+      const known = this.#invalidated.get(handler);
+      const stored = known?.stored ?? this.#store.state.get(handler.resource, handler.key);
+      if (stored === undefined) continue;
+      if (known === undefined) this.#store.remove(handler.resource, handler.key);
+      this.#invalidated.set(handler, { stored, starts: (known?.starts ?? 0) + 1 });
+    }
+    return handlers.length > 0;
+  }
+
+  /** Undoes {@link begin} for a step that never started, because an earlier step of its step batch failed. */
+  withdraw(step: PlannedInstance): void {
+    for (const handler of this.#handlersByStep.get(step) ?? []) {
+      const known = this.#invalidated.get(handler);
+      if (known === undefined || --known.starts > 0) continue;
+      const { module, type, name } = splitResourceAddress(handler.resource);
+      this.#store.put(type, name, known.stored, module);
+      this.#invalidated.delete(handler);
+    }
+  }
+}
+
+/** Maps each step that may change its host to the replaced handlers that it notifies. */
+function findNotifiedHandlers({
+  deletes,
+  others,
+}: Pick<PlanningResult, "deletes" | "others">): ReadonlyMap<PlannedInstance, readonly PlannedInstance[]> {
+  const found = new Map<PlannedInstance, PlannedInstance[]>();
+  const handlers = others.filter(isDeletedLate);
+  if (handlers.length === 0) return found;
+  const steps = [...deletes, ...others].filter(mayChangeHost);
+  const byResource = indexByResource(steps);
+  // A step that is no longer in the configuration appears only in the stored triggers of its handlers.
+  const byOldRevision = new Map(
+    steps.map(
+      (step) =>
+        [step.existing && getRevision(step.existing.object)?.data, step] as [unknown, PlannedInstance],
+    ),
+  );
+  // A step that delivers a file also makes the edits of later steps, which may be the ones that notify.
+  const delivering = groupBy(
+    steps.filter(({ planned, existing }) => hasLaterEdits(planned, existing?.object ?? planned)),
+    ({ subject }) => subject.host,
+  );
+  for (const handler of handlers) {
+    const notifying = new Set([
+      ...findReferencedInstances(handler, byResource).filter(({ resource }) =>
+        handler.loaded!.notifiers.includes(resource),
+      ),
+      ...[...getSeenRevisions(handler)].flatMap((revision) => byOldRevision.get(revision) ?? []),
+      ...(delivering.get(handler.subject.host) ?? []),
+    ]);
+    for (const step of notifying)
+      if (found.get(step)?.push(handler) === undefined) found.set(step, [handler]);
+  }
+  return found;
+}
+
+function mayChangeHost(step: PlannedInstance): boolean {
+  const { subject, decision, planned } = step;
+  if (subject.role === "handler" || decision.action === "none" || (decision.isIdle && isQuiet(step)))
+    return false;
+  const revision = getRevision(planned);
+  return revision === undefined || isUnknown(revision);
+}

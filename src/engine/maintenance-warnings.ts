@@ -1,0 +1,106 @@
+/** @module Warns about hosts that are in maintenance, and about changes that happen without a `before` action. */
+
+import { type Diagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
+import { formatNameList } from "../diagnostics/name-list.ts";
+import { getFields } from "../revision/proposed-new-state.ts";
+import { wasSkipped } from "../revision/skipped-instances.ts";
+import { groupBy } from "../values/group-by.ts";
+import { isNull, isUnknown } from "../values/value.ts";
+import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
+import { getPhase } from "./maintenance/actions.ts";
+import {
+  findPendingAfterActions,
+  type HostInMaintenance,
+  listHostsOfActions,
+} from "./maintenance/hosts-in-maintenance.ts";
+import { getRevision } from "./plan/idle-revisions.ts";
+import type { Plan, PlannedChange } from "./plan.ts";
+import { getChangeResource } from "./step-address.ts";
+
+/** Returns the warnings that a plan reports about its `maintenance` blocks. */
+export function checkMaintenance(
+  plan: Plan,
+  loaded: Pick<LoadedConfiguration, "resources">,
+): readonly Diagnostic[] {
+  if (plan.mode !== "normal") return [];
+  const pending = listHostsOfActions(findPendingAfterActions(plan.changes));
+  const inMaintenance = new Set(pending.map(toKey));
+  const isInService = (action: PlannedChange) =>
+    !listHostsOfActions([action]).some((one) => inMaintenance.has(toKey(one)));
+  const findUncovered = (actions: readonly PlannedChange[]) =>
+    listHostsOfActions(
+      selectTriggered(actions.filter(isActiveBeforeAction).filter(isInService), plan, loaded),
+    );
+  return [
+    ...describeHostsInMaintenance(pending, 'This plan runs the pending "after" actions.'),
+    ...warnPerBlock(
+      findUncovered(plan.changes.filter(({ before }) => isNull(before))),
+      "before-action-not-in-state",
+      "Hosts will change without being taken out of service",
+      (block, hosts) =>
+        `A "before" action of ${block} is not in the state for ${hosts}, so it will not run ahead of the changes in this plan. If the action is new, apply it first, and make the other changes in a second apply.`,
+    ),
+    ...warnPerBlock(
+      findUncovered(plan.leftOut ?? []),
+      "maintenance-not-selected",
+      "Hosts will change without being taken out of service",
+      (block, hosts) =>
+        `This run changes steps that ${block} watches on ${hosts}, but excludes its actions. Select the steps with -step, which includes the actions, or remove the option that excludes them.`,
+    ),
+  ];
+}
+
+/**
+ * Returns one warning for each `maintenance` block that has hosts in maintenance.
+ *
+ * @param advice a sentence with the next step
+ */
+export const describeHostsInMaintenance = (
+  hosts: readonly HostInMaintenance[],
+  advice: string,
+): readonly Diagnostic[] =>
+  warnPerBlock(
+    hosts,
+    "host-in-maintenance",
+    "Hosts are in maintenance",
+    (block, names) =>
+      `The "after" actions of ${block} have not succeeded on ${names}, which may be out of service. ${advice}`,
+  );
+
+const toKey = ({ circuit, block, host }: HostInMaintenance): string => `${circuit} ${block} ${host}`;
+
+const isActiveBeforeAction = (change: PlannedChange): boolean =>
+  getPhase(change) === "before" && !wasSkipped(getFields(change.after));
+
+/** Returns the actions for which the plan changes a watched object that already exists on their host. */
+function selectTriggered(
+  actions: readonly PlannedChange[],
+  { changes }: Plan,
+  { resources }: Pick<LoadedConfiguration, "resources">,
+): readonly PlannedChange[] {
+  if (actions.length === 0) return [];
+  const changed = new Set(
+    changes
+      .filter(({ before, after, decision }) => {
+        const revision = getRevision(after);
+        return !isNull(before) && !decision.isIdle && revision !== undefined && isUnknown(revision);
+      })
+      .map((change) => `${getChangeResource(change)} ${change.host}`),
+  );
+  return actions.filter((action) =>
+    resources
+      .get(getChangeResource(action))
+      ?.notifiers.some((watched) => changed.has(`${watched} ${action.host}`)),
+  );
+}
+
+const warnPerBlock = (
+  hosts: readonly HostInMaintenance[],
+  code: string,
+  summary: string,
+  describe: (block: string, hosts: string) => string,
+): readonly Diagnostic[] =>
+  [...groupBy(hosts, ({ circuit, block }) => `maintenance "${block}" in circuit "${circuit}"`)].map(
+    ([block, own]) =>
+      warningDiagnostic(code, summary, describe(block, formatNameList(own.map(({ host }) => host)))),
+  );

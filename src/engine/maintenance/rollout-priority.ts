@@ -1,0 +1,26 @@
+/** @module Finds the hosts that a `maintenance` block moves to the front of a rollout. */
+
+import { drainsRemovedHost } from "./actions.ts";
+import { type ChangeOnHost, findPendingAfterActions } from "./hosts-in-maintenance.ts";
+
+/**
+ * Returns the hosts that leave a circuit, and those that are already in maintenance. Finishing the latter first keeps
+ * a rollout from taking more hosts out of service than one batch.
+ *
+ * @param changes the planned changes of one circuit
+ * @param runsOnce checks whether a change belongs to a `run_once` step. Later steps on every host rely on such a step,
+ *   so its host must stay first.
+ */
+export function findPriorityHosts<C extends ChangeOnHost>(
+  changes: readonly C[],
+  runsOnce: (change: C) => boolean,
+): Readonly<Record<"leaving" | "resuming", readonly string[]>> {
+  const toHosts = (some: readonly ChangeOnHost[]) => some.flatMap(({ host }) => host ?? []);
+  const hasRunOnceChange = changes.some(
+    (change) => !["none", "delete"].includes(change.decision.action) && runsOnce(change),
+  );
+  return {
+    leaving: toHosts(changes.filter(drainsRemovedHost)),
+    resuming: hasRunOnceChange ? [] : toHosts(findPendingAfterActions(changes)),
+  };
+}

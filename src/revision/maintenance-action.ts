@@ -1,0 +1,18 @@
+/** @module Reads the `maintenance` setting, which marks the instance of a handler kind as a maintenance action. */
+
+import { getStringAt } from "../values/nested-values.ts";
+import { at } from "../values/path.ts";
+import type { Value } from "../values/value.ts";
+
+/** A `before` action runs when its instance is deleted, and an `after` action when its instance is created (rule C16). */
+export type MaintenancePhase = "before" | "after";
+
+/** Returns the phase of a maintenance action, or undefined if the object is null or is not a maintenance action. */
+export function getMaintenancePhase(object: Value): MaintenancePhase | undefined {
+  const phase = getStringAt(object, at("maintenance", "phase"));
+  return phase === "before" || phase === "after" ? phase : undefined;
+}
+
+/** Returns the `name` (`CIRCUIT/BLOCK/ACTION`) or the `host` of a maintenance action, or undefined if it has none. */
+export const getMaintenanceField = (object: Value, field: "name" | "host"): string | undefined =>
+  getStringAt(object, at("maintenance", field));

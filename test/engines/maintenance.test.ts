@@ -1,0 +1,383 @@
+/**
+ * Tests `maintenance` blocks and the recovery of handlers under every engine (rules C13, C16 and C17). Each step,
+ * handler and action appends a line to a log on the host, which is the only source of the results.
+ */
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { startKillable } from "../support/killable-run.ts";
+import { bundleProgram, type Program } from "../support/program.ts";
+import { findEngines, withTitles } from "./engine.ts";
+import { providerWorkspaces } from "./provider-workspaces.ts";
+
+let program: Program;
+let server: DemoHost;
+beforeAll(async () => {
+  program = await bundleProgram();
+}, 120_000);
+beforeEach(async () => {
+  server = await startDemoHost({ password: "secret" });
+});
+afterEach(() => server.close());
+const open = providerWorkspaces();
+
+const inRoot = (name: string): string => join(server.root, name);
+
+/** Returns a command that logs `HOST NAME`, and then fails or hangs if the test has created a file that asks for it. */
+const logged = (name: string, suffix = ""): string =>
+  `cd ${server.root}; echo \${host.name} ${name}${suffix} >>log; if [ -e hang-${name} ]; then rm hang-${name}; sleep 2; fi; ! [ -e fail-${name} ] && ! [ -e fail-${name}-\${host.name} ]`;
+
+const command = (name: string, suffix = ""): string => `command { run = "${logged(name, suffix)}" }`;
+
+interface Shop {
+  readonly release?: number;
+  readonly hosts?: readonly string[];
+  /** The body of the `maintenance` block, or null to omit the block. */
+  readonly maintenance?: string | null;
+  /** More members of the circuit. */
+  readonly more?: string;
+}
+
+const actions = (drain = command("drain")): string => `
+    before "mute" {\n${command("mute")}\n}
+    before "drain" {\n${drain}\n}
+    after "healthy" {\n${command("healthy")}\n}
+    after "ready" {\n${command("ready")}\n}`;
+
+const circuit = (name: string, hosts: readonly string[], body: string): string => `
+circuit "${name}" {
+  hosts = { for name in ${JSON.stringify(hosts)} : name => { address = "127.0.0.1", port = ${server.port} } }
+  ssh {
+    user              = "${server.user}"
+    password          = "secret"
+    agent             = false
+    host_key_checking = "off"
+  }
+  ${body}
+}`;
+
+const shop = ({ release = 1, hosts = ["web1"], maintenance = actions(), more = "" }: Shop = {}): string =>
+  circuit(
+    "shop",
+    hosts,
+    `step "build" {
+    command {
+      run      = "${logged("build")}"
+      triggers = { release = "${release}" }
+    }
+  }
+  step "unit" {
+    file {
+      path    = "${server.root}/\${host.name}.unit"
+      content = "${release}"
+    }
+    notify = [handler.restart]
+  }
+  handler "restart" {\n${command("restart")}\n}
+  ${maintenance === null ? "" : `maintenance "balancer" {\n${maintenance}\n}`}
+  ${more}`,
+  );
+
+const change = ["mute", "drain", "build", "restart", "healthy", "ready"];
+const on = (host: string, names: readonly string[]) => names.map((name) => `${host} ${name}`);
+const web1 = (...names: readonly string[]) => on("web1", names);
+
+/** Returns the lines that were logged since the last call. */
+function takeLog(): readonly string[] {
+  const text = existsSync(inRoot("log")) ? readFileSync(inRoot("log"), "utf8") : "";
+  rmSync(inRoot("log"), { force: true });
+  return text.split("\n").filter(Boolean);
+}
+
+const engines = withTitles(findEngines());
+const runners = [
+  { title: "embedded engine", mode: "embedded", engine: engines[0]![1] } as const,
+  ...engines.flatMap(([title, engine]) => [
+    { title: `${title} with -engine`, mode: "driven", engine } as const,
+    { title: `plain ${title}`, mode: "plain", engine } as const,
+  ]),
+];
+
+describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
+  const exhaustive = { tags: ["exhaustive"] };
+  const unlessEmbedded = mode === "embedded" ? {} : exhaustive;
+  const env = { TF_CLI_CONFIG_FILE: "/dev/null" };
+  const engineOption = mode === "driven" ? [`-engine=${engine.program}`] : [];
+
+  function createProject() {
+    const workspace = open(engine, {});
+    const conn3x = async (...args: readonly string[]) => {
+      const { status, stdout, stderr } = await program.run(args, { cwd: workspace.directory, env });
+      return { status, output: (stdout + stderr).replace(/\s+/g, " ") };
+    };
+    async function run(status: number, ...args: readonly string[]): Promise<string> {
+      const outcome =
+        mode === "plain"
+          ? await workspace
+              .run([...args, "-no-color"])
+              .then((one) => ({ ...one, output: one.stdout + one.stderr }))
+          : await conn3x(...args, ...engineOption);
+      expect(outcome.status, outcome.output).toBe(status);
+      return outcome.output;
+    }
+    async function configure(text: string): Promise<void> {
+      workspace.write("main.circuit.hcl", text);
+      if (mode !== "plain") return;
+      expect(await conn3x("compile")).toMatchObject({ status: 0 });
+      if (text.includes("module ")) await run(0, "get");
+    }
+    /** Applies a configuration while the named commands fail, and returns the log of that run. */
+    async function apply(text: string, ...failing: readonly string[]) {
+      await configure(text);
+      for (const name of failing) writeFileSync(inRoot(`fail-${name}`), "");
+      const output = await run(failing.length === 0 ? 0 : 1, "apply", "-auto-approve");
+      for (const name of failing) rmSync(inRoot(`fail-${name}`));
+      return { log: takeLog(), output };
+    }
+    const logOf = async (text: string, ...failing: readonly string[]) => (await apply(text, ...failing)).log;
+    return { workspace, conn3x, run, configure, apply, logOf };
+  }
+
+  test("runs the actions around an edit, reverted drift and the removal of a host", async () => {
+    const { logOf, run } = createProject();
+    expect(await logOf(shop())).toEqual(web1("build", "restart", "healthy", "ready"));
+    expect(await logOf(shop({ release: 2 }))).toEqual(web1(...change));
+    await run(0, "plan", "-detailed-exitcode");
+    writeFileSync(inRoot("web1.unit"), "edited");
+    expect(await logOf(shop({ release: 2 }))).toEqual(web1("mute", "drain", "restart", "healthy", "ready"));
+    // The file must still exist when the host is drained.
+    const drain = `command { run = "test -e ${server.root}/web1.unit && ${logged("drain", " $CONN3X_MAINTENANCE")}" }`;
+    expect(await logOf(shop({ release: 2, maintenance: actions(drain) }))).toEqual([]);
+    expect(await logOf(shop({ hosts: [] }))).toEqual(web1("mute", "drain removal"));
+  });
+
+  test("drains a host before it is destroyed", unlessEmbedded, async () => {
+    const { logOf, run } = createProject();
+    await logOf(shop());
+    await run(0, "destroy", "-auto-approve");
+    expect(takeLog()).toEqual(web1("mute", "drain"));
+  });
+
+  // The embedded engine keeps a handler whose notifying step never started (rule C17).
+  const lostRestart = mode === "embedded" ? [] : ["restart"];
+  const recoveries = [
+    { failing: "mute", old: ["healthy", "ready"], repeated: change },
+    { failing: "drain", old: ["healthy", "ready"], repeated: change.slice(1) },
+    { failing: "build", old: ["build", ...lostRestart, "healthy", "ready"], repeated: change.slice(2) },
+    { failing: "restart", old: change.slice(2), repeated: change.slice(3) },
+    { failing: "healthy", old: change, repeated: change.slice(4) },
+    { failing: "ready", old: change, repeated: change.slice(5) },
+  ];
+  for (const { failing, old, repeated } of recoveries) {
+    const tags = failing === "drain" || (failing === "build" && mode === "embedded") ? {} : exhaustive;
+    test(`returns the host to service with the old release after ${failing} fails`, tags, async () => {
+      const { apply, logOf, run, configure } = createProject();
+      await logOf(shop());
+      const failed = await apply(shop({ release: 2 }), failing);
+      expect(failed.log).toEqual(web1(...change.slice(0, change.indexOf(failing) + 1)));
+      if (mode !== "plain") {
+        expect(failed.output).toContain('circuit "shop" have not succeeded on web1');
+        await configure(shop());
+        expect(await run(2, "plan", "-detailed-exitcode")).toContain(
+          "because the host is still in maintenance",
+        );
+        expect(await run(2, "drift")).toContain("the host is still in maintenance");
+      }
+      expect(await logOf(shop())).toEqual(web1(...old));
+      await run(0, "plan", "-detailed-exitcode");
+    });
+
+    test(`resumes the new release after ${failing} fails`, exhaustive, async () => {
+      const { logOf } = createProject();
+      await logOf(shop());
+      await logOf(shop({ release: 2 }), failing);
+      expect(await logOf(shop({ release: 2 }))).toEqual(web1(...repeated));
+    });
+  }
+
+  for (const withChildren of { embedded: [false], driven: [false, true], plain: [] }[mode]) {
+    for (const [i, name] of change.entries()) {
+      for (const next of [1, 2]) {
+        const title = `ends the maintenance with release ${next} after ${withChildren ? "all processes are" : "Conn3x is"} killed during ${name}`;
+        test(title, name === "drain" && next === 1 ? {} : exhaustive, async () => {
+          const { logOf, configure, workspace, run } = createProject();
+          await logOf(shop());
+          await configure(shop({ release: 2 }));
+          writeFileSync(inRoot(`hang-${name}`), "");
+          const options = {
+            cwd: workspace.directory,
+            env: { ...env, PATH: process.env.PATH, HOME: tmpdir() },
+          };
+          const killable = startKillable(program.file, ["apply", "-auto-approve", ...engineOption], options);
+          await expect
+            .poll(() => existsSync(inRoot(`hang-${name}`)), { timeout: 120_000, interval: 20 })
+            .toBe(false);
+          await killable.kill(withChildren);
+          const killed = takeLog();
+          const log = await logOf(shop({ release: next }));
+          expect(log.at(-1)).toBe("web1 ready");
+          expect(readFileSync(inRoot("web1.unit"), "utf8")).toBe(String(next));
+          if (next === 2 || i > 2) expect(next === 2 ? [...killed, ...log] : log).toContain("web1 restart");
+          await run(0, "plan", "-detailed-exitcode");
+        });
+      }
+    }
+  }
+
+  test("runs no action when an action is edited or the block is removed", unlessEmbedded, async () => {
+    const { logOf } = createProject();
+    await logOf(shop());
+    expect(await logOf(shop({ maintenance: actions(command("drain", " again")) }))).toEqual([]);
+    expect(await logOf(shop({ maintenance: null }))).toEqual([]);
+  });
+
+  test("ignores changes that it does not watch", unlessEmbedded, async () => {
+    const { logOf } = createProject();
+    const maintenance = `watch = [handler.restart]\n${actions()}`;
+    const more = `step "motd" {\n${command("motd")}\n}`;
+    await logOf(shop({ maintenance }));
+    expect(await logOf(shop({ maintenance, more }))).toEqual(web1("motd"));
+    expect(await logOf(shop({ maintenance, more, release: 2 }))).toEqual(web1(...change));
+  });
+
+  test("watches the steps and handlers of modules, and removed steps", unlessEmbedded, async () => {
+    const { logOf, workspace, run } = createProject();
+    workspace.write(
+      "app/main.circuit.hcl",
+      `variable "text" {}\ncircuit "app" {
+        step "file" {
+          file {
+            path    = "${server.root}/app"
+            content = var.text
+          }
+          notify = [handler.reload]
+        }
+        handler "reload" {\n${command("reload")}\n}
+      }`,
+    );
+    const more = (text: string) => `module "app" {\nsource = "./app"\ntext = "${text}"\n}`;
+    const around = (...names: readonly string[]) => web1("mute", "drain", ...names, "healthy", "ready");
+    await logOf(shop({ more: more("a") }));
+    expect(await logOf(shop({ more: more("b") }))).toEqual(around("reload"));
+    await run(
+      0,
+      "apply",
+      "-auto-approve",
+      '-replace=module.shop__app.conn3x_command_action.app__reload["web1"]',
+    );
+    expect(takeLog()).toEqual(around("reload"));
+    expect(await logOf(shop())).toEqual(around());
+  });
+
+  test("skips an action whose condition is false, and nests two blocks", unlessEmbedded, async () => {
+    const { logOf } = createProject();
+    const maintenance = actions(`when = false\n${command("drain")}`);
+    const more = `maintenance "inner" {\nbefore "stop" {\n${command("stop")}\n}\nafter "start" {\n${command("start")}\n}\n}`;
+    await logOf(shop({ maintenance, more }));
+    expect(await logOf(shop({ maintenance, more, release: 2 }))).toEqual(
+      web1("mute", "stop", "build", "restart", "start", "healthy", "ready"),
+    );
+  });
+
+  test("runs a failed command or wait again after its triggers are reverted", unlessEmbedded, async () => {
+    const { logOf } = createProject();
+    const wait = (release: number) =>
+      `step "check" {\nwait_for {\ncommand = "${logged("check")}"\ntimeout = 1\ntriggers = { release = "${release}" }\n}\n}`;
+    const text = (release: number) => shop({ maintenance: null, more: wait(release) });
+    await logOf(text(1));
+    await logOf(text(2), "check");
+    expect(await logOf(text(1))).toEqual(web1("check"));
+    expect(await logOf(text(1))).toEqual([]);
+  });
+
+  if (mode === "plain") return;
+
+  const rollout = "rollout {\nbatch = 1\n}";
+  const fleet = (hosts: readonly string[], release: number) =>
+    circuit(
+      "lb",
+      ["lb1"],
+      `step "members" {\ncommand {\nrun = "${logged("members")}"\ntriggers = { hosts = "${hosts}" }\n}\n}`,
+    ) + shop({ hosts, release, more: `${rollout}\ndepends_on = [circuit.lb]` });
+
+  test(
+    "drains a removed host before the load balancer drops it, and then rolls out",
+    unlessEmbedded,
+    async () => {
+      const { logOf } = createProject();
+      await logOf(fleet(["web1", "web2", "web3"], 1));
+      expect(await logOf(fleet(["web1", "web2"], 2), "drain-web3")).toEqual(on("web3", ["mute", "drain"]));
+      const log = await logOf(fleet(["web1", "web2"], 2));
+      expect(log.slice(0, 1)).toEqual(["web3 drain"]);
+      expect(log).toContain("lb1 members");
+      expect(log.filter((line) => /^web[12]/.test(line))).toEqual([
+        ...on("web1", change),
+        ...on("web2", change),
+      ]);
+    },
+  );
+
+  test("starts a rollout with the host that is still in maintenance", unlessEmbedded, async () => {
+    const { logOf } = createProject();
+    await logOf(fleet(["web1", "web2"], 1));
+    await logOf(fleet(["web1", "web2"], 2), "build-web2");
+    expect(await logOf(fleet(["web1", "web2"], 3))).toEqual([
+      ...on("web2", change.slice(2)),
+      ...on("web1", change),
+    ]);
+  });
+
+  test("gets past a stored command that no longer works by following the error", unlessEmbedded, async () => {
+    const { logOf, configure, run } = createProject();
+    await logOf(shop({ maintenance: actions('command { run = "false" }') }));
+    await configure(shop({ release: 2 }));
+    const [, advice] = /run "conn3x (state rm [^"]+)"/.exec(await run(1, "apply", "-auto-approve"))!;
+    await run(0, ...advice!.split(" "));
+    takeLog();
+    expect(await logOf(shop({ release: 2 }))).toEqual(web1(...change.slice(2)));
+  });
+
+  test(
+    "warns that a new block cannot drain ahead of the changes in the same plan",
+    unlessEmbedded,
+    async () => {
+      const { apply } = createProject();
+      const warning = "Hosts will change without being taken out of service";
+      await apply(shop({ maintenance: null }));
+      const { output } = await apply(shop({ release: 2 }));
+      expect(output).toContain(warning);
+      expect(output).not.toContain("in maintenance");
+      expect((await apply(shop({ release: 3 }))).output).not.toContain(warning);
+    },
+  );
+
+  if (mode !== "embedded") return;
+
+  test("does not restart a service after a failure before its notifying step", async () => {
+    const { logOf, apply } = createProject();
+    await logOf(shop({ maintenance: null }));
+    expect((await apply(shop({ maintenance: null, release: 2 }), "build")).output).not.toContain(
+      "remain pending",
+    );
+    expect(await logOf(shop({ maintenance: null }))).toEqual(web1("build"));
+  });
+
+  test("does not drain a host for a step that needs no operation", async () => {
+    const { logOf } = createProject();
+    await logOf(shop());
+    const more = `step "gone" {\nabsent { path = "${server.root}/none" }\nnotify = [handler.restart]\n}`;
+    expect(await logOf(shop({ more }))).toEqual([]);
+    expect(await logOf(shop())).toEqual([]);
+  });
+
+  test("includes the actions with -step, and warns if -target excludes them", async () => {
+    const { logOf, configure, run } = createProject();
+    await logOf(shop());
+    await configure(shop({ release: 2 }));
+    expect(await run(0, "plan", "-target=conn3x_file.shop__unit")).toContain("but excludes its actions");
+    await run(0, "apply", "-auto-approve", "-step=unit");
+    expect(takeLog()).toEqual(web1("mute", "drain", "restart", "healthy", "ready"));
+  });
+});
