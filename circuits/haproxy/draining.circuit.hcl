@@ -28,7 +28,8 @@ locals {
     # Servers that are out of service are saved, or a reload would put them back.
     set_state() (
       flock 9
-      [ "$1" != drain ] || ! is_up || others_are_up || fail "$server is the last server that is up."
+      # Conn3x sets the variable when the server is removed or destroyed, in which case it may be the last one.
+      [ "$1" != drain ] || [ "$${CONN3X_MAINTENANCE-}" = removal ] || ! is_up || others_are_up || fail "$server is the last server that is up."
       refusal=$(ask set server "$server" state "$1")
       [ -z "$refusal" ] || fail "$server: $refusal"
       is_saved || process >"$saved_by"

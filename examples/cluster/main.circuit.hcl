@@ -22,17 +22,10 @@ variable "release" {
   default     = "1"
 }
 
-locals {
-  # The systemd unit of the application. The BusyBox web server is a placeholder for your own application.
-  unit = <<-EOT
-    [Service]
-    ExecStart=/bin/busybox httpd -f -p 8080 -h /srv/shop/${var.release}
-    User=www-data
-    Restart=on-failure
-
-    [Install]
-    WantedBy=multi-user.target
-  EOT
+variable "drain_timeout" {
+  description = "The number of seconds to wait for the open connections of a server to end."
+  type        = number
+  default     = 60
 }
 
 circuit "balancer" {
@@ -83,19 +76,19 @@ circuit "shop" {
     on_remove = "keep"
   }
 
-  # The triggers must include every value whose change restarts the service.
-  step "drain" {
-    run_on = { address = var.balancer }
-    command {
-      run      = "haproxy-server drain shop/${host.name}"
-      triggers = { unit = sha256(local.unit) }
-    }
-  }
-
+  # The BusyBox web server is a placeholder for your own application.
   step "unit" {
     systemd_unit {
       name    = "shop.service"
-      content = local.unit
+      content = <<-EOT
+        [Service]
+        ExecStart=/bin/busybox httpd -f -p 8080 -h /srv/shop/${var.release}
+        User=www-data
+        Restart=on-failure
+
+        [Install]
+        WantedBy=multi-user.target
+      EOT
       enabled = true
       running = true
     }
@@ -109,21 +102,28 @@ circuit "shop" {
     }
   }
 
-  step "healthy" {
-    depends_on = [handler.restart]
-    wait_for {
-      http      = "http://${host.address}:8080/"
-      http_from = "controller"
-      timeout   = 30
-      triggers  = { drain = step.drain.revision }
+  # Take a host out of the load balancer while any of the steps above changes it.
+  maintenance "balancer" {
+    before "drain" {
+      run_on = "balancer"
+      command {
+        run = "haproxy-server drain shop/${host.name} ${var.drain_timeout}"
+      }
     }
-  }
 
-  step "ready" {
-    run_on = { address = var.balancer }
-    command {
-      run      = "haproxy-server ready shop/${host.name}"
-      triggers = { healthy = step.healthy.revision }
+    after "healthy" {
+      wait_for {
+        http      = "http://${host.address}:8080/"
+        http_from = "controller"
+        timeout   = 30
+      }
+    }
+
+    after "ready" {
+      run_on = "balancer"
+      command {
+        run = "haproxy-server ready shop/${host.name}"
+      }
     }
   }
 }
