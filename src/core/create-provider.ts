@@ -18,6 +18,7 @@ import { createWrittenObjects } from "./apply/written-objects.ts";
 import { recordPlannedProvenance } from "./claims/provenance.ts";
 import { createKeyedMutex } from "./concurrency.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
+import { extractProgressLine } from "./hosts/progress-line.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
@@ -164,8 +165,8 @@ export function createProvider({
       ? response
       : { ...response, diagnostics: secrets.hide(response.diagnostics, requestSecrets) };
   /**
-   * Registers the secrets of an apply request, and returns a function that adds advice to the response and masks those
-   * secrets.
+   * Registers the secrets of an apply request. Returns the request with masked progress, and a function that adds advice
+   * to the response and masks those secrets.
    */
   const prepareApply = (request: ApplyRequest) => {
     const { planned, prior, config, sensitivePaths } = request;
@@ -175,13 +176,20 @@ export function createProvider({
       // Write-only values appear only in the configuration.
       ...secrets.register(schema, config),
     ];
-    return (response: ApplyResponse): ApplyResponse => {
+    const finish = (response: ApplyResponse): ApplyResponse => {
       const advised = withBecomeAdvice(context.configured.now, request, response);
       return maskSecrets(
         { ...advised, diagnostics: advised.diagnostics.map(withoutFailureCause) },
         requestSecrets,
       );
     };
+    const { onProgress } = request;
+    const onOutput = (tail: string): void => {
+      const mask = secrets.createOutputMask(requestSecrets, tail);
+      const line = mask && extractProgressLine(tail, mask);
+      if (line !== undefined) onProgress?.(line);
+    };
+    return { prepared: onProgress ? { ...request, onOutput } : request, finish };
   };
   return {
     schema: kinds === registeredKinds ? providerSchema : createProviderSchema(kinds),
@@ -243,8 +251,8 @@ export function createProvider({
     },
     listDeliveredFiles: (type, planned) => listDeliveredFiles(context, getKind(type), planned),
     async applyResource(request) {
-      const finish = prepareApply(request);
-      return finish(await applyInstance(context, request));
+      const { prepared, finish } = prepareApply(request);
+      return finish(await applyInstance(context, prepared));
     },
     wouldChangeHost(request) {
       // The queries may log the settings, so the secrets must be registered first.
@@ -257,11 +265,15 @@ export function createProvider({
         return kind.role === "step" ? kind.batch?.family(plainObject(planned)) : undefined;
       },
       apply(requests, { begin, ended }) {
-        const finish = requests.map(prepareApply);
-        return applyStepBatch(context, requests, {
-          begin,
-          ended: (i, response) => ended(i, response && finish[i]!(response)),
-        });
+        const applies = requests.map(prepareApply);
+        return applyStepBatch(
+          context,
+          applies.map(({ prepared }) => prepared),
+          {
+            begin,
+            ended: (i, response) => ended(i, response && applies[i]!.finish(response)),
+          },
+        );
       },
     },
     async importResource(type, id, login) {

@@ -270,6 +270,13 @@ export interface ApplyRequest {
    */
   readonly onWatching?: () => void;
   /**
+   * Called at most once per second with the latest output line of a running command or package manager. The line is
+   * masked, shortened and safe to print. It is never called if the output is sensitive.
+   */
+  readonly onProgress?: (line: string) => void;
+  /** Receives the unmasked end of the output. The provider sets it for its own use if {@link onProgress} is set. */
+  readonly onOutput?: (tail: string) => void;
+  /**
    * The private state from the plan. With OpenTofu or Terraform, it comes from the re-plan that they run during the
    * apply.
    */

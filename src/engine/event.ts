@@ -80,6 +80,16 @@ export type Event =
       readonly elapsed: number;
     }
   /**
+   * Reports the latest output line of a running command or package manager, at most once per second. The line is
+   * masked, shortened and safe to print.
+   */
+  | {
+      readonly kind: "apply_output";
+      readonly subject: EventSubject;
+      readonly line: string;
+      readonly at: number;
+    }
+  /**
    * Reports that an instance was skipped, for example because a dependency or an earlier step on the same host failed.
    */
   | {
@@ -104,3 +114,9 @@ export const withoutReads =
   (event) => {
     if (event.kind !== "refresh_start" && event.kind !== "refresh_complete") events(event);
   };
+
+/** Returns a function that reports an output line of an instance as an `apply_output` event. */
+export const createOutputReporter =
+  (events: EventSink, subject: EventSubject) =>
+  (line: string): void =>
+    events({ kind: "apply_output", subject, line, at: now() });

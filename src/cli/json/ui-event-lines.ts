@@ -7,10 +7,10 @@ import { getResourceFields, type JsonLineFormatter } from "./ui-line.ts";
 export type ApplyAction = Extract<Event, { kind: "apply_start" }>["action"];
 
 export interface JsonEventFormatter {
-  /** Formats an event as a JSON line. Returns undefined for diagnostics, which are formatted separately. */
+  /** Formats an event as a JSON line. Returns undefined for diagnostics and output lines, which are formatted separately. */
   event(event: Event): string | undefined;
-  /** Formats the progress line of a running operation. `elapsed` is in milliseconds. */
-  progress(subject: EventSubject, action: ApplyAction, elapsed: number): string;
+  /** Formats the progress line of a running operation. `elapsed` is in milliseconds, and `output` is its latest output line. */
+  progress(subject: EventSubject, action: ApplyAction, elapsed: number, output?: string): string;
 }
 
 /**
@@ -69,14 +69,20 @@ export function createEventLines(
         }
         case "apply_skipped":
           return hook(event, `: Not done: ${event.because}`, { reason: event.because }, "warn");
+        case "apply_output":
         case "diagnostic":
           return undefined;
       }
     },
-    progress(subject, action, elapsed) {
+    progress(subject, action, elapsed, output) {
       const elapsed_seconds = getElapsedSeconds({ elapsed });
-      const message = `${subject.address}: Still ${actionVerbs[action].toLowerCase()}... [${elapsed_seconds}s elapsed]`;
-      const hook = plainJson({ resource: getResourceFields(subject, urnOf), action, elapsed_seconds });
+      const message = `${subject.address}: Still ${actionVerbs[action].toLowerCase()}... [${elapsed_seconds}s elapsed]${output === undefined ? "" : ` ${output}`}`;
+      const hook = plainJson({
+        resource: getResourceFields(subject, urnOf),
+        action,
+        elapsed_seconds,
+        ...(output !== undefined && { output }),
+      });
       return line("info", message, "apply_progress", { hook });
     },
   };

@@ -13,6 +13,14 @@ import { formatElapsed } from "./progress.ts";
 const maxRunningLines = 8;
 /** The delay in milliseconds before the status shows the estimated remaining time and the names of slow hosts. */
 const detailDelayMs = 3000;
+/** The time in milliseconds after which a running step shows its latest output line. */
+const outputDelayMs = 10_000;
+
+interface RunningStep {
+  readonly subject: EventSubject;
+  readonly at: number;
+  output?: string;
+}
 
 /** Tracks the events of a run and renders its current status. Durations are based on the event timestamps. */
 export class RunStatusRenderer {
@@ -24,7 +32,7 @@ export class RunStatusRenderer {
   readonly #left = new Map<string, Set<string>>();
   readonly #replaced = new Set<string>();
   readonly #failed = new Set<string>();
-  readonly #running = new Map<string, { readonly subject: EventSubject; readonly at: number }>();
+  readonly #running = new Map<string, RunningStep>();
   #total = 0;
   #done = 0;
   #begun: number | undefined;
@@ -54,6 +62,11 @@ export class RunStatusRenderer {
         if (this.#running.size === 0 && this.#done === 0) this.#begun = event.at;
         this.#running.set(event.subject.address, { subject: event.subject, at: event.at });
         return;
+      case "apply_output": {
+        const step = this.#running.get(event.subject.address);
+        if (step !== undefined) step.output = event.line;
+        return;
+      }
       case "apply_complete":
         this.#running.delete(event.subject.address);
         // A replacement consists of a delete and a create. Only the create completes the step, so ignore the deletion
@@ -115,7 +128,7 @@ export class RunStatusRenderer {
       // Truncate the heading, because a line that wraps would not be fully erased on the next redraw. Add colours
       // afterwards so that escape codes are not cut off.
       truncateToWidth(heading, width).replace(label, colors.bold).replace(failed, colors.red),
-      ...shown.map(({ subject, at }) => truncateToWidth(runningText(subject, now - at), width)),
+      ...shown.map((step) => truncateToWidth(runningText(step, now - step.at), width)),
       ...(more > 0 && shown.length > 0 ? [truncateToWidth(`  and ${more} more`, width)] : []),
     ];
   }
@@ -132,8 +145,10 @@ export class RunStatusRenderer {
   }
 }
 
-const runningText = (subject: EventSubject, elapsed: number): string =>
-  sanitizeText(`  ${displayName(subject)} (${formatElapsed(elapsed)})`);
+const runningText = ({ subject, output }: RunningStep, elapsed: number): string =>
+  sanitizeText(
+    `  ${displayName(subject)} (${formatElapsed(elapsed)})${output === undefined || elapsed < outputDelayMs ? "" : `: ${output}`}`,
+  );
 
 function truncateToWidth(text: string, width: number): string {
   if (displayWidth(text) <= width) return text;

@@ -49,16 +49,19 @@ const completionLabels: Record<ApplyAction, string> = {
 /**
  * Returns the "Still ..." line for an operation that has been running for `elapsed` milliseconds, or undefined if the
  * operation is not shown.
+ *
+ * @param output the latest line of the operation's output
  */
 export function stillRunningLine(
   event: Extract<Event, { kind: "apply_start" }>,
   elapsed: number,
   options: ProgressOptions,
+  output?: string,
 ): string | undefined {
   const { live, effects } = options;
   if (live || isHidden(event, effects)) return undefined;
   const doing = describeStart(event, effects).replace("...", "").toLowerCase();
-  return `${subjectText(event, options)} Still ${doing} after ${formatElapsed(elapsed)}\n`;
+  return `${subjectText(event, options)} Still ${doing} after ${formatElapsed(elapsed)}${output === undefined ? "" : `: ${output}`}\n`;
 }
 
 /** Returns the progress line for an event, including the newline, or undefined if the event is not shown. */
@@ -67,6 +70,7 @@ export function progressLine(event: Event, options: ProgressOptions): string | u
   switch (event.kind) {
     case "refresh_start":
     case "refresh_complete":
+    case "apply_output":
     case "diagnostic":
       return undefined;
     case "apply_start":

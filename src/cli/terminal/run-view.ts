@@ -76,7 +76,9 @@ function openTextView(
     terminal.out(followsDiagnostic ? `\n${shown}` : shown);
     followsDiagnostic = false;
   };
-  const still = reportStillRunning((event, elapsed) => print(stillRunningLine(event, elapsed, progress)));
+  const still = reportStillRunning((event, elapsed, output) =>
+    print(stillRunningLine(event, elapsed, progress, output)),
+  );
   return {
     report,
     terminal,
@@ -144,8 +146,8 @@ const getPlanFormat = (options: ParsedOptions<RunSessionOption>): "circuits" | "
 
 function openJsonView({ terminal, engine }: RunViewContext): RunOutputView {
   const lines = createUiLines(createUrnResolver(engine.workspace()));
-  const still = reportStillRunning(({ subject, action }, elapsed) =>
-    terminal.json(lines.progress(subject, action, elapsed)),
+  const still = reportStillRunning(({ subject, action }, elapsed, output) =>
+    terminal.json(lines.progress(subject, action, elapsed, output)),
   );
   const write: DeduplicatingDiagnosticReporter = (diagnostics) => {
     for (const diagnostic of diagnostics) terminal.json(lines.diagnostic(diagnostic));

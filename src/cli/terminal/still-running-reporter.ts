@@ -16,15 +16,17 @@ const reportIntervalMs = 10_000;
 
 /**
  * Creates an event sink that calls `report` every ten seconds for each running operation, with the elapsed time in
- * milliseconds.
+ * milliseconds and the latest line of its output.
  */
 export function reportStillRunning(
-  report: (start: ApplyStartEvent, elapsed: number) => void,
+  report: (start: ApplyStartEvent, elapsed: number, output: string | undefined) => void,
 ): StillRunningReporter {
   const timers = new Map<string, NodeJS.Timeout>();
+  const outputs = new Map<string, string>();
   const end = (address: string): void => {
     clearInterval(timers.get(address));
     timers.delete(address);
+    outputs.delete(address);
   };
   return {
     events(event) {
@@ -34,9 +36,11 @@ export function reportStillRunning(
         end(address);
         const timer = setInterval(() => {
           elapsed += reportIntervalMs;
-          report(event, elapsed);
+          report(event, elapsed, outputs.get(address));
         }, reportIntervalMs);
         timers.set(address, timer.unref());
+      } else if (event.kind === "apply_output") {
+        outputs.set(event.subject.address, event.line);
       } else if (event.kind === "apply_complete" || event.kind === "apply_errored") {
         end(event.subject.address);
       }

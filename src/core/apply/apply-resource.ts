@@ -142,7 +142,7 @@ async function runAction(
   });
   beginWriting(context, session);
   const logChange = createChangeLogger(context, request);
-  const progress = { done: 0, stopping, isQuiet: sensitive, instance, logChange };
+  const progress = { done: 0, stopping, isQuiet: sensitive, instance, logChange, onOutput: request.onOutput };
   await renewals.track(host, renewal, () => performOperations(session, run, progress));
   if (watch.length > 0) onWatching?.();
   await performOperations(session, watch, progress);

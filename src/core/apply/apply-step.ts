@@ -94,6 +94,7 @@ export function createStepApply(
     isQuiet: request.sensitive === true || setsWriteOnly(kind, request.config),
     instance: request.instance,
     logChange: createChangeLogger(context, request),
+    onOutput: request.onOutput,
     note: (warning: Diagnostic) => warnings.push(warning),
   };
   const session = getSession(context, getSshBlock(request.planned));

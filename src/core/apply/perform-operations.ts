@@ -36,6 +36,7 @@ import {
 import { inlineSmallFiles } from "../step-batch/pipeline-operations.ts";
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
 import { type OperationPipelineOptions, putFile, putNewFiles } from "./put-file.ts";
+import { withOutputSampling } from "./sample-output.ts";
 import { waitFor } from "./wait-for.ts";
 
 /** The options and progress counters for running the operations of one step. */
@@ -50,6 +51,8 @@ export interface OperationRunState extends OperationProgress {
   readonly instance?: string | undefined;
   /** Logs the step in the host's system log. It is called before each request that may change the host. */
   readonly logChange?: (session: Session) => void;
+  /** See `ApplyRequest.onOutput`. */
+  readonly onOutput?: ((tail: string) => void) | undefined;
 }
 
 /** The text that replaces sensitive output in messages. */
@@ -150,11 +153,15 @@ async function performOne(
         session,
         operation,
         progress,
-        await runScript(session, operation, isQuiet, queueing),
+        await withOutputSampling(operation, progress, (onOutput) =>
+          runScript(session, operation, isQuiet, queueing, onOutput),
+        ),
       );
     case "command":
       progress.beganCommand = true;
-      return runCommand(session, operation, isQuiet, instance);
+      return withOutputSampling(operation, progress, (onOutput) =>
+        runCommand(session, operation, isQuiet, instance, onOutput),
+      );
     case "wait":
       progress.beganWait = true;
       return waitFor(session, operation, { isQuiet, ...(stopping && { stopping }) });
@@ -202,13 +209,16 @@ async function runScript(
   operation: ScriptOperation,
   isQuiet: boolean,
   { onQueued, link }: OperationPipelineOptions,
+  onOutput?: RunCommandRequest["onOutput"],
 ): Promise<CommandResponse> {
   const { script, purpose, advice, endsConnection } = operation;
   const request = toRunRequest(operation);
   try {
     const written = logOptions(isQuiet, purpose);
     const work =
-      request === undefined ? session.mutate(script, written, link) : session.run({ ...request, written });
+      request === undefined
+        ? session.mutate(script, written, link)
+        : session.run({ ...request, written, ...(onOutput && { onOutput }) });
     if (request === undefined) onQueued?.();
     const response = await work;
     if (response.status !== 0) {
@@ -232,10 +242,15 @@ async function runCommand(
   operation: CommandOperation,
   isQuiet: boolean,
   instance: string | undefined,
+  onOutput: RunCommandRequest["onOutput"],
 ): Promise<CommandResponse> {
   const { purpose, subject, accept, shown } = operation;
   const written = { text: operation.written, output: shown, ...logOptions(isQuiet, purpose) };
-  const response = await session.run({ ...toRunRequest(operation, instance)!, written });
+  const response = await session.run({
+    ...toRunRequest(operation, instance)!,
+    written,
+    ...(onOutput && { onOutput }),
+  });
   if (accept.includes(response.status)) return response;
   const [stdout = "", stderr = ""] = [response.stdout, response.stderr].map((stream) =>
     hideIfQuiet(isQuiet, shown(stream.toString("utf8").trim())),

@@ -71,6 +71,7 @@ export async function removeStep(
     isQuiet: request.sensitive === true,
     note,
     logChange,
+    onOutput: request.onOutput,
   };
   try {
     const session = getSession(context, request.login ?? getSshBlock(request.prior));

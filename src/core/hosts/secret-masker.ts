@@ -29,12 +29,22 @@ export interface SecretMasker {
    * @param own the secrets of the current request, which are masked regardless of their length
    */
   hide(diagnostics: readonly Diagnostic[], own?: readonly string[]): readonly Diagnostic[];
+  /**
+   * Returns a function that masks all known secrets in the output of a running command, or undefined if one of the
+   * request's own secrets is too short to be masked.
+   *
+   * @param output the output, which is searched for the sensitive values of the whole configuration
+   */
+  createOutputMask(own: readonly string[], output: string): OutputMask | undefined;
 }
+
+/** Masks the secrets in a string. If `isCut` is true, the start of a secret at the end of the string is masked too. */
+export type OutputMask = (text: string, isCut: boolean) => string;
 
 const loginPath = at("ssh");
 
 /** The text that replaces a secret in a diagnostic. */
-const mask = "(sensitive value)";
+export const mask = "(sensitive value)";
 
 /**
  * The minimum and maximum length of a secret that is masked in all diagnostics, not just those of its own resource.
@@ -54,7 +64,21 @@ export function createSecretMasker(
   const globalRedactor = createRedactor(mask);
   /** The secrets that are not in the redactor yet. They are added lazily because most runs produce no diagnostics. */
   const learned = new Set<string>();
+  const addLearned = (): void => {
+    for (const text of learned) globalRedactor.add(text);
+    learned.clear();
+  };
   return {
+    createOutputMask(own, output) {
+      addLearned();
+      const redactor = createRedactor(mask);
+      for (const text of own) redactor.add(text);
+      if (redactor.hasShortSecret()) return undefined;
+      // A command may print a single line of a secret, such as a private key.
+      for (const text of [...own, ...findRegisteredSecrets([...own, output])])
+        for (const part of new Set([text, ...text.split(/[\r\n]+/)])) redactor.add(part);
+      return (text, isCut) => maskLogins(globalRedactor.conceal(redactor.conceal(text, isCut), isCut));
+    },
     register(schema, object, paths = []) {
       const values = paths
         .map((path) => getPath(object, path))
@@ -79,8 +103,7 @@ export function createSecretMasker(
     },
     hide(diagnostics, own = []) {
       if (diagnostics.length === 0) return diagnostics;
-      for (const text of learned) globalRedactor.add(text);
-      learned.clear();
+      addLearned();
       const requestRedactor = createRedactor(mask);
       for (const text of [...own, ...findRegisteredSecrets(own)]) requestRedactor.add(text);
       const redact = (text: string): string => globalRedactor.conceal(requestRedactor.conceal(text));

@@ -60,7 +60,12 @@ async function performMerged(members: readonly BatchedStep[]): Promise<InstanceF
   await waitForEarlierCommands(session, operations, progress);
   for (const member of members) if (member.operations.length > 0) member.work.progress.logChange?.(session);
   try {
-    await performOperations(session, operations, progress);
+    const showsOutput = members.every(({ work }) => !work.progress.isQuiet);
+    await performOperations(
+      session,
+      operations,
+      showsOutput ? progress : { ...progress, onOutput: undefined },
+    );
     return undefined;
   } catch (error) {
     if (error instanceof InstanceFailure) return error;

@@ -7,6 +7,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { stepPath } from "../../values/step-name.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
+import { createOutputReporter } from "../event.ts";
 import { drainsRemovedHost, runsBeforeAction } from "../maintenance/actions.ts";
 import { objectName, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import { goneHostAdvice, isOnGoneHost } from "../plan/stored/plan-deletions.ts";
@@ -87,7 +88,7 @@ export async function destroyObject(
 }
 
 const requestDelete = (
-  { provider }: ApplyContext,
+  { provider, events }: ApplyContext,
   { type, subject, existing, plannedPrivate, decision }: PlannedInstance,
   shared: ApplyRequest["shared"],
 ): Promise<ApplyResponse> =>
@@ -101,6 +102,7 @@ const requestDelete = (
     ...(existing!.login === undefined ? {} : { login: existing!.login }),
     sensitive: hasUndeclaredSecrets(type, existing!.marks),
     sensitivePaths: existing!.marks.map(({ path }) => path),
+    onProgress: createOutputReporter(events, subject),
     checked: true,
     shared,
     ...((decision.keeps === "host_replaced" || (subject.role === "handler" && decision.isIdle)) && {

@@ -81,6 +81,11 @@ export interface RunCommandRequest {
    */
   readonly reads?: boolean;
   readonly written?: RequestLogOptions;
+  /**
+   * Called whenever the running command prints something. `readTail` returns the last bytes of the stream that it
+   * printed to, at the time of that call. The bytes are not masked.
+   */
+  readonly onOutput?: ((readTail: (maxBytes: number) => Buffer) => void) | undefined;
 }
 
 /** Whether a running command was started by this project or by another one. */

@@ -86,6 +86,8 @@ export interface ScriptOperation {
    * Defaults to the script's text.
    */
   readonly work?: string;
+  /** Whether the progress display shows the latest line of output. It requires `dedicatedChannel`. Defaults to false. */
+  readonly showsProgress?: boolean;
   /** Whether the script may drop the connection to the host, as a reboot does. Defaults to false. */
   readonly endsConnection?: boolean;
   /** The path of the text file that the script deletes, so that the plan can show the lines that are lost. */
@@ -126,6 +128,8 @@ export interface CommandOperation {
   readonly accept: readonly number[];
   /** Redacts the command's output for use in error messages. */
   readonly shown: (output: string) => string;
+  /** Whether the progress display shows the latest line of output. Defaults to false. */
+  readonly showsProgress?: boolean;
   /** A version of the script that is safe to log because sensitive values are hidden. */
   readonly written: string;
 }

@@ -2,8 +2,10 @@
  * @module Applies several adjacent steps on one host in as few requests as possible. Each resource instance still gets
  * its own crash recovery journal entry, state update and progress events.
  */
+
 import type { StepBatchListener } from "../../../core/index.ts";
 import { internalErrorDiagnostic } from "../../../diagnostics/internal-error.ts";
+import { createOutputReporter } from "../../event.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import {
   type ApplyContext,
@@ -117,7 +119,12 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
     return endFirst !== undefined;
   };
   try {
-    const requests = instances.map((one, i) => buildApplyRequest(context, one, plans[i]!));
+    // Only the first instance is shown as running, so it also reports the output of a merged transaction.
+    const onProgress = createOutputReporter(context.events, instances[0]!.subject);
+    const requests = instances.map((one, i) => ({
+      ...buildApplyRequest(context, one, plans[i]!),
+      onProgress,
+    }));
     await context.provider.stepBatches!.apply(requests, { begin, ended });
   } catch (error) {
     // The outcome on the host is unknown, so keep the journal entries. The next run recovers as it would after a crash.

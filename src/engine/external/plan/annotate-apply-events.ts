@@ -11,11 +11,13 @@ import type { Event, EventSink } from "../../event.ts";
 import { getMaintenanceRunsField } from "../../maintenance/actions.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
+import { forwardProgress } from "./forward-progress.ts";
 import { isConn3xType } from "./instance-identities.ts";
 
 /**
  * Wraps an event listener to add two fields to apply events. `kept` indicates that a delete leaves the object on the
- * host, and `runs` indicates whether a handler or command is executed.
+ * host, and `runs` indicates whether a handler or command is executed. The listener also receives the output
+ * lines that the provider reports.
  *
  * @param plan the plan that is being applied
  */
@@ -32,7 +34,9 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
       ? removals.get(event.subject.address)
       : undefined;
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
+  const trackRunning = forwardProgress(changes, log, events);
   return (event) => {
+    trackRunning(event);
     const runs = resolveRunsField(event, changes, log);
     if (runs !== undefined) {
       events({ ...event, runs } as Event);

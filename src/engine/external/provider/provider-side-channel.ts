@@ -7,6 +7,7 @@
  */
 
 import {
+  type ApplyRequest,
   adoptionKeys,
   type DriftDescriptionsByAttribute,
   enforcedSettings,
@@ -113,6 +114,8 @@ export interface ProviderSideChannel {
   hideOutput(type: string, prior: Value, planned: Value): void;
   /** Records the changes that are about to be applied, so that the system logs of the hosts can name their steps. */
   nameSteps(changes: readonly PlannedChange[]): void;
+  /** Sets the function that receives the progress lines of the running applies. See `ApplyRequest.onProgress`. */
+  onProgress(listener: (request: ApplyRequest, line: string) => void): void;
   /**
    * Returns the settings and names used to detect whether two resources manage the same object. Returns undefined if
    * the resource was not planned.
@@ -185,6 +188,7 @@ export function createProviderLog(
   const differences = new Map(saved.differences);
   let hasUnknown = false;
   let findStepPath: StepPathLookup | undefined;
+  let reportProgress: ((request: ApplyRequest, line: string) => void) | undefined;
   let planner: Provider | undefined;
   const diffed: DiffedChange[] = [];
   /** Serializes the decisions without the diffs that could quote write-only content, which must never be saved. */
@@ -283,6 +287,7 @@ export function createProviderLog(
           ...(toKeep.has(key) && { keepsObject: true }),
           shared: keptParts.get(key),
           stepPath: findStepPath?.(request.type, request.prior, request.planned),
+          ...(reportProgress && { onProgress: (line: string) => reportProgress?.(request, line) }),
         });
         if (response.kept === true) kept.add(key);
         if (response.idle) idle.add(objectKey(request.type, request.planned));
@@ -327,6 +332,9 @@ export function createProviderLog(
     hideOutput: secrets.add,
     nameSteps(changes) {
       findStepPath = createStepPathLookup(changes);
+    },
+    onProgress(listener) {
+      reportProgress = listener;
     },
     desiredObject: (type, planned) => wants.get(objectKey(type, planned)),
     hasUnknown: () => hasUnknown,

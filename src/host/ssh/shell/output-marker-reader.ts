@@ -11,8 +11,8 @@ import { createByteBuffer } from "./byte-buffer.ts";
 export interface OutputMarkerReader {
   /** Processes the next chunk of shell output, and calls `onMark` for each complete delimiter line in it. */
   push(chunk: Buffer): void;
-  /** Returns the output that has arrived since the last delimiter line. */
-  rest(): Buffer;
+  /** Returns the output that has arrived since the last delimiter line, or only its last `maxBytes` bytes. */
+  rest(maxBytes?: number): Buffer;
   /** Removes and returns the buffered output, except for its last bytes, which may be the start of a delimiter. */
   take(): Buffer;
   /** Returns the number of bytes that have arrived since the last delimiter line. */
@@ -66,7 +66,8 @@ export function createMarkReader(
         onMark(settled.take(), label.toString("latin1", 0, end).replace(/\r$/, ""));
       }
     },
-    rest: () => Buffer.concat([settled.peek(), tail]),
+    rest: (maxBytes = Infinity) =>
+      Buffer.concat([settled.peek().subarray(-maxBytes), tail]).subarray(-maxBytes),
     take: settled.take,
     size: () => settled.size() + tail.length,
   };
@@ -88,6 +89,8 @@ export interface ShellEvents {
   stdoutAvailable?(take: () => Buffer): void;
   /** Returns the size limit, in bytes, for stdout and stderr combined until the next delimiter. */
   maxBytes(): number;
+  /** Called after a chunk of output has arrived on a stream. */
+  printed?(stream: OutputStreamName): void;
   /** Called when the output exceeds the size limit. */
   flooded(): void;
   /** Called when the host reports the shell's exit status. More output may still arrive afterwards. */

@@ -107,6 +107,10 @@ export async function runCommand(
     ...stream?.events,
     maxBytes: () => maxResponseBytes - results.bufferedBytes(),
     flooded: () => outcome.reject(outputLimitError(login, request.isBuiltIn === true)),
+    printed(stream) {
+      if (beganAt !== undefined && shell.rest(stream, 1).length > 0)
+        request.onOutput?.((maxBytes) => shell.rest(stream, maxBytes));
+    },
     exited(status) {
       const end = performance.now() + toTimerDelay(login.connectTimeout);
       const whenQuiet = (): void => {

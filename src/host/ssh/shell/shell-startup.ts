@@ -26,7 +26,7 @@ export interface ShellStartup {
   /** Stops listening to the SSH channel and cancels the start-up timeout. */
   leave(): void;
   /** Returns the output that has arrived on stdout or stderr since the last marker line. */
-  rest(stream: OutputStreamName): Buffer;
+  rest(stream: OutputStreamName, maxBytes?: number): Buffer;
   /** Returns the `performance.now()` time at which the host last sent data. */
   lastActivity(): number;
   /** Returns the total number of bytes received. */
@@ -153,6 +153,7 @@ export function createShellStartup(settings: ShellStartupSettings, events: Shell
     if (!isEntered()) return;
     if (stream === "stdout") events.stdoutAvailable?.(readers.stdout.take);
     if (readers.stdout.size() + readers.stderr.size() > events.maxBytes()) events.flooded();
+    else events.printed?.(stream);
   };
   const isEntered = (): boolean => stage === "shell" || stage === "up";
   const dispatch = (stream: OutputStreamName, chunk: Buffer): void => {
@@ -198,7 +199,7 @@ export function createShellStartup(settings: ShellStartupSettings, events: Shell
       dialogue?.close();
       clearTimeout(timer);
     },
-    rest: (stream) => readers[stream].rest(),
+    rest: (stream, maxBytes) => readers[stream].rest(maxBytes),
     lastActivity: () => lastActivity,
     received: () => received,
   };

@@ -28,9 +28,9 @@ export interface Shell {
   close(): void;
   /**
    * Returns the output of the current command so far, which is everything on stdout or stderr since the last delimiter
-   * line.
+   * line, or only its last `maxBytes` bytes.
    */
-  rest(stream: OutputStreamName): Buffer;
+  rest(stream: OutputStreamName, maxBytes?: number): Buffer;
   /** Returns the `performance.now()` time at which the host last sent data. */
   lastActivity(): number;
   /** Returns the total number of bytes received. */

@@ -41,6 +41,7 @@ export function runCommand(settings: CommandRunSettings): CommandOperation {
     subject: "the command",
     accept: codes ?? [0],
     shown: createOutputMasker(settings),
+    showsProgress: settings.sensitive !== true,
   };
 }
 

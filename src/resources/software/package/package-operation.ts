@@ -32,4 +32,5 @@ export const packageOperation = (purpose: string, script: Script): ScriptOperati
   dedicatedChannel: true,
   timeout: operationTimeout,
   work: "packages",
+  showsProgress: true,
 });

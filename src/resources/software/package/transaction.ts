@@ -14,7 +14,7 @@ import type {
   PackageListUpdater,
   PackageManager,
 } from "./package-manager.ts";
-import { requireRootScript, tryWithLock } from "./retry-while-locked.ts";
+import { requireRootScript, tryWithLock, tryWithProgress } from "./retry-while-locked.ts";
 import sideEffectsLibrary from "./side-effects.sh";
 
 /** A side effect of a package change on another package, such as installing a dependency. */
@@ -186,7 +186,7 @@ export function buildTransactionScript(
   return lines([
     requireRootScript,
     raw("c3x_plans="),
-    tryWithLock(lockOptions, manager.lock),
+    tryWithProgress(lockOptions, manager.lock),
     simulationFunctions(manager, change),
     script`c3x_may_go() { case "$1" in ${removablePattern}) ;; *) return 1 ;; esac; }
 ${raw(sideEffectsLibrary)}
@@ -263,4 +263,4 @@ export const withPackageManager = (
   manager: PackageManager,
   lockOptions: LockWaitOptions,
   body: Script,
-): Script => lines([requireRootScript, tryWithLock(lockOptions, manager.lock), manager.functions, body]);
+): Script => lines([requireRootScript, tryWithProgress(lockOptions, manager.lock), manager.functions, body]);

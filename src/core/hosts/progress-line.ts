@@ -1,0 +1,47 @@
+/** @module Extracts the line that the progress display shows from the output of a running command. */
+import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
+import { escapeCiCommands, sanitizeLine } from "../../diagnostics/terminal-text.ts";
+import { type OutputMask, mask as placeholder } from "./secret-masker.ts";
+
+/** The maximum number of characters of a line. */
+const maxLength = 120;
+
+/** The shortest start of a secret that is masked in an unfinished line. Most lines match a single character by chance. */
+const minPartialLength = 2;
+
+/**
+ * Matches the control sequences (CSI), command strings (OSC) and character set selections of ECMA-48 and ECMA-35. The
+ * output may end in the middle of one.
+ */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match control characters
+const escapeSequences = /\x1b(?:\[[0-?]*[ -/]*(?:[@-~]|$)|\][^\x07\x1b\r\n]*(?:\x07|\x1b\\)?|[()].|[78]|$)/g;
+
+/**
+ * Returns the last line of the output that is not blank, or undefined if there is none. A carriage return also ends a
+ * line, as in a progress bar. The line is masked before it is shortened, and cannot control a terminal or a CI runner.
+ */
+export function extractProgressLine(output: string, mask: OutputMask): string | undefined {
+  const text = output.replace(escapeSequences, "").replaceAll("\r\n", "\n");
+  const line = maskWithEnd(text, mask, minPartialLength)
+    .split(/[\r\n]/)
+    .findLast((one) => one.trim() !== "")
+    ?.trim();
+  if (line === undefined) return undefined;
+  if (!maskUnwrapped(text, mask).endsWith(line)) return placeholder;
+  const characters = [...sanitizeLine(line.replace(/\s+/g, " "))];
+  const shown = characters.length > maxLength ? [...characters.slice(0, maxLength - 1), "…"] : characters;
+  return escapeCiCommands(shown.join(""));
+}
+
+/** Masks the text without its line breaks, which reveals a secret that a program has wrapped across lines. */
+function maskUnwrapped(text: string, mask: OutputMask): string {
+  const minLength = /[\r\n]$/.test(text) ? defaultMinMaskLength : minPartialLength;
+  return maskWithEnd(text.replace(/[\r\n]/g, ""), mask, minLength).trimEnd();
+}
+
+/** Masks the secrets in a text, and also the start of a secret at its end if that has at least `minLength` characters. */
+function maskWithEnd(text: string, mask: OutputMask, minLength: number): string {
+  const [whole, cut] = [mask(text, false), mask(text, true)];
+  const kept = cut.slice(0, -placeholder.length);
+  return whole.startsWith(kept) && whole.length - kept.length < minLength ? whole : cut;
+}
