@@ -1,7 +1,7 @@
 /** Triggers the diagnostic codes of packages, repositories and the kinds that configure dpkg. */
 import { beforeAll, describe } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { testRepositoryScript } from "../kinds/apt-test-repository.ts";
+import { packageBuildFunctions, testRepositoryScript } from "../kinds/apt-test-repository.ts";
 import { unpackScript } from "../software/software-fixture.ts";
 import { defineDiagnosticCases, step } from "./diagnostic-cases.ts";
 
@@ -102,6 +102,10 @@ describeLab("diagnostic codes of packages", () => {
     settings: 'name = "jq"; state = "absent"; version = "1.0"',
     detail: "cannot have a version",
   });
+  triggers("package", "latest-package-pinned", {
+    settings: 'name = "jq"; state = "latest"; version = "1.0"',
+    detail: "cannot have a version",
+  });
   triggers("package", "login-access-removed", {
     settings: 'name = "openssh-server"; state = "absent"',
     detail: "openssh-server (the SSH server)",
@@ -119,6 +123,18 @@ describeLab("diagnostic codes of packages", () => {
     ...withoutApt,
     settings: 'name = "tree"',
     detail: "no supported package manager was found",
+  });
+
+  triggers("package_upgrade", "missing-security-repository", {
+    settings: "security_only = true; update_cache = false",
+    detail: "selects no upgrades",
+  });
+  // Debian does not package apk. The plan only reads its database.
+  triggers("package_upgrade", "unsupported-security-upgrade", {
+    setUp: `${withoutApt.setUp}; ln -s false /usr/bin/apk; mkdir -p /lib/apk/db; touch /lib/apk/db/installed`,
+    settings: "security_only = true",
+    detail: "apk do not identify security updates",
+    cleanUp: `${withoutApt.cleanUp}; rm -r /usr/bin/apk /lib/apk`,
   });
 
   const repository = 'name = "vendor"; url = "https://example.com/packages"';
@@ -191,6 +207,57 @@ describeLab("diagnostic codes of packages", () => {
       settings: 'name = "tree"',
       detail: "did not finish",
       cleanUp: "dpkg --purge x-extra",
+    });
+
+    const latest = 'name = "x-lib"; state = "latest"';
+    const heldAfterPlan = {
+      phase: "apply",
+      beforeApply: withHeldLibrary.setUp,
+      cleanUp: withHeldLibrary.cleanUp,
+      detail: "x-lib is now held",
+    } as const;
+    triggers("package", "host-changed-since-plan", { ...heldAfterPlan, settings: latest });
+    triggers("package_upgrade", "host-changed-since-plan", { ...heldAfterPlan, settings: "" });
+
+    const source = "/etc/apt/sources.list.d/missing.list";
+    const withMissingSource = {
+      setUp: `echo 'deb [trusted=yes] copy:/srv/missing ./' >${source}`,
+      detail: "/srv/missing",
+      cleanUp: `rm ${source}`,
+    };
+    triggers("package", "package-lists-outdated", { ...withMissingSource, settings: latest });
+    triggers("package_upgrade", "package-lists-outdated", { ...withMissingSource, settings: "" });
+
+    const downgrade = "apt-get -qy --allow-downgrades install x-lib=1.0";
+    const withWarnedDrift = (settings: string) => ({
+      earlier: settings,
+      drift: downgrade,
+      // The drift block follows the block of the kind, and takes over its closing brace.
+      settings: `${settings}; }; drift {; mode = "warn"`,
+      detail: "upgrade x-lib 1.0 -> 2.0",
+    });
+    triggers("package", "package-upgrades-available", withWarnedDrift(latest));
+    triggers("package_upgrade", "package-upgrades-available", withWarnedDrift(""));
+
+    /** Returns the scripts that offer version 2.0 of x-use2 with a control field, and withdraw it. */
+    const withNewVersion = (field: string) => ({
+      setUp: `${packageBuildFunctions}c3x_pk x-use2 2.0 '${field}' 'Essential: yes'; c3x_index; apt-get -q update`,
+      cleanUp: `${packageBuildFunctions}rm /srv/x-apt/x-use2_2*; c3x_index; apt-get -q update`,
+    });
+    triggers("package_upgrade", "unrequested-package-removal", {
+      ...withNewVersion("Conflicts: x-use3"),
+      settings: "",
+      detail: "would also remove x-use3",
+    });
+    triggers("package_upgrade", "login-access-removed", {
+      ...withNewVersion("Conflicts: openssh-server"),
+      settings: 'allow_removal = ["*"]',
+      detail: "openssh-server (the SSH server)",
+    });
+    triggers("package_upgrade", "excluded-package-required", {
+      ...withNewVersion("Depends: x-extra"),
+      settings: 'exclude = ["x-extra"]',
+      detail: "without changing x-extra",
     });
   });
 });

@@ -1,9 +1,10 @@
 /** Tests `package_upgrade` and `package` with `state = "latest"` against apt. dpkg and apt-mark supply the expected values. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { dirname, join } from "node:path";
+import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
+import { openWorkspace, type RunResult } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { packageBuildFunctions } from "./apt-test-repository.ts";
@@ -114,6 +115,35 @@ ${outputs}`,
         expect(await countHandlerRuns()).toBe(2);
       },
     );
+
+  test.runIf(tofu)("installs the planned versions under plain OpenTofu", exhaustive, async () => {
+    write(step("first", "package", 'name = "x-tool"; state = "latest"') + upgrade());
+    await run(0, "compile");
+    const workspace = openWorkspace({
+      engine: tofu!,
+      directory,
+      files: {},
+      provider: { directory: dirname(program.provider()) },
+    });
+    const succeeds = ({ status, stdout, stderr }: RunResult) => expect(status, stdout + stderr).toBe(0);
+    expect((await workspace.plan()).stdout).toContain("upgrade x-tool 1 -> 2");
+    await publish("c3x_pk x-tool 3; c3x_pk x-lib 4");
+    succeeds(await workspace.apply("tfplan"));
+    expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=3 x-tool=2");
+    succeeds(await workspace.apply());
+    expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=4 x-tool=3");
+    succeeds(await workspace.plan());
+  });
+
+  test("stops if another process keeps dpkg's lock", exhaustive, async () => {
+    write(upgrade("lock_timeout = 1"));
+    await plan(2, "-out=saved");
+    await must(`echo 'DPkg::Pre-Invoke "touch /tmp/locked; while [ -e /tmp/locked ]; do sleep 0.2; done";' >/tmp/wait.conf
+systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev/null; until [ -e /tmp/locked ]; do sleep 0.1; done`);
+    onTestFinished(async () => void (await must("rm -f /tmp/locked")));
+    expect(await run(1, "apply", "saved")).toContain("another process holds the package manager lock");
+    expect(await installed()).toBe("x-app=1 x-lib=1 x-tool=1");
+  });
 
   test("installs the security version although another suite has a newer one", exhaustive, async () => {
     write(upgrade("security_only = true"));

@@ -1,10 +1,11 @@
 /**
- * Tests `package` and `repository` with Debian's builds of zypper, dnf and pacman, and with repositories that the test
+ * Tests `package`, `package_upgrade` and `repository` with Debian's builds of zypper, dnf and pacman, and with repositories that the test
  * builds. Conn3x uses the first package manager that it finds, so each group of tests removes the managers that take
  * precedence. One package is preinstalled, as on any real host, because zypper and pacman fail on an empty database.
  * @module-tag exhaustive
  */
 import { beforeAll, describe, expect, test } from "vitest";
+import { toPlain } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { installScript, makePgpKey, setUpSoftwareTests } from "./software-fixture.ts";
 
@@ -17,9 +18,14 @@ build() {
 }
 { package base; package x-lib 'Provides: x-virtual'; package x-app 'Requires: x-lib'; package x-rival 'Conflicts: x-app'; } | build 1.0
 package x-lib 'Provides: x-virtual' | build 2.0
+{ package y-safe; package y-tool; package y-kept; } | build 1.0
+{ package y-safe; package y-tool 'Requires: y-extra'; package y-kept; package y-extra; } | build 2.0
+printf '%s' '<updates><update from="x" status="stable" type="security" version="1"><id>X-1</id><title>x</title><pkglist><collection>
+<package name="y-safe" epoch="0" version="2.0" release="1" arch="noarch"><filename>y-safe-2.0-1.noarch.rpm</filename></package>
+</collection></pkglist></update></updates>' >/tmp/updateinfo.xml
 ${makePgpKey("vendor")} >/srv/key.asc; ${makePgpKey("stranger")} >/srv/stranger.asc
 rpmsign -D '_gpg_name vendor' -D '__gpg /usr/bin/gpg' --addsign noarch/*.rpm
-createrepo_c -q .; gpg -u vendor --detach-sign --armor repodata/repomd.xml`;
+createrepo_c -q .; modifyrepo_c /tmp/updateinfo.xml repodata; gpg -u vendor --detach-sign --armor repodata/repomd.xml`;
 
 /** A script that builds a pacman repository as described in PKGINFO(5) and alpm-repo-desc(5). */
 const pacmanRepository = String.raw`mkdir -p /srv/pacman /tmp/db /var/lib/pacman /var/cache/pacman/pkg; cd /tmp/db
@@ -28,6 +34,8 @@ package() {
   printf '%%%s%%\n%s\n\n' FILENAME $1.pkg.tar.gz NAME $1 VERSION $2 ARCH any CSIZE $(wc -c </srv/pacman/$1.pkg.tar.gz) $4 $5 >$1-$2/desc
 }
 package x-lib 2.0-1 provides PROVIDES x-virtual; package x-app 1.0-1 depend DEPENDS x-lib; package x-rival 1.0-1 conflict CONFLICTS x-app
+for name in y-safe y-tool y-kept; do package $name 1.0-1 provides PROVIDES y; mv /srv/pacman/$name.pkg.tar.gz /srv/pacman/old-$name.pkg.tar.gz; rm -r $name-1.0-1; done
+for name in y-safe y-kept y-extra; do package $name 2.0-1 provides PROVIDES y; done; package y-tool 2.0-1 depend DEPENDS y-extra
 tar -czf /srv/pacman/vendor.db *
 printf '[options]\nSigLevel = Never\n[vendor]\nServer = file:///srv/pacman\n' >/etc/pacman.conf
 package base 1-1 provides PROVIDES system; pacman -U --noconfirm /srv/pacman/base.pkg.tar.gz`;
@@ -39,18 +47,29 @@ describeLab("package managers", { timeout: 300_000 }, () => {
 ${rpmRepository}
 ${pacmanRepository}`),
   );
-  const rpm = { list: "rpm -qa --qf '%{NAME} %{EVR}\\n' 'x-*'", erase: "rpm -e" };
+  const rpm = {
+    list: "rpm -qa --qf '%{NAME} %{EVR}\\n' 'x-*'",
+    erase: "rpm -e",
+    addOld: "rpm -i /srv/rpm/noarch/y-*-1.0-*",
+  };
 
   describe.each([
-    { manager: "zypper", hidden: ["apt-get"], ...rpm },
-    { manager: "dnf", hidden: ["apt-get", "zypper"], ...rpm },
+    { manager: "zypper", hidden: ["apt-get"], automatic: "grep ^y- /var/lib/zypp/AutoInstalled", ...rpm },
+    {
+      manager: "dnf",
+      hidden: ["apt-get", "zypper"],
+      automatic: "dnf -q repoquery --installed --qf '%{name} %{reason}' 'y-*' | sed -n 's/ dependency$//p'",
+      ...rpm,
+    },
     {
       manager: "pacman",
       hidden: ["apt-get", "zypper", "dnf", "yum"],
       list: "pacman -Q | grep ^x-",
       erase: "pacman -R --noconfirm",
+      addOld: "pacman -U --noconfirm /srv/pacman/old-*",
+      automatic: "pacman -Qdq | grep ^y-",
     },
-  ])("$manager", ({ manager, hidden, list, erase }) => {
+  ])("$manager", ({ manager, hidden, list, erase, addOld, automatic }) => {
     const installed = () => sh(`${list} | sort | paste -sd,`);
     beforeAll(() =>
       sh(`cd /usr/bin; rm -f ${hidden.join(" ")}; rm -r /var/lib/rpm; rpm -i /srv/rpm/noarch/base-*`),
@@ -105,5 +124,38 @@ ${pacmanRepository}`),
         expect(await installed()).toBe("x-lib 2.0-1");
       },
     );
+
+    test("upgrades for security, with exclusions, and by name", async () => {
+      const versions = () => sh(`${list.replace("x-", "y-")} | sort | paste -sd,`);
+      await sh(
+        `${addOld}; rm -f /var/cache/*/.conn3x-refreshed /var/lib/pacman/sync/.conn3x-refreshed; touch /tmp/mark; sleep 0.1`,
+      );
+      const exclude = ["x-*", "y-k*"];
+      const plan = await driver("package_upgrade").plan(undefined, { exclude, ssh: ssh() });
+      expect(plan.diagnostics).toEqual([]);
+      expect(toPlain(plan.planned)).toMatchObject({
+        package_changes: [
+          "install y-extra 2.0-1",
+          "upgrade y-safe 1.0-1 -> 2.0-1",
+          "upgrade y-tool 1.0-1 -> 2.0-1",
+        ],
+      });
+      expect(
+        await sh("find /etc /var/cache /var/lib/pacman /var/lib/zypp /var/tmp -type f -newer /tmp/mark"),
+      ).toBe("");
+      if (manager === "pacman")
+        expect(await planned("package_upgrade", { security_only: true })).toContain(
+          "do not identify security updates",
+        );
+      else {
+        await settled("package_upgrade", { security_only: true });
+        expect(await versions()).toBe("y-kept 1.0-1,y-safe 2.0-1,y-tool 1.0-1");
+      }
+      await settled("package_upgrade", { exclude });
+      expect(await versions()).toBe("y-extra 2.0-1,y-kept 1.0-1,y-safe 2.0-1,y-tool 2.0-1");
+      expect(await sh(automatic)).toBe("y-extra");
+      await settled("package", { name: "y-kept", state: "latest" });
+      expect(await versions()).toContain("y-kept 2.0-1");
+    });
   });
 });

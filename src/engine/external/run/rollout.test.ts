@@ -2,6 +2,9 @@ import { describe, expect, test } from "vitest";
 import type { Circuit, Configuration } from "../../../compiler/model.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
+import { fromPlain } from "../../../values/plain-data.ts";
+import { listOf, stringType } from "../../../values/type.ts";
+import { objectValue } from "../../../values/value.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";
@@ -165,6 +168,18 @@ describe("checkAgainstApprovedPlan", () => {
       summary: "Plan changed during the rollout",
       address: change.address,
     });
+  });
+
+  test("rejects an upgrade to other versions than the approved ones", () => {
+    const upgradeTo = (version: string) => {
+      const package_changes = fromPlain([`upgrade curl 1 -> ${version}`], listOf(stringType));
+      const after = objectValue({ package_changes });
+      return fakePlan([{ ...fakeChange("web", "a", "h1", "update"), type: "conn3x_package_upgrade", after }]);
+    };
+    expect(checkAgainstApprovedPlan(upgradeTo("2"), upgradeTo("2"), new Set())).toBeUndefined();
+    expect(checkAgainstApprovedPlan(upgradeTo("3"), upgradeTo("2"), new Set())?.detail).toContain(
+      "other package_changes",
+    );
   });
 
   test("rejects a change that failed in an earlier batch", () => {
