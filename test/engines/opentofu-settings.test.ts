@@ -111,6 +111,10 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
     expect(read("leaks")).toBe("");
     for (const name of ["saved", "terraform.tfstate"])
       expect(JSON.parse(read(name))).toHaveProperty("encrypted_data");
+    const records = readdirSync(join(site.directory, "terraform.tfstate.history"));
+    for (const name of records.filter((one) => one !== ".gitignore"))
+      expect(JSON.parse(read(`terraform.tfstate.history/${name}`))).toHaveProperty("encrypted_data");
+    expect(await conn3x("history")).toMatch(/ state push .*\n.* apply /);
     expect(readdirSync(temporary)).toEqual([]);
   });
 });
