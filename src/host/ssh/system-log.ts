@@ -6,7 +6,7 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { getUserName } from "../../platform/process/user-name.ts";
-import { quote } from "../shell/script.ts";
+import { toEvalCommand } from "./shell/shell-command-lines.ts";
 
 /** Identifies a run in the history and in the system logs of hosts. */
 export interface RunAttribution {
@@ -38,9 +38,10 @@ export function createPendingLogLines(): PendingLogLines {
     add: (line) => void lines.push(line.replace(/\p{Cc}/gu, "?").slice(0, maxLineLength)),
     takeCommand() {
       if (lines.length === 0) return "";
-      const words = lines.splice(0).map(quote).join(" ");
-      // `logger` runs in the background, because it blocks if the log daemon is stuck. It may also be missing.
-      return `( printf '%s\\n' ${words} | logger -t conn3x & ) </dev/null >/dev/null 2>&1; `;
+      // `logger` runs in the background, because it blocks if the log daemon is stuck. It may also be missing. Unlike
+      // a pipe, a here-document needs no second process. Its delimiter contains a tab, which no line does.
+      const text = lines.splice(0).join("\n");
+      return `${toEvalCommand(`logger -t conn3x >/dev/null 2>&1 <<'E\tND' &\n${text}\nE\tND`)}; `;
     },
   };
 }
