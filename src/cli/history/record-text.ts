@@ -115,7 +115,7 @@ function formatLocalTime(time: string): string {
 }
 
 /** The widest that a column is padded to, so that one long list of hosts does not widen every row. */
-const maxColumnWidth = 48;
+const maxColumnWidth = 80;
 
 function renderTable(rows: readonly (readonly string[])[]): string {
   const cells = rows.map((row) => row.map(sanitizeLine).map((text) => ({ text, width: displayWidth(text) })));

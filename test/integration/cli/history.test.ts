@@ -129,7 +129,7 @@ test("records saved plans, state commands, ad hoc commands and destroy, but no r
     ["apply", "-auto-approve"],
     ["state", "rm", "-dry-run", token],
     ["state", "rm", token],
-    ["import", token, site.path("srv/site/token")],
+    ["import", token, `web/web1:${site.path("srv/site/token")}`],
     ["run", "--", "echo", "password-HUSH"],
     ["destroy", "-auto-approve"],
   ];
