@@ -1,8 +1,14 @@
 /** @module Selects the hosts of `conn3x run` or `conn3x fetch`, and runs a task on them with bounded concurrency. */
 import { createProvider, hostError } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { selectHosts, type TargetHost } from "../../engine/index.ts";
-import { createSessionPool, HostError, type Session, type SessionPool } from "../../host/ssh/index.ts";
+import { type Project, selectHosts, type TargetHost } from "../../engine/index.ts";
+import {
+  createSessionPool,
+  HostError,
+  type RunAttribution,
+  type Session,
+  type SessionPool,
+} from "../../host/ssh/index.ts";
 import type { CommandContext } from "../command.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
@@ -24,6 +30,8 @@ export interface HostTask {
 }
 
 export interface HostRunner {
+  readonly project: Pick<Project, "configuration" | "variables" | "statePath">;
+  readonly attribution: RunAttribution;
   /** The hosts that `-circuit` and `-limit` select, in configuration order. */
   readonly hosts: readonly TargetHost[];
   /** Aborted by the first Ctrl-C. No further host is started after that. */
@@ -55,7 +63,7 @@ export async function withHostRunner<T>(
   };
   const opened = await openHosts(context, report);
   if (opened === undefined) return { value: undefined, diagnostics, failed: true };
-  const { hosts, sessions } = opened;
+  const { project, hosts, sessions } = opened;
   const interrupts = listenForInterrupts(terminal, () => sessions.close());
   interrupts.enter("acting");
   const { signal } = interrupts;
@@ -69,7 +77,14 @@ export async function withHostRunner<T>(
     await Promise.all(Array.from({ length: Math.min(parallelism, some.length) }, worker));
   };
   try {
-    const value = await callback({ hosts, signal, forEach, report });
+    const value = await callback({
+      project,
+      attribution: sessions.attribution,
+      hosts,
+      signal,
+      forEach,
+      report,
+    });
     return { value, diagnostics, failed: signal.aborted || hasErrors(diagnostics) };
   } finally {
     interrupts.close();
@@ -94,7 +109,9 @@ async function openHosts(context: CommandContext<AdHocOption>, report: HostRunne
     : selectHosts({ configuration, provider, variables }, selection);
   const all = [...diagnostics, ...hostProblems];
   report(all);
-  return hasErrors(all) ? undefined : { hosts, sessions };
+  return hasErrors(all)
+    ? undefined
+    : { project: { configuration, variables, statePath: undefined }, hosts, sessions };
 }
 
 async function runTask(

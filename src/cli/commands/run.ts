@@ -2,11 +2,13 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { assignBatches, parseHostCount, type TargetHost } from "../../engine/index.ts";
+import { formatLogLine } from "../../host/ssh/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { type AdHocOption, type BatchOption, splitBatchSizes } from "../ad-hoc/ad-hoc-options.ts";
 import { type HostRunner, type HostTask, withHostRunner } from "../ad-hoc/host-runner.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { ParsedOptions } from "../command-line/option.ts";
+import { adHocStep, recordAdHocCommand } from "../history/record-ad-hoc-command.ts";
 import { type HostOutput, hostOutputJson, hostOutputText } from "../render/host-output.ts";
 
 type RunContext = CommandContext<AdHocOption | BatchOption>;
@@ -23,20 +25,22 @@ export async function runRun(context: RunContext): Promise<ExitCode> {
 const hasFailed = ({ status, skipped }: HostOutput): boolean => status !== 0 && !skipped;
 
 /** Returns the output of each host, in the order in which the configuration lists the hosts. */
-async function runInBatches(
-  { terminal, options, args }: RunContext,
-  { hosts, signal, forEach, report }: HostRunner,
-): Promise<readonly HostOutput[]> {
+async function runInBatches(context: RunContext, runner: HostRunner): Promise<readonly HostOutput[]> {
+  const { terminal, options, args } = context;
+  const { attribution, hosts, signal, forEach, report } = runner;
   const outputs = new Map(hosts.map((target) => [target, createEmptyOutput(target)]));
+  const recording = await recordAdHocCommand(context, runner, () => [...outputs.values()]);
   const print = (text: string): void => {
     if (!options.flag("json")) terminal.out(text);
   };
   const finish = (target: TargetHost, outcome: Partial<HostOutput> | undefined): void => {
     outputs.set(target, { ...outputs.get(target)!, ...outcome });
+    recording.update();
     print(hostOutputText(outputs.get(target)!, terminal.colors));
   };
   const task: HostTask = {
     async run(target, session) {
+      session.logWithNextChange?.(formatLogLine(attribution, { action: "apply", step: adHocStep }));
       const { status, stdout, stderr } = await session.run({ script: args.join(" ") });
       outputs.set(target, { ...createEmptyOutput(target), status, stdout, stderr });
     },
@@ -56,6 +60,7 @@ async function runInBatches(
     await forEach(batch, task);
     failures += batch.filter((target) => hasFailed(outputs.get(target)!)).length;
   }
+  await recording.finish([...outputs.values()].some(hasFailed));
   return [...outputs.values()];
 }
 

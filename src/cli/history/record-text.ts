@@ -106,7 +106,7 @@ export const explainChange = (group: ChangeGroup): string =>
   [describeReasons(group), group.error].filter((text) => text).join(". ");
 
 const quoteArgument = (argument: string): string =>
-  /^[\w@%+=:,./-]+(?:\(hidden\))?$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
+  /^(?:[\w@%+=:,./-]|\(hidden\))+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
 
 function formatLocalTime(time: string): string {
   const date = new Date(time);

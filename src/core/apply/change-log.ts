@@ -1,6 +1,5 @@
 /** @module Builds the line that a step writes to the system log of the host that it changes. */
-import type { Session } from "../../host/ssh/index.ts";
-import { isNull } from "../../values/value.ts";
+import { formatLogLine, type Session } from "../../host/ssh/index.ts";
 import type { ApplyRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 
@@ -10,13 +9,13 @@ import type { ProviderContext } from "../provider-context.ts";
  */
 export function createChangeLogger(
   { sessions: { attribution } }: ProviderContext,
-  { type, stepPath, planned }: ApplyRequest,
+  { type, stepPath }: ApplyRequest,
+  action: "apply" | "remove" = "apply",
 ): (session: Session) => void {
   let isLogged = false;
   return (session) => {
     if (attribution === undefined || isLogged) return;
     isLogged = true;
-    const fields = `run=${attribution.id} user=${attribution.user} action=${isNull(planned) ? "remove" : "apply"}`;
-    session.logWithNextChange?.(`${fields} type=${type}${stepPath === undefined ? "" : ` step=${stepPath}`}`);
+    session.logWithNextChange?.(formatLogLine(attribution, { action, type, step: stepPath }));
   };
 }

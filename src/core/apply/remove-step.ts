@@ -64,7 +64,7 @@ export async function removeStep(
     return deletedResponse(request);
   const warnings: Diagnostic[] = [];
   const note = (warning: Diagnostic) => warnings.push(warning);
-  const logChange = createChangeLogger(context, request);
+  const logChange = createChangeLogger(context, request, "remove");
   const progress = {
     done: 0,
     stopping: context.stopping,

@@ -32,7 +32,7 @@ export type {
   HostTracingOptions,
 } from "./trace/host-event.ts";
 export { createRedactor } from "./trace/redactor.ts";
-export { createRunAttribution } from "./system-log.ts";
+export { createRunAttribution, formatLogLine, type RunAttribution } from "./system-log.ts";
 export { hiddenFromLog } from "./trace/traced-session.ts";
 export { SshConfigError } from "./config/config-lookup.ts";
 export { listConfiguredHosts } from "./config/configured-hosts.ts";

@@ -22,6 +22,15 @@ export const createRunAttribution = (): RunAttribution => ({
   user: `${getUserName()}@${hostname()}`,
 });
 
+/** Formats a line for the system log. Fields without a value are omitted. */
+export const formatLogLine = (
+  { id, user }: RunAttribution,
+  change: { readonly action: "apply" | "remove"; readonly type?: string; readonly step: string | undefined },
+): string =>
+  Object.entries({ run: id, user, ...change })
+    .flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
+    .join(" ");
+
 /** The lines that are waiting for the next request that changes a host. */
 export interface PendingLogLines {
   add(line: string): void;
