@@ -7,6 +7,7 @@ import { type ApplyOutcome, isComplete } from "../apply-outcome.ts";
 import type { EventSink } from "../event.ts";
 import { ApplyEventRecorder, type ChangeApplyStatus } from "../json/apply-results.ts";
 import { type ChangeEffect, classifyEffect } from "../json/change-effect.ts";
+import { runsBeforeAction } from "../maintenance/actions.ts";
 import { type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
 import type { RunAwaitingApply } from "../run.ts";
 import { subjectFromAddress } from "../step-address.ts";
@@ -102,8 +103,14 @@ function listChanges(
     const action = actions[classifyEffect(change)];
     if (action === undefined) return [];
     const status = statuses === undefined ? events.statusSoFar(change) : statuses[position]!.status;
-    const result = status === undefined ? "unknown" : results[status];
-    return { ...describeChange(change), action, result, error: errors.get(change.address) };
+    // A `before` action runs when its instance is deleted, even if a failure then prevents the new instance.
+    const hasRun = runsBeforeAction(change) && events.statusSoFar(change) === "done";
+    const result = hasRun ? "succeeded" : status === undefined ? "unknown" : results[status];
+    const isHalfReplaced = status === "not_done" && statuses?.[position]?.effect === "removed";
+    const error = isHalfReplaced
+      ? "The old object was deleted, but not replaced"
+      : errors.get(change.address);
+    return { ...describeChange(change), action, result, error };
   });
 }
 

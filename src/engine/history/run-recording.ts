@@ -36,7 +36,7 @@ export interface RunRecording {
 
 const defaultRetentionDays = 365;
 const maxErrors = 10;
-/** The time limit for each save, in milliseconds. */
+/** The time limit for each request to the store, in milliseconds. */
 const saveTimeout = 15_000;
 /** The minimum delay between saves in milliseconds. A large record is saved less often, to limit the cost to 5%. */
 const minSaveDelay = 500;
@@ -73,7 +73,7 @@ async function startSaving(
   const write = async (end: RunEnd): Promise<void> => {
     const began = performance.now();
     for (const [part, text] of formatRecord({ ...header, ...end }, listChanges())) {
-      if (saved.get(part) !== text) await store.write(key, part, text);
+      if (saved.get(part) !== text) await withTimeout(store.write(key, part, text));
       saved.set(part, text);
     }
     delay = Math.max(minSaveDelay, delayPerSaveTime * (performance.now() - began));
@@ -82,7 +82,7 @@ async function startSaving(
   const save = (end: RunEnd): Promise<void> => {
     const result = saving.then(() => write(end));
     saving = result.catch(() => undefined);
-    return withTimeout(result);
+    return result;
   };
   // Each save writes the whole record, so only a failure of the last one has to be reported.
   const saveIncomplete = () => save({ status: "incomplete", errors: [] }).catch(() => undefined);

@@ -45,8 +45,8 @@ export class ApplyEventRecorder {
   statusSoFar(change: PlannedChange): ChangeApplyStatus | undefined {
     if (this.#errored.has(change.address)) return "failed";
     const last = this.#completions.get(change.address);
-    if (last === undefined || (last.action === "delete" && change.decision.action !== "delete"))
-      return undefined;
+    const endsWithDelete = change.decision.action === "delete" || runsBeforeAction(change);
+    if (last === undefined || (last.action === "delete" && !endsWithDelete)) return undefined;
     return toFinishedResult(change, last).status;
   }
 
