@@ -337,6 +337,7 @@ export const diagnosticCodes: readonly string[] = [
   "login-unavailable",
   "machine-changed",
   "maintenance-create-before-destroy",
+  "maintenance-not-recorded",
   "maintenance-not-selected",
   "maintenance-without-rollout",
   "managed-key-removed",

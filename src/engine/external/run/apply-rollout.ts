@@ -13,6 +13,7 @@ import type { Plan } from "../../plan.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import { isTargeted, withEmptyTargets } from "../plan/targets.ts";
 import type { EngineSession } from "../program/engine-session.ts";
+import { beginMaintenance } from "./begin-maintenance.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,
@@ -40,6 +41,7 @@ export async function applyRollout(
     stages,
     events,
     signal,
+    beginMaintenance: (actions) => beginMaintenance(session, options, actions),
     async planStage(targets, sink) {
       const shouldRefresh = refresh && targets !== undefined;
       const replaced = replace.filter((address) => targets !== undefined && isTargeted(address, targets));

@@ -117,17 +117,14 @@ async function planInSession(
   const { stages, problems, ...rollouts } = splitIntoStages(taken, { configured: loaded, scope, inventory });
   if (hasErrors(problems)) return createRunWithoutPlan([...diagnostics, ...problems], session);
   const run = createSinglePassRun(session, options, file, { ...plan, ...rollouts }, loaded);
-  return stages.length > 1
-    ? {
-        ...run,
-        save: async () => [rolloutNotSavableError],
-        apply: () => applyRollout(session, options, loaded, plan, stages),
-      }
-    : {
-        ...run,
-        save: (path) =>
-          saveEnginePlan(file, path, { ...facts, log: log.serialise(coverage), plugins: pluginChecksums() }),
-      };
+  return {
+    ...run,
+    ...(stages.length > 1 && { apply: () => applyRollout(session, options, loaded, plan, stages) }),
+    save: async (path) =>
+      rollouts.rollouts === undefined
+        ? saveEnginePlan(file, path, { ...facts, log: log.serialise(coverage), plugins: pluginChecksums() })
+        : [rolloutNotSavableError],
+  };
 }
 
 /**

@@ -23,8 +23,8 @@ import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
 import { findPriorityHosts } from "../../maintenance/rollout-priority.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import { getChangeResource } from "../../step-address.ts";
 import { getResourceAddress } from "../plan/instance-identities.ts";
+import { beginsMaintenance } from "./begin-maintenance.ts";
 
 /** One stage of a rolling update, usually a batch of hosts. Each stage is applied with a separate `apply` command. */
 export interface RolloutStage {
@@ -67,9 +67,9 @@ export function splitIntoStages(
   const problems = new DiagnosticCollector();
   if (plan.mode !== "normal") return { stages: [], problems: [] };
   const runsOnce = (change: PlannedChange): boolean =>
-    source.configured.resources.get(getChangeResource(change))?.resource.origin?.runOnce === true;
+    source.configured.resources.get(getResourceAddress(change))?.resource.origin?.runOnce === true;
   const batchedCircuits = [...source.configured.circuits.values()].flatMap(({ circuit, module }) => {
-    if (circuit.rollout === undefined) return [];
+    if (circuit.rollout === undefined && !circuit.drainsHosts) return [];
     const scope = source.scope((problem) => problems.report(problem), module);
     // Shared facts are not targeted, so the engine gathers them on all hosts as a dependency of the first batch.
     const circuitChanges = plan.changes.filter(
@@ -91,7 +91,9 @@ export function splitIntoStages(
       scope,
       problems,
     );
-    return fleet.batches > 1 ? [{ circuit: circuit.name, own: circuitChanges, fleet }] : [];
+    // A maintenance needs a stage even without batches, because it begins between the approval and the stage's plan.
+    const needsStages = fleet.batches > 1 || (circuit.drainsHosts && circuitChanges.some(beginsMaintenance));
+    return needsStages ? [{ circuit: circuit.name, own: circuitChanges, fleet }] : [];
   });
   if (problems.failed || batchedCircuits.length === 0) return { stages: [], problems: problems.all };
   const before = findCircuitDependencies(source);
@@ -237,6 +239,8 @@ export function checkAgainstApprovedPlan(
         instanceLocation(change),
       );
     const shown = approvedChanges.get(address);
+    // The old instance of such an action was removed from the state just before the batch was planned.
+    if (decision.action === "create" && shown !== undefined && beginsMaintenance(shown)) continue;
     const isSameAction = shown?.decision.action === decision.action;
     const attribute = isSameAction ? findChangedPinnedAttribute(shown, change) : undefined;
     if (isSameAction && attribute === undefined) continue;

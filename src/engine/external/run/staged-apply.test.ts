@@ -76,6 +76,7 @@ async function runScenario({ plan = fakePlan(all), stages, fails = [], planned, 
     stages,
     events: (event) => events.push(event),
     signal: stop.signal,
+    beginMaintenance: async () => undefined,
     async planStage(targets) {
       recordCall(`plan ${targets?.join(" ") ?? "everything"}`);
       const own = planned === undefined ? planTargets(targets) : planned(targets);

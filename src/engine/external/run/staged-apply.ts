@@ -3,15 +3,16 @@
  * batch.
  */
 
-import { hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
-import { type Event, type EventSink, now } from "../../event.ts";
+import { type Event, type EventSink, type EventSubject, now } from "../../event.ts";
 import { drainsRemovedHost } from "../../maintenance/actions.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../plan/instance-identities.ts";
 import { toTargetAddresses } from "../plan/targets.ts";
 import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
+import { beginsMaintenance } from "./begin-maintenance.ts";
 import {
   checkAgainstApprovedPlan,
   checkBatchHosts,
@@ -35,6 +36,8 @@ export interface StagedApplyOptions {
     targets: readonly string[] | undefined,
     events: EventSink,
   ): Promise<{ readonly plan: Plan | undefined; readonly streamed: StreamedCommandResult }>;
+  /** Removes `after` actions from the state before their batch is planned. Returns an error if that fails. */
+  beginMaintenance(actions: readonly PlannedChange[]): Promise<Diagnostic | undefined>;
   /** Applies the plan from the most recent call to `planStage`. */
   applyStage(plan: Plan, events: EventSink): Promise<StreamedCommandResult>;
 }
@@ -62,7 +65,8 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
     for (const change of stage.changes) {
       const skipReason = findSkipReason(stage, change, { failedHosts, stopped, failedDrains });
       if (skipReason === undefined) ready.push(change);
-      else if (isChanging(change)) emitSkippedEvent(change, skipReason, events);
+      else if (isChanging(change))
+        events({ kind: "apply_skipped", subject: toSubject(change), because: skipReason, at: now() });
       if (skipReason !== undefined) stopped.set(change.circuit, skipReason);
     }
     if (stage.circuit !== undefined && ready.length === 0) continue;
@@ -85,21 +89,21 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
   return combineOutcomes(plan, received, results, settled, stopped.size > 0 || signal?.aborted === true);
 }
 
-function emitSkippedEvent(
-  { address, host, circuit, member, ownKey, sharesStepName }: PlannedChange,
-  because: string,
-  events: EventSink,
-): void {
-  const subject = {
-    address,
-    host,
-    circuit,
-    member,
-    ...(ownKey === undefined ? {} : { ownKey }),
-    ...(sharesStepName && { sharesStepName }),
-  };
-  events({ kind: "apply_skipped", subject, because, at: now() });
-}
+const toSubject = ({
+  address,
+  host,
+  circuit,
+  member,
+  ownKey,
+  sharesStepName,
+}: PlannedChange): EventSubject => ({
+  address,
+  host,
+  circuit,
+  member,
+  ...(ownKey === undefined ? {} : { ownKey }),
+  ...(sharesStepName && { sharesStepName }),
+});
 
 interface RolloutStageResult {
   readonly results: readonly StreamedCommandResult[];
@@ -109,7 +113,7 @@ interface RolloutStageResult {
 }
 
 async function runStage(
-  { plan, planStage, applyStage }: StagedApplyOptions,
+  { plan, beginMaintenance, planStage, applyStage }: StagedApplyOptions,
   stage: RolloutStage,
   failed: ReadonlySet<string>,
   events: EventSink,
@@ -121,6 +125,17 @@ async function runStage(
   // A partial plan may not list all instances of a resource, so the targets cannot be shortened to resource addresses.
   const targets =
     plan.isPartial === true ? [...addresses] : toTargetAddresses(plan.changes.map(toAddressPair), addresses);
+  const actions = stage.circuit === undefined ? [] : stage.changes.filter(beginsMaintenance);
+  const unrecorded = await beginMaintenance(actions);
+  if (unrecorded !== undefined) {
+    events({ kind: "diagnostic", diagnostic: unrecorded, at: now() });
+    return { results: [{ status: 1, diagnostics: [unrecorded], outputs: {} }], settled: [], failed: true };
+  }
+  for (const action of actions) {
+    const deletion = { subject: toSubject(action), action: "delete", at: now() } as const;
+    events({ kind: "apply_start", ...deletion });
+    events({ kind: "apply_complete", ...deletion, elapsed: 0 });
+  }
   const { plan: stagePlan, streamed } = await planStage(everything ? undefined : targets, events);
   if (stagePlan === undefined) return { results: [streamed], settled: [], failed: true };
   const problem = checkAgainstApprovedPlan(stagePlan, plan, failed) ?? checkBatchHosts(stagePlan, stage);
