@@ -24,7 +24,7 @@ import {
 } from "./check/references.ts";
 import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import { type DirectoryDeclarations, declareAll } from "./declare/collect-declarations.ts";
-import type { KindRegistry } from "./declare/declaration.ts";
+import type { CircuitHostsReference, KindRegistry } from "./declare/declaration.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { listProcedures } from "./declare/procedure.ts";
 import { hostsLocalName } from "./generated-names.ts";
@@ -40,7 +40,7 @@ import type {
   SkippedDeclarations,
 } from "./model.ts";
 import { overrideCompiledBlocks } from "./overrides/override-compiled-blocks.ts";
-import { type CircuitHostsReference, resolveCircuitHosts } from "./per-host/circuit-hosts-references.ts";
+import { resolveCircuitHosts } from "./per-host/circuit-hosts-references.ts";
 import { removeConflictingLocals } from "./per-host/circuit-locals.ts";
 import { buildHostObjects } from "./per-host/host-objects.ts";
 import type { ModuleHostValues } from "./per-host/host-values.ts";

@@ -3,13 +3,12 @@
  * evaluated for each host, whereas `for_each` is evaluated once for all hosts.
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, ModuleCallDeclaration } from "../declare/declaration.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import { rewriteExpression } from "../lower/rewrite-expression.ts";
 import { type CircuitNameScope, findMembersBefore, generatedHostVariable } from "../lower/scope.ts";
-import type { StepCompileContext } from "../lower/step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import { findHostDependencies } from "../per-host/host-dependencies.ts";
 import { hostNameVariable } from "./module-interface-names.ts";
@@ -50,7 +49,11 @@ export function resolveModuleArgument(
   expression: Expression,
   argument: string,
   call: ModuleCallDeclaration,
-  { circuit, facts, report }: Pick<StepCompileContext, "circuit" | "facts" | "report">,
+  {
+    circuit,
+    facts,
+    report,
+  }: Pick<CircuitNameScope, "circuit" | "facts"> & { readonly report: DiagnosticCallback },
 ): Expression {
   const hasEach = call.forEach !== undefined && argument !== "for_each";
   const checked = rewriteExpression(expression, (node, bound) => {

@@ -3,7 +3,6 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, NamedExpression, RetrySettings } from "../model.ts";
-import type { CircuitHostsReference } from "../per-host/circuit-hosts-references.ts";
 import type { ModuleHostValues } from "../per-host/host-values.ts";
 import type { ProcedureStepRole } from "../procedure-model.ts";
 
@@ -66,6 +65,14 @@ export interface MaintenanceDeclaration {
 /** Returns the `before` and `after` actions of all `maintenance` blocks in a circuit. */
 export const listMaintenanceActions = ({ maintenance }: CircuitDeclaration): readonly StepDeclaration[] =>
   maintenance.flatMap(({ before, after }) => [...before, ...after]);
+
+/** One occurrence of `circuit.NAME.hosts`. */
+export interface CircuitHostsReference {
+  readonly circuit: string;
+  /** Whether the surrounding expression may read the `facts` attribute of a host. */
+  readonly needsFacts: boolean;
+  readonly range: SourceRange;
+}
 
 /** The settings that control how changes are rolled out across hosts and how host failures are handled. */
 export type HostExecutionSettings = Pick<

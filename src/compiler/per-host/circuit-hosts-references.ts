@@ -4,25 +4,17 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
-import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { LoopVariableNames } from "../../lang/hcl/subexpressions.ts";
 import type { Block, Expression, TemplatePart } from "../../lang/hcl/syntax-tree.ts";
 import type { DeclarationContext } from "../declare/collect-declarations.ts";
+import type { CircuitHostsReference } from "../declare/declaration.ts";
 import { hostObjectsLocalName } from "../generated-names.ts";
 import { rewriteExpression, visitExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { ParsedFile } from "../model.ts";
 import { getSourceType } from "../source/configuration-files.ts";
 import { readNamedReference } from "./host-values.ts";
-
-/** One occurrence of `circuit.NAME.hosts`. */
-export interface CircuitHostsReference {
-  readonly circuit: string;
-  /** Whether the surrounding expression may read the `facts` attribute of a host. */
-  readonly needsFacts: boolean;
-  readonly range: SourceRange;
-}
 
 /**
  * Rewrites the references in all files, and reports the invalid ones. A procedure is skipped unless it is being
