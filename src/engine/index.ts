@@ -41,18 +41,10 @@ export {
 
 // Filtering of hosts and steps with options such as `-limit` and `-step`.
 export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/selection-options.ts";
-export { assignBatches, parseHostCount } from "./evaluate/hosts/host-batches.ts";
 export { parseStepPath } from "./select/step-pattern.ts";
 
 // Step names in place of addresses.
-export {
-  type NameResolutionScope,
-  type Resolution,
-  resolveImportAddress,
-  resolveStoredAddresses,
-} from "./select/instance-resolver.ts";
-export { resolveStateMoves } from "./select/resolve-state-moves.ts";
-export { isStepName } from "./select/step-reference.ts";
+export { createNameResolver } from "./name-resolver.ts";
 
 // Functions that evaluate a configuration without reading the state or connecting to hosts.
 export {
@@ -60,7 +52,6 @@ export {
   type RootModuleEvaluator,
   createRootEvaluator,
   listSecretVariableStrings,
-  loadForNameResolution,
 } from "./static-evaluation.ts";
 export { createHostNameLookup, selectHosts, type TargetHost } from "./hosts.ts";
 export { type ResourceGraphNode, buildResourceGraph } from "./resource-graph.ts";
@@ -68,8 +59,6 @@ export { validateHosts } from "./validate.ts";
 
 // Types and functions for reading and formatting the state.
 export { selectedWorkspace } from "./state/backend/workspace.ts";
-export type { StateMove } from "./state/instance-edits.ts";
-export { selectInstances } from "./state/select-instances.ts";
 export type { StateFile, StateOutput } from "./state/state.ts";
 export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "./state/stored-instances.ts";
 export { outputValue, outputValues } from "./state/stored-object.ts";

@@ -1,5 +1,6 @@
 /** @module Declares the options of `conn3x run` and `conn3x fetch`, which use the hosts without a plan or a state. */
-import { parseHostCount, splitPatterns } from "../../engine/index.ts";
+import { splitPatterns } from "../../engine/index.ts";
+import { parseHostCount } from "../../values/host-batches.ts";
 import type { OptionSpec } from "../command-line/option.ts";
 import {
   askBecomePass,

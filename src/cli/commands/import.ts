@@ -1,7 +1,7 @@
 /** @module Implements `conn3x import`, which adds an existing object to the state. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { resolveImportAddress } from "../../engine/index.ts";
+import { createNameResolver, splitPatterns } from "../../engine/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type {
   EngineOption,
@@ -15,7 +15,6 @@ import { readConfiguration } from "../configuration/configuration.ts";
 import { getLockTimeout, toProject } from "../engine-requests.ts";
 import { recordStateEdit } from "../history/record-state-edit.ts";
 import { preparePoolOptions, withSessions } from "../ssh-sessions.ts";
-import { createResolutionScope } from "../state/name-resolution-scope.ts";
 import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 
@@ -34,9 +33,11 @@ export async function runImport(context: CommandContext<ImportOption>): Promise<
   const { configuration, variables, diagnostics } = await readConfiguration(options);
   report(diagnostics);
   if (hasErrors(diagnostics)) return 1;
-  const scope = await createResolutionScope(options, [name], { configuration, variables });
-  const { value: address, problem } =
-    scope === undefined ? { value: name } : resolveImportAddress(name, id, scope);
+  const resolver = createNameResolver(splitPatterns(options.list("limit")), async () => ({
+    configuration,
+    variables,
+  }));
+  const { value: address, problem } = await resolver.importAddress(name, id);
   if (problem !== undefined) {
     report([problem]);
     return 1;

@@ -1,9 +1,10 @@
 /** @module Implements `conn3x run -- COMMAND`, which runs an ad hoc command on the hosts. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { assignBatches, parseHostCount, type TargetHost } from "../../engine/index.ts";
+import type { TargetHost } from "../../engine/index.ts";
 import { formatLogLine } from "../../host/ssh/index.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { assignBatches, parseHostCount } from "../../values/host-batches.ts";
 import { type AdHocOption, type BatchOption, splitBatchSizes } from "../ad-hoc/ad-hoc-options.ts";
 import { type HostRunner, type HostTask, withHostRunner } from "../ad-hoc/host-runner.ts";
 import type { CommandContext, ExitCode } from "../command.ts";

@@ -3,23 +3,19 @@ import { readFileSync } from "node:fs";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import {
+  createNameResolver,
   formatState,
   listStoredInstances,
-  type NameResolutionScope,
-  type Resolution,
-  resolveStateMoves,
-  resolveStoredAddresses,
-  type StateMove,
   type StoredInstance,
-  selectInstances,
+  splitPatterns,
 } from "../../engine/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec } from "../command-line/option.ts";
 import type { LockOption, limit, StateOption } from "../command-line/shared-options.ts";
+import { readConfiguration } from "../configuration/configuration.ts";
 import { createStateRequest, getLockTimeout, reportStateResult } from "../engine-requests.ts";
 import { recordStateEdit } from "../history/record-state-edit.ts";
-import { createResolutionScope } from "../state/name-resolution-scope.ts";
 import { showInstances } from "./show.ts";
 
 type StateQueryOption = StateOption | typeof limit;
@@ -59,39 +55,16 @@ export async function runStateShow(context: CommandContext<StateQueryOption>): P
   return selected === undefined ? 1 : showInstances(terminal, selected, { outputs: new Map() });
 }
 
+const createResolver = ({ options }: CommandContext<StateQueryOption>) =>
+  createNameResolver(splitPatterns(options.list("limit")), () => readConfiguration(options));
+
 /** Returns the instances that the arguments and `-limit` select, or reports an error and returns undefined. */
 async function selectByArguments(
-  { terminal, options, args }: CommandContext<StateQueryOption>,
+  context: CommandContext<StateQueryOption>,
   stored: readonly StoredInstance[],
 ): Promise<readonly StoredInstance[] | undefined> {
-  const scope = await createResolutionScope(options, args);
-  if (scope === undefined && args.length === 0) return stored;
-  const resolved = scope === undefined ? { value: args } : resolveStoredAddresses(args, stored, scope);
-  const { selected, problem } =
-    resolved.value === undefined ? { selected: [], ...resolved } : selectInstances(stored, resolved.value);
-  if (problem === undefined) return selected;
-  terminal.report([problem]);
-  return undefined;
-}
-
-/**
- * Converts the step names and `-limit` of `state rm` or `state mv` to addresses, or reports an error and returns
- * undefined. The engine checks the addresses again after it has locked the state.
- *
- * @param unchanged the result if the arguments are plain addresses
- */
-async function resolveEditArguments<T>(
-  context: CommandContext<StateQueryOption>,
-  unchanged: T,
-  resolve: (stored: readonly StoredInstance[], scope: NameResolutionScope) => Resolution<T>,
-): Promise<T | undefined> {
-  const { terminal, options, args, engine } = context;
-  const scope = await createResolutionScope(options, args);
-  if (scope === undefined) return unchanged;
-  const { file, problem: unread } = await engine.readState(createStateRequest(context));
-  const { value, problem } =
-    file === undefined ? { problem: unread } : resolve(listStoredInstances(file), scope);
-  if (problem !== undefined) terminal.report([problem]);
+  const { value, problem } = await createResolver(context).select(context.args, stored);
+  if (problem !== undefined) context.terminal.report([problem]);
   return value;
 }
 
@@ -137,10 +110,10 @@ export async function runStateRm(context: CommandContext<StateEditCommandOption>
   const { terminal, args, engine } = context;
   const request = createEditRequest(context);
   const { dryRun } = request;
-  const addresses = await resolveEditArguments(context, args, (stored, scope) =>
-    resolveStoredAddresses(args, stored, scope),
+  const { value: addresses, problem } = await createResolver(context).removals(args, () =>
+    engine.readState(request),
   );
-  if (addresses === undefined) return 1;
+  if (problem !== undefined) return reportStateResult(terminal, { diagnostics: [problem] });
   const { edits, ...result } = await engine.removeInstances(request, addresses);
   const exitCode = reportStateResult(terminal, result);
   if (exitCode === 0 && !dryRun)
@@ -162,10 +135,10 @@ export async function runStateMv(context: CommandContext<StateEditCommandOption>
   const [source = "", destination = ""] = args;
   const request = createEditRequest(context);
   const move = { source, destination };
-  const moves = await resolveEditArguments<readonly StateMove[]>(context, [move], (stored, scope) =>
-    resolveStateMoves(move, stored, scope),
+  const { value: moves, problem } = await createResolver(context).moves(move, () =>
+    engine.readState(request),
   );
-  if (moves === undefined) return 1;
+  if (problem !== undefined) return reportStateResult(terminal, { diagnostics: [problem] });
   const { edits = [], ...result } = await engine.moveInstances(request, moves);
   const exitCode = reportStateResult(terminal, result);
   if (exitCode === 0 && !request.dryRun)
