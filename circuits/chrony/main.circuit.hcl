@@ -75,6 +75,8 @@ circuit "chrony" {
   }
 
   handler "restart" {
+    expose = true
+
     service {
       name   = "chrony"
       action = "restart"

@@ -42,6 +42,8 @@ circuit "haproxy" {
   }
 
   handler "reload" {
+    expose = true
+
     service {
       name   = "haproxy"
       action = "reload"

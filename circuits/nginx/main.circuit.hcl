@@ -35,6 +35,8 @@ circuit "nginx" {
   }
 
   handler "reload" {
+    expose = true
+
     service {
       name   = "nginx"
       action = "reload"

@@ -56,6 +56,8 @@ circuit "node_exporter" {
   }
 
   handler "restart" {
+    expose = true
+
     service {
       name   = "prometheus-node-exporter"
       action = "restart"

@@ -95,6 +95,8 @@ circuit "postgresql" {
   }
 
   handler "reload" {
+    expose = true
+
     service {
       name   = local.unit
       action = "reload"

@@ -123,6 +123,8 @@ circuit "redis" {
   }
 
   handler "restart" {
+    expose = true
+
     service {
       name   = "redis-server"
       action = "restart"

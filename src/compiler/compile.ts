@@ -10,6 +10,7 @@ import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-module-calls.ts";
 import { generateModuleInterface } from "./calls/module-interface.ts";
+import { withModuleHandlers } from "./calls/notify-module-handlers.ts";
 import { removeCircuitCycles } from "./check/circuit-cycles.ts";
 import { type DependencyCycles, findCycles } from "./check/cycles.ts";
 import { findInvalidInstanceReferences } from "./check/instance-references.ts";
@@ -265,7 +266,11 @@ function compileCircuits(
 ): readonly CircuitCompileResult[] {
   const report = skipped.blocks.size === 0 ? reportAll : suppressUnknownCircuits(reportAll);
   const unique = removeDuplicateNames(declared, "circuit", report).map((circuit) => ({
-    ...removeConflictingLocals(procedure ? adaptToProcedure(circuit) : circuit, locals, report),
+    ...withModuleHandlers(
+      removeConflictingLocals(procedure ? adaptToProcedure(circuit) : circuit, locals, report),
+      kinds,
+      report,
+    ),
     hostValues,
     hostsReferences: references.filter((reference) => reference.circuit === circuit.name),
   }));

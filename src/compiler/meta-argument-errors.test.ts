@@ -16,10 +16,25 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     summary: 'Misplaced setting "when"',
     detail: 'The "when" argument belongs directly in the step',
   },
-  "rejects when in a handler": {
-    text: handler("    «when» = true"),
-    summary: 'Unknown argument "when"',
-    detail: "Set the condition on the notifying steps",
+  "rejects a computed expose in a handler": {
+    text: handler("    expose = «1 == 1»"),
+    summary: '"expose" must be a literal value',
+    detail: "true or false",
+  },
+  "rejects expose in a handler with run_on": {
+    text: handler('    run_on = "web1"\n    expose = «true»'),
+    summary: 'Conflicting settings "expose" and "run_on"',
+    detail: "Remove one",
+  },
+  "rejects an empty verify block": {
+    text: handler("    «verify» {\n    }"),
+    summary: 'Missing check in "verify"',
+    detail: "wait_for",
+  },
+  "rejects a handler of an unknown module": {
+    text: step("    notify = [«module.proxy.handler.reload»]"),
+    summary: 'Unknown module "proxy"',
+    detail: "has no module",
   },
   "rejects run_once in a handler": {
     text: handler("    «run_once» = true"),

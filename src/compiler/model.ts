@@ -225,6 +225,10 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly sharesStepName?: true;
   /** Set for a handler that is skipped only because no step notifies it, so that `-replace` may run it. */
   readonly runsOnRequest?: true;
+  /** Set for a handler with one instance for each target of its `run_on`. The instance keys then name the targets. */
+  readonly isShared?: true;
+  /** Set for a handler that the circuit that calls its module may notify. */
+  readonly isExposed?: true;
   /**
    * Whether the step sets `for_each`. If it does, instance keys have the form `HOST/KEY` and `each.value` is
    * `{ host, key, value }`. Otherwise the instance key is the host name.

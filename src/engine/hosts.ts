@@ -117,6 +117,8 @@ function listCircuitHosts(
   const found = new Map<string, HostWithSshSettings>();
   const unknown = new Map<string, CircuitAndHostName>();
   for (const { resource, module } of sortDelegatedLast(listResourcesInSourceOrder(loaded))) {
+    // The instances of a shared handler are keyed by its targets, which need not be hosts of the circuit.
+    if (resource.origin?.isShared) continue;
     const scope = scopes.scope({}, undefined, module);
     const { expansion, diagnostics } = expandResource(resource, scope);
     problems.reportAll(diagnostics);

@@ -96,6 +96,8 @@ export interface PlannedChange {
   readonly ownKey?: string;
   /** Set for a handler that has the same name as a step of its circuit. */
   readonly sharesStepName?: true;
+  /** Set for a handler that all hosts of its circuit share. Its `host` is the target of its `run_on`. */
+  readonly isShared?: true;
   /** The deposed key, if this change deletes an old object that a create-before-destroy replacement left behind. */
   readonly deposed?: string;
   readonly decision: Decision;

@@ -40,6 +40,7 @@ export function getKindPagePath(kind: KindReference): string {
 /** The settings of a resource that the compiler fills in, and therefore rejects in the block of a kind. */
 export const compilerSettings = [
   "when",
+  "suppressed",
   "managed",
   "removed_earlier",
   "removed_later",

@@ -29,8 +29,10 @@ import {
   combineWithCallerCondition,
   failedWhenPlaceholder,
   hostNameVariable,
+  notifyVariable,
   whenVariable,
 } from "./module-interface-names.ts";
+import { buildNotifyValue } from "./notify-module-handlers.ts";
 
 /**
  * Compiles a `module` block inside a `circuit` block to an ordinary OpenTofu module call.
@@ -48,6 +50,7 @@ export function lowerCall(
   const login = circuit.ssh?.form === "block" ? circuit.ssh.settings : new Map();
   const resolve = (expression: Expression, argument: string) =>
     resolveModuleArgument(expression, argument, declared, { circuit, facts, report });
+  const notifications = buildNotifyValue(declared, circuit);
   const hostArguments = listHostArguments(declared, circuit);
   const lowerInput = (variable: string, written: Expression): Expression => {
     const value = resolve(written, variable);
@@ -66,6 +69,7 @@ export function lowerCall(
       ...[...call.inputs].map(([variable, value]) => [variable, lowerInput(variable, value)] as const),
       [whenVariable, buildWhenValue(declared, scope, context)],
       [callVariable, buildCallValue(declared, circuit)],
+      ...(notifications === undefined ? [] : [[notifyVariable, notifications] as const]),
     ]),
     dependsOn,
     member: {

@@ -56,9 +56,21 @@ export const failedWhenPlaceholder = ({
  */
 export const changesOutput = "conn3x_changes";
 
+/**
+ * The name of the generated variable that passes the changes of earlier steps to the handlers that a module exposes. It
+ * maps `CIRCUIT__HANDLER` to a value in the form of {@link changesOutput}, and lists only the notified handlers.
+ */
+export const notifyVariable = "conn3x_notify";
+
+/**
+ * The name of the generated output that describes the handlers that a module exposes. It maps `CIRCUIT__HANDLER` and a
+ * host name to the handler's settings (`instance`) and the `when` result of the module call.
+ */
+export const handlersOutput = "conn3x_handlers";
+
 /** Checks whether a variable or output name is one that the compiler generates. */
 export const isGeneratedName = (name: string): boolean =>
-  name === callVariable || name === whenVariable || name === changesOutput;
+  [callVariable, whenVariable, changesOutput, notifyVariable, handlersOutput].includes(name);
 
 /**
  * The variable for the host name in generated `for` expressions. The prefix avoids collisions with user-defined names.

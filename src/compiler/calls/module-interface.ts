@@ -10,7 +10,15 @@ import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { inheritedHosts } from "../hosts/inherited-login.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { NamedExpression, OutputBlock, VariableBlock } from "../model.ts";
-import { callVariable, changesOutput, hostNameVariable, whenVariable } from "./module-interface-names.ts";
+import { buildExposedHandlers, listExposedHandlers } from "./exposed-handlers.ts";
+import {
+  callVariable,
+  changesOutput,
+  handlersOutput,
+  hostNameVariable,
+  notifyVariable,
+  whenVariable,
+} from "./module-interface-names.ts";
 import { buildCircuitChanges } from "./notify-triggers.ts";
 
 /** The variables, local values and outputs that the compiler adds to a module that runs on its caller's hosts. */
@@ -48,6 +56,18 @@ export function generateModuleInterface(circuits: readonly CircuitDeclaration[])
   });
   const description =
     "The step revisions that trigger the handlers of the calling circuit, keyed by host name.";
+  const notifications = variable(
+    notifyVariable,
+    "The changes that trigger the exposed handlers. The calling circuit sets this variable.",
+    build.object({}),
+  );
+  const handlers: OutputBlock = {
+    ...plain,
+    name: handlersOutput,
+    description: "The settings of the exposed handlers, for the calling circuit.",
+    expression: buildExposedHandlers(called, build),
+  };
+  const exposesHandlers = listExposedHandlers(called).length > 0;
   return {
     variables: [
       variable(
@@ -60,9 +80,13 @@ export function generateModuleInterface(circuits: readonly CircuitDeclaration[])
         "Whether the module applies to each host, keyed by host name. The calling circuit sets this variable.",
         build.object({}),
       ),
+      ...(exposesHandlers ? [notifications] : []),
     ],
     locals: [{ name: inheritedHostsLocalName, expression: build.path("var", callVariable, "hosts"), range }],
-    outputs: [{ ...plain, name: changesOutput, description, expression: buildChangesByHost(called, build) }],
+    outputs: [
+      { ...plain, name: changesOutput, description, expression: buildChangesByHost(called, build) },
+      ...(exposesHandlers ? [handlers] : []),
+    ],
   };
 }
 

@@ -63,7 +63,8 @@ export function findUndeclared(
       )
         found.push(unknownRootError(node));
       const root = node.kind === "attributeAccess" ? getRootName(node) : undefined;
-      if (node.kind !== "attributeAccess" || root === undefined || bound.has(root)) return;
+      if (node.kind !== "attributeAccess" || root === undefined || bound.has(root) || iterators.has(root))
+        return;
       if (mayBeSkippedDeclaration(root, node.name, skipped)) return;
       const problem = checkReference(node, root, declared, resources);
       if (problem !== undefined) found.push(problem);

@@ -171,6 +171,11 @@ export interface StepDeclaration extends StepOrHandlerDeclaration {
 export interface HandlerDeclaration extends StepOrHandlerDeclaration {
   /** The `verify` blocks, and the `dynamic` blocks that generate them, in source order. */
   readonly verify: readonly Block[];
+  readonly when: Expression | undefined;
+  /** Whether the circuit that calls the module may notify the handler. */
+  readonly isExposed: boolean;
+  /** The complete login, if the handler is a copy of a module's handler. */
+  readonly login?: Expression;
 }
 
 /** A `module` block that is nested in a `circuit` block. */
@@ -226,7 +231,12 @@ export const getAnnotations = ({
 
 /** One element of `notify`. */
 export interface HandlerNotification {
+  /** The name of the handler. For `module.nginx.handler.reload`, it is `nginx__reload`. */
   readonly handler: string;
+  /** The names of the module and of its handler, if the handler belongs to a module. */
+  readonly exposed?: { readonly module: string; readonly name: string };
+  /** Set if the notification is passed to the module, so that the circuit has no handler for it. */
+  readonly isForwarded?: true;
   readonly range: SourceRange;
   /** The ranges of any duplicate entries for the same handler in the `notify` list. */
   readonly duplicates: readonly SourceRange[];

@@ -4,7 +4,8 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Block } from "../../lang/hcl/syntax-tree.ts";
+import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
+import { checkBoolean } from "../check/literal-values.ts";
 import { declareAllowances } from "./allow-findings.ts";
 import { readBody } from "./body-reader.ts";
 import type { HandlerDeclaration, KindRegistry } from "./declaration.ts";
@@ -12,6 +13,8 @@ import { readNameLabel } from "./labels.ts";
 import { declareKind } from "./resource-type-block.ts";
 import { declareSsh } from "./ssh.ts";
 import { declareVerification, isVerifyBlock } from "./verify.ts";
+
+const attributeNames = ["when", "run_on", "expose", "ssh", "allow_findings"];
 
 /** Reads a `handler` block. Returns undefined if the block has no valid name. */
 export function declareHandler(
@@ -25,14 +28,16 @@ export function declareHandler(
     block.body,
     {
       where: "a handler",
-      attributes: ["ssh", "allow_findings"],
-      nullable: ["ssh", "allow_findings"],
+      attributes: attributeNames,
+      nullable: attributeNames,
       blocks: ["ssh", "verify"],
       otherBlocks: true,
       advice: getArgumentAdvice,
     },
     report,
   );
+  const when = attributes.get("when")?.expression;
+  checkBoolean("when", when, report);
   const logins = blocks.filter((item) => item.type === "ssh");
   for (const item of blocks) if (stepOnlyBlocks.includes(item.type)) reportStepOnlyBlock(item, report);
   const others = blocks.filter(
@@ -45,9 +50,30 @@ export function declareHandler(
     ...declareKind(block, "handler", others, kinds, report),
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes.get("ssh"), logins, "a handler", report),
-    runOn: undefined,
+    runOn: attributes.get("run_on")?.expression,
+    when,
+    isExposed: readExpose(attributes, report),
     verify: declareVerification(blocks, report),
   };
+}
+
+/** Reads `expose`, which must be a literal because it determines the variables and outputs of the module. */
+function readExpose(attributes: ReadonlyMap<string, Attribute>, report: DiagnosticCallback): boolean {
+  const range = attributes.get("expose")?.expression;
+  if (range === undefined) return false;
+  if (range.kind !== "keyword") {
+    const detail =
+      "This argument determines the interface of the module, so it cannot be an expression. Use true or false.";
+    report(errorDiagnostic("literal-required", '"expose" must be a literal value', detail, { range }));
+    return false;
+  }
+  if (range.value !== true || !attributes.has("run_on")) return range.value === true;
+  const detail =
+    "An exposed handler runs on the host of the step that notifies it. Remove one of the two arguments.";
+  report(
+    errorDiagnostic("conflicting-settings", 'Conflicting settings "expose" and "run_on"', detail, { range }),
+  );
+  return false;
 }
 
 const stepOnlyBlocks: readonly string[] = ["drift", "retries", "lifecycle"];
@@ -70,11 +96,8 @@ function getArgumentAdvice(name: string): string | undefined {
       return "A handler has one instance per host.";
     case "notify":
       return "Only steps can notify handlers. To run a step after a handler, add depends_on = [handler.NAME] to the step.";
-    case "when":
-      return "A handler runs only on hosts where a step notifies it. Set the condition on the notifying steps instead.";
     case "run_once":
-    case "run_on":
-      return "A handler runs on each host where a notifying step made a change.";
+      return "A handler runs on each host where a notifying step made a change. To run it once, select a host with run_on.";
     case "ignore_errors":
     case "on_remove":
       return "This argument is available only in steps.";

@@ -6,6 +6,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { checkAttempts, checkBoolean, checkDuration } from "../check/literal-values.ts";
+import { resourceName } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 import type { RetrySettings } from "../model.ts";
 import { declareAllowances } from "./allow-findings.ts";
@@ -156,13 +157,14 @@ export function readNotifications(
   }
   const found = new Map<string, HandlerNotification>();
   for (const item of expression.items) {
-    const handler = readHandlerName(item);
+    const inModule = readModuleHandlerReference(item);
+    const handler = inModule?.handler ?? readHandlerName(item);
     if (handler === undefined) {
       report(
         errorDiagnostic(
           "invalid-notify",
           'Invalid handler reference in "notify"',
-          'Each element must refer to a handler of this circuit, such as handler.reload or "reload".',
+          'Each element must refer to a handler of this circuit, such as handler.reload or "reload", or to a handler that a module exposes, such as module.nginx.handler.reload.',
           { range: item },
         ),
       );
@@ -171,12 +173,25 @@ export function readNotifications(
       found.set(
         handler,
         first === undefined
-          ? { handler, range: item, duplicates: [] }
+          ? { handler, ...inModule, range: item, duplicates: [] }
           : { ...first, duplicates: [...first.duplicates, item] },
       );
     }
   }
   return [...found.values()];
+}
+
+/** Reads a reference of the form `module.NAME.handler.NAME`. Returns undefined for any other expression. */
+export function readModuleHandlerReference(
+  item: Expression,
+): Required<Pick<HandlerNotification, "handler" | "exposed">> | undefined {
+  const names: string[] = [];
+  let node = item;
+  for (; node.kind === "attributeAccess"; node = node.object) names.unshift(node.name);
+  const [module = "", role, name = ""] = names;
+  const isReference =
+    node.kind === "variable" && node.name === "module" && role === "handler" && names.length === 3;
+  return isReference ? { handler: resourceName(module, name), exposed: { module, name } } : undefined;
 }
 
 /** Returns the handler name from `handler.NAME` or `"NAME"`, or undefined for any other expression. */

@@ -231,7 +231,10 @@ function withLoginShapes(circuit: CircuitDeclaration, values: VariablesAndLocals
       before: block.before.map(shapedStep),
       after: block.after.map(shapedStep),
     })),
-    handlers: circuit.handlers.map(shaped),
+    handlers: circuit.handlers.map((handler) => ({
+      ...shaped(handler),
+      runOnAttributes: handler.runOn && inferShape(handler.runOn, values)?.attributes,
+    })),
   };
 }
 
@@ -274,7 +277,7 @@ function lowerMembers(
 }
 
 const notifies = (step: StepOrModuleCall, handler: HandlerDeclaration): boolean =>
-  step.notify.some((notification) => notification.handler === handler.name);
+  step.notify.some((notification) => notification.handler === handler.name && !notification.isForwarded);
 
 function toCircuitMember(resource: Resource): CompiledStepOrHandler {
   const origin = resource.origin!;
@@ -294,7 +297,9 @@ const notifyCallerAdvice = " To notify a handler of the calling circuit, set not
 function checkNotifications(circuit: CircuitDeclaration, report: DiagnosticCallback): void {
   const names = circuit.handlers.map((handler) => handler.name);
   const steps = listStepsAndCalls(circuit);
-  const unknown = steps.flatMap((step) => step.notify.filter(({ handler }) => !names.includes(handler)));
+  const unknown = steps.flatMap((step) =>
+    step.notify.filter(({ handler, isForwarded }) => !isForwarded && !names.includes(handler)),
+  );
   for (const { handler, range } of unknown) {
     if (mayHaveSkippedMember(circuit, "handler", handler)) continue;
     report(
@@ -324,7 +329,7 @@ function checkNotifications(circuit: CircuitDeclaration, report: DiagnosticCallb
   // A misspelt handler name should cause only one error, so the intended handler is not also reported as unused.
   if (unknown.length > 0 || mayHaveSkippedMembers(circuit) || steps.some(mayNotify)) return;
   for (const handler of circuit.handlers) {
-    if (steps.some((step) => notifies(step, handler))) continue;
+    if ((handler.isExposed && circuit.isCalled) || steps.some((step) => notifies(step, handler))) continue;
     report(
       warningDiagnostic(
         "unused-handler",

@@ -58,7 +58,7 @@ export function checkLateNotifications(circuit: CircuitDeclaration, report: Diag
   for (const [name, waiting] of findFirstDependents(steps)) {
     if (!circuit.handlers.some((handler) => handler.name === name)) continue;
     for (const step of steps.slice(steps.indexOf(waiting))) {
-      const range = step.notify.find(({ handler }) => handler === name)?.range;
+      const range = step.notify.find(({ handler, isForwarded }) => handler === name && !isForwarded)?.range;
       if (range === undefined) continue;
       report(
         step === waiting

@@ -1,5 +1,6 @@
 /** @module Builds the login of a step or handler, which connects to its own host or to the host that `run_on` names. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { sshSettingsName } from "../../host/login/index.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { HandlerDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { resolveRunOn } from "../declare/run-on.ts";
@@ -25,6 +26,8 @@ export function buildMemberLogin(
   context: StepCompileContext,
 ): Attribute | Block {
   const { circuit, hosts, secrets, delegation, report } = context;
+  if ("login" in member && member.login !== undefined)
+    return buildAt(member.login).attribute(sshSettingsName, resolveExpression(member.login, scope, report));
   const { runOn, runOnAttributes: attributes } = member;
   if (runOn !== undefined && delegation.needsLookup(runOn, member.ssh))
     return buildLoginByLookup(member, runOn, scope, context);

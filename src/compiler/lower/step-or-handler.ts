@@ -36,8 +36,14 @@ import {
   createHostScope,
   indexEarlierMembers,
 } from "./scope.ts";
+import {
+  buildSharedTriggers,
+  buildTargets,
+  createSharedHandlerScope,
+  isSharedHandler,
+} from "./shared-handler.ts";
 import { buildAt } from "./syntax-builder.ts";
-import { buildHandlerCondition, buildTriggerEntry } from "./triggers.ts";
+import { buildConditionArguments, buildHandlerTriggers } from "./triggers.ts";
 
 export interface StepCompileContext {
   readonly circuit: CircuitDeclaration;
@@ -229,9 +235,13 @@ export function lowerHandler(
   const { kind, settings } = handler;
   if (kind === undefined || settings === undefined) return undefined;
   const { circuit, report } = context;
-  const scope = createHostScope(createScopeBase(context, `handler "${handler.name}"`, position));
+  const base = createScopeBase(context, `handler "${handler.name}"`, position);
+  const isShared = isSharedHandler(handler, base);
+  const scope = isShared ? createSharedHandlerScope(base) : createHostScope(base);
   const advice = {
     ...misplacedAdvice,
+    when: 'The "when" argument belongs directly in the handler. Move it up one level.',
+    suppressed: 'Remove this setting. Conn3x derives it from the "when" argument of the handler.',
     triggers: "A handler is triggered by the steps that notify it.",
     verify: 'The "verify" block belongs directly in the handler. Move it up one level.',
   };
@@ -239,22 +249,32 @@ export function lowerHandler(
   const action = checkSettings(settings.body, kind.schema, setting, report);
   const written = { ...action, items: [...action.items, ...checkVerification(handler, kind, report)] };
   const build = buildAt(handler.nameRange);
-  const triggers = build.attribute(
-    "triggers",
-    build.tuple(notifying.flatMap((step) => buildTriggerEntry(circuit, step, handler) ?? [])),
+  const { entries, condition } = isShared
+    ? buildSharedTriggers(handler, notifying, context)
+    : buildHandlerTriggers(circuit, notifying, handler);
+  const resolved = withAttribute(
+    resolveBody(written, scope, report),
+    build.attribute("triggers", build.tuple(entries)),
   );
-  const resolved = withAttribute(resolveBody(written, scope, report), triggers);
-  const condition = buildHandlerCondition(circuit, notifying, handler);
-  const body =
-    condition === undefined ? resolved : prependAttribute(resolved, build.attribute("when", condition));
-  const runsOnRequest = notifying.length === 0 && !circuit.isCalled;
+  const body = buildConditionArguments(handler, condition, scope, report).reduceRight(
+    prependAttribute,
+    resolved,
+  );
+  const { runOn } = handler;
+  const runsOnRequest = notifying.length === 0 && !circuit.isCalled && handler.when === undefined;
   return {
     ...buildResourceIdentity(circuit, handler, kind, {
       role: "handler",
       ownKeys: false,
       ...(runsOnRequest && { runsOnRequest }),
+      ...(runOn && { runOn: resolveExpression(runOn, scope, report) }),
+      ...(runOn && context.delegation.needsLookup(runOn, handler.ssh) && { mayLeaveCircuit: true }),
+      ...(isShared && { isShared }),
+      ...(handler.isExposed && { isExposed: true }),
     }),
-    forEach: build.path("local", hostsLocalName(circuit.name)),
+    forEach: isShared
+      ? buildTargets(handler, base, context)
+      : build.path("local", hostsLocalName(circuit.name)),
     body: withLogin(body, handler, scope, context),
     dependsOn: position.dependsOn,
     lifecycle: undefined,

@@ -3,19 +3,73 @@
  * notifying step on the same host, so the handler runs when one of those steps changes (rule C7). `when` skips the
  * handler on hosts where all of those steps are skipped.
  */
-import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
+import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { buildCallerChanges } from "../calls/exposed-handlers.ts";
 import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
 import { buildCallChanges } from "../calls/notify-triggers.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
+import { resolveExpression } from "./resolve-references.ts";
+import type { CircuitNameScope } from "./scope.ts";
 import { buildStepTriggers, type TriggerExpressions } from "./step-instances.ts";
 import { buildAt } from "./syntax-builder.ts";
+
+/** The generated arguments that decide whether a handler runs. */
+export interface HandlerTriggers {
+  /** The elements of `triggers`. */
+  readonly entries: readonly Expression[];
+  /** The condition that a notifying step applies to the host. Undefined if it is always true. */
+  readonly condition: Expression | undefined;
+}
+
+/** Builds the triggers of a handler that has one instance for each host. */
+export function buildHandlerTriggers(
+  circuit: CircuitDeclaration,
+  steps: readonly StepOrModuleCall[],
+  handler: HandlerDeclaration,
+): HandlerTriggers {
+  const isExposed = handler.isExposed && circuit.isCalled;
+  const caller = isExposed ? buildCallerChanges(circuit, handler, buildAt(handler.nameRange)) : undefined;
+  const entries = steps.flatMap((step) => buildTriggerEntry(circuit, step, handler) ?? []);
+  return {
+    entries: caller === undefined ? entries : [...entries, caller.revisions],
+    condition: buildHandlerCondition(circuit, steps, handler, caller?.applied),
+  };
+}
+
+/**
+ * Builds a handler's `when` and `suppressed` arguments.
+ *
+ * @param notified the generated condition from {@link HandlerTriggers}, which is combined with the user's `when`
+ */
+export function buildConditionArguments(
+  { when, kind, nameRange }: HandlerDeclaration,
+  notified: Expression | undefined,
+  scope: CircuitNameScope,
+  report: DiagnosticCallback,
+): readonly Attribute[] {
+  const build = buildAt(when ?? nameRange);
+  if (when === undefined) return notified === undefined ? [] : [build.attribute("when", notified)];
+  // As in a step, a null condition is the same as none.
+  const isSuppressed = build.equal(
+    build.call("tobool", resolveExpression(when, scope, report)),
+    build.keyword(false),
+  );
+  return [
+    build.attribute(
+      "when",
+      build.conditional(isSuppressed, build.keyword(false), notified ?? build.keyword(true)),
+    ),
+    ...("suppressed" in kind!.schema.attributes ? [build.attribute("suppressed", isSuppressed)] : []),
+  ];
+}
 
 /**
  * Builds one element of a handler's `triggers` list, such as `conn3x_file.web__config[each.key].revision`. The handler
  * runs when this value changes. The element is a map for a step with `for_each`, and a list for a module.
  * @returns undefined if the step's resource type is invalid
  */
-export function buildTriggerEntry(
+function buildTriggerEntry(
   circuit: CircuitDeclaration,
   step: StepOrModuleCall,
   handler: HandlerDeclaration,
@@ -31,18 +85,22 @@ export function buildTriggerEntry(
  * condition is false if the module that contains the handler is disabled, since the service that the handler would
  * restart may have been removed too.
  *
+ * @param callerApplied the same condition for the steps of the module's caller, if the handler is exposed
  * @returns undefined if the condition is always true because a notifying step runs unconditionally on every host
  */
-export function buildHandlerCondition(
+function buildHandlerCondition(
   circuit: CircuitDeclaration,
   steps: readonly StepOrModuleCall[],
   handler: HandlerDeclaration,
+  callerApplied: Expression | undefined,
 ): Expression | undefined {
   const build = buildAt(handler.nameRange);
-  if (steps.length === 0) return build.keyword(false);
+  if (steps.length === 0 && callerApplied === undefined) return build.keyword(false);
   const conditions = steps.some(runsOnEveryHost)
     ? []
-    : steps.flatMap((step) => buildAppliesCondition(circuit, step, handler) ?? []);
+    : [...steps.map((step) => buildAppliesCondition(circuit, step, handler)), callerApplied].filter(
+        (one) => one !== undefined,
+      );
   const own = conditions.length > 1 ? build.call("anytrue", build.tuple(conditions)) : conditions[0];
   return circuit.isCalled ? combineWithCallerCondition(own, build.path("each", "key"), build) : own;
 }

@@ -57,6 +57,7 @@ import { getCircuitFleet } from "./instance-scheduling-groups.ts";
 import { withPendingHandlers } from "./pending-handlers.ts";
 import { readAgain, runPreflightCheck } from "./preflight.ts";
 import { withLateReads } from "./retry-failed-reads.ts";
+import { applySharedHandler } from "./shared-handlers.ts";
 import { buildTaskGroups } from "./task-groups.ts";
 import { runGroups } from "./task-scheduler.ts";
 
@@ -180,6 +181,7 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
     return applyStepBatch(context, work, (instance) => runTask(context, { taskType: "apply", instance }));
   const { instance, taskType } = work;
   try {
+    if (taskType === "shared_handler") return await applySharedHandler(context, work);
     const run = (taskType === "apply" && context.applyInstance) || instanceTaskRunners[taskType];
     await run(context, instance, onWatching);
   } catch (error) {

@@ -22,6 +22,7 @@ export type ApplyTask =
       readonly instance: PlannedInstance;
     }
   | StepBatchTask
+  | SharedHandlerTask
   | { readonly taskType: "start_host_batch"; readonly fleet: HostRolloutSchedule; readonly batch: number };
 
 /** A task that applies several adjacent steps together on one host, such as a series of package installs. */
@@ -35,6 +36,17 @@ export interface StepBatchTask {
    * among them.
    */
   readonly hosts: number;
+}
+
+/** A task that runs a shared handler for one batch of hosts. */
+export interface SharedHandlerTask {
+  readonly taskType: "shared_handler";
+  readonly instance: PlannedInstance;
+  readonly batch: number;
+  /** The notifying steps that change in this batch. */
+  readonly steps: readonly PlannedInstance[];
+  /** The notifying steps that change in any batch. It is set only in the handler's last task. */
+  readonly allSteps?: readonly PlannedInstance[];
 }
 
 export type ApplyTaskGroup = TaskGroup<ApplyTask>;

@@ -7,7 +7,7 @@ import { groupBy } from "../../values/group-by.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import { drainsRemovedHost } from "../maintenance/actions.ts";
-import { type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
+import { toActionChange } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import {
   type ApplyTask,
@@ -26,6 +26,7 @@ import {
   type InstanceSchedulingGroup,
   listPartitions,
 } from "./instance-scheduling-groups.ts";
+import { listSharedHandlerTasks } from "./shared-handlers.ts";
 
 export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
   const deleteGroups = buildDeleteGroups(work);
@@ -91,6 +92,16 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
   return [...groups, ...[...ended].map(([name, after]): Group => ({ name, after, tasks: [] }))];
 }
 
+type InstanceTask = Exclude<ApplyTask, { readonly taskType: "start_host_batch" }>;
+
+const getTaskPartition = (
+  task: InstanceTask,
+  fleet: HostRolloutSchedule | undefined,
+): InstanceSchedulingGroup =>
+  task.taskType === "shared_handler"
+    ? { batch: task.batch, host: undefined }
+    : getPartition(task.instance, fleet);
+
 function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
   const { loaded } = work;
   const unread = (work.reads ?? []).flatMap(({ instance, object }) =>
@@ -105,13 +116,16 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
   for (const [address, { resource, after }] of loaded.resources) {
     const fleet = resource.origin?.sharesFacts ? undefined : getCircuitFleet(work, resource.origin?.circuit);
     const taskType = resource.mode === "data" ? "read" : "apply";
+    const isShared = resource.origin?.isShared === true;
     const own = stepBatches.has(address)
       ? createStepBatchTasks(stepBatches.get(address)!)
-      : (byResource.get(address) ?? []).map((instance) => ({ taskType, instance }) as const);
-    const tasks = groupBy<(typeof own)[number], string>(own, ({ instance }) =>
-      applyGroupName(address, getPartition(instance, fleet)),
+      : (byResource.get(address) ?? []).flatMap((instance): readonly InstanceTask[] =>
+          isShared ? listSharedHandlerTasks(instance, work, fleet) : [{ taskType, instance }],
+        );
+    const tasks = groupBy<InstanceTask, string>(own, (task) =>
+      applyGroupName(address, getTaskPartition(task, fleet)),
     );
-    const partitions = listPartitions(fleet);
+    const partitions = listPartitions(isShared && fleet ? { ...fleet, order: "step" } : fleet);
     groups.push(...buildAppliedBarriers(address, partitions, fleet?.batches ?? 1));
     for (const partition of partitions) {
       const name = applyGroupName(address, partition);
@@ -162,9 +176,10 @@ function listPrerequisiteGroups(
   if (otherOrigin?.sharesFacts) return [appliedBarrierName(address, 0)];
   const isSameCircuit = origin !== undefined && otherOrigin?.circuit === origin.circuit;
   if (!isSameCircuit) return [allAppliedBarrierName(address, getCircuitFleet(work, otherOrigin?.circuit))];
-  // A `run_once` step runs on the first host only, but later steps on every host must wait for it.
+  // A `run_once` step runs on the first host only, but later steps on every host must wait for it. A shared handler
+  // likewise waits for all hosts of a batch, and they all wait for it.
   return [
-    otherOrigin.runOnce === true
+    otherOrigin.runOnce === true || otherOrigin.isShared || origin.isShared
       ? appliedBarrierName(address, partition.batch)
       : applyGroupName(address, partition),
   ];
@@ -175,8 +190,7 @@ function buildGateGroups(groups: readonly Group[], { hostSchedules }: TaskGraphI
   const members = new Map<string, Set<string>>();
   for (const { name, tasks } of groups) {
     for (const task of tasks) {
-      const next =
-        task.taskType === "start_host_batch" ? undefined : nextGateName(task.instance, hostSchedules);
+      const next = task.taskType === "start_host_batch" ? undefined : nextGateName(task, hostSchedules);
       if (next === undefined) continue;
       members.set(next, (members.get(next) ?? new Set<string>()).add(name));
     }
@@ -200,9 +214,10 @@ function buildGateGroups(groups: readonly Group[], { hostSchedules }: TaskGraphI
  * this instance's host.
  */
 function nextGateName(
-  { subject: { circuit, host = "" } }: PlannedInstance,
+  task: InstanceTask,
   hostSchedules: ReadonlyMap<string, HostRolloutSchedule>,
 ): string | undefined {
+  const { circuit } = task.instance.subject;
   const fleet = circuit === undefined ? undefined : hostSchedules.get(circuit);
-  return fleet && gateName(fleet.circuit, (fleet.batchOf.get(host) ?? 0) + 1);
+  return fleet && gateName(fleet.circuit, getTaskPartition(task, fleet).batch + 1);
 }

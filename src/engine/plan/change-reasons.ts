@@ -94,9 +94,9 @@ export function findReferencedInstances(
     }
     for (const other of instances.values()) {
       // When a step refers to another step in the same `circuit` block, it depends only on the instances on its own
-      // host.
+      // host. A shared handler depends on all hosts.
       const elsewhere = other.subject.circuit === subject.circuit && other.subject.host !== subject.host;
-      if (!elsewhere) found.add(other);
+      if (!elsewhere || subject.isShared) found.add(other);
     }
   }
   return [...found];

@@ -27,7 +27,7 @@ export function buildHostSchedules(
   for (const { circuit, module } of loaded.circuits.values()) {
     const { name, rollout, order, onFailure } = circuit;
     if (rollout === undefined && order === "step" && onFailure === "host") continue;
-    const own = instances.filter(({ subject }) => subject.circuit === name);
+    const own = instances.filter(({ subject }) => subject.circuit === name && !subject.isShared);
     const hosts = new Set<string>();
     const changing = new Set<string>();
     for (const { subject, decision } of own) {

@@ -64,7 +64,8 @@ export function getSeenRevisions({ existing }: PlannedInstance): ReadonlySet<unk
   return new Set(triggers && listRevisions(triggers));
 }
 
-function listRevisions({ data }: Value): readonly string[] {
+/** Returns the revisions in the `triggers` of a handler. */
+export function listRevisions({ data }: Value): readonly string[] {
   if (typeof data === "string") return [data];
   if (isElements(data)) return data.flatMap(listRevisions);
   return isEntries(data) ? [...data.values()].flatMap(listRevisions) : [];

@@ -150,8 +150,9 @@ function selectInstances(
   for (const instance of instances) {
     const { subject, refreshed } = instance;
     const missing = unapplied.notifying(instance);
+    const isNotified = subject.isShared ? notified.size > 0 : notified.has(subject.host);
     // Creating a handler also runs it, so its creation is deferred until a run in which a step notifies it.
-    const isEarly = refreshed === undefined && missing.length > 0 && !notified.has(subject.host);
+    const isEarly = refreshed === undefined && missing.length > 0 && !isNotified;
     if (!selection.includes(resource.address, subject) || isEarly) {
       if (refreshed === undefined) unapplied.add(instance);
       continue;

@@ -125,7 +125,7 @@ export function toPlannedChange(
   read?: RefreshedInstance,
 ): PlannedChange {
   const { subject, type, existing, key, loaded, resource, decision } = instance;
-  const { address, circuit, member, role, host, ownKey, sharesStepName } = subject;
+  const { address, circuit, member, role, host, ownKey, sharesStepName, isShared } = subject;
   const marks = withDerivedMarks(type.schema, instance.marks);
   const oldMarks = withDerivedMarks(type.schema, existing?.marks ?? []);
   const before =
@@ -147,6 +147,7 @@ export function toPlannedChange(
     host,
     ...(ownKey === undefined ? {} : { ownKey }),
     ...(sharesStepName && { sharesStepName }),
+    ...(isShared && { isShared }),
     ...(instance.deposed === undefined ? {} : { deposed: instance.deposed }),
     ...(loaded === undefined ? {} : { repetition: repetitionKind(loaded) }),
     decision: markDecision(decision, [...marks, ...oldMarks]),

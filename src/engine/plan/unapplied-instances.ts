@@ -72,9 +72,10 @@ export class NeverAppliedInstances {
    * Returns the steps that would notify the given handler, but are excluded from the run and have never been applied.
    */
   notifying({ loaded, subject }: Pick<PlannedInstance, "loaded" | "subject">): readonly InstanceToPlan[] {
-    return (
-      loaded?.notifiers.flatMap((address) => this.#instances.get(address)?.get(subject.host) ?? []) ?? []
-    );
+    return (loaded?.notifiers ?? []).flatMap((address) => {
+      const onHosts = this.#instances.get(address);
+      return (subject.isShared ? [...(onHosts?.values() ?? [])].flat() : onHosts?.get(subject.host)) ?? [];
+    });
   }
 }
 

@@ -3,7 +3,11 @@
  * that options such as `-target` and `-exclude` affect.
  */
 import { createDependencyResolver } from "../state/stored-dependencies.ts";
-import type { SelectableResource, StateResourcesByAddress } from "./selectable-resources.ts";
+import {
+  isSharedHandler,
+  type SelectableResource,
+  type StateResourcesByAddress,
+} from "./selectable-resources.ts";
 
 export type AllOrNamedHosts = "all" | readonly string[];
 
@@ -130,7 +134,7 @@ export class ReachableResources {
 }
 
 const staysOnHost = (a: SelectableResource, b: SelectableResource): boolean =>
-  a.circuit === b.circuit && !usesRunOnce(a, b) && !usesRunOnce(b, a);
+  a.circuit === b.circuit && !isSharedHandler(b) && !usesRunOnce(a, b) && !usesRunOnce(b, a);
 
 /** Checks whether a resource refers to a `run_once` step, whose single instance provides its values to all hosts. */
 const usesRunOnce = (user: SelectableResource, { address, configured }: SelectableResource): boolean =>

@@ -8,6 +8,7 @@ import { getInventory, type Inventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { narrowPlan, type Plan, type SelectedStepAndHostCounts } from "../plan.ts";
+import { parseHostKey } from "../step-address.ts";
 import { listConfiguredInstances } from "./configured-instances.ts";
 import { computeExclusions, type InstanceSelectionContext } from "./exclusions.ts";
 import { buildRelations, ReachableResources, type RelatedResourcesLookup } from "./reachability.ts";
@@ -70,13 +71,16 @@ export function createSelection(
   const candidates = [...byResource.values()];
   const inventory = known ?? getInventory(loaded);
   const relations = buildRelations(byResource, state);
-  const isChosen = createSelectionPredicate({
-    names,
-    candidates,
-    relations,
-    inventory,
-    destroys: mode === "destroy",
-  });
+  const isChosen = createSelectionPredicate(
+    {
+      names,
+      candidates,
+      relations,
+      inventory,
+      destroys: mode === "destroy",
+    },
+    state,
+  );
   const seen = new Map<string, SelectableInstance>();
   const coverage = () => ({
     ...computeCoverage([...seen.values()]),
@@ -114,7 +118,10 @@ export function registerConfiguredInstances(selection: InstanceSelection, loaded
  * Returns a predicate that checks whether the run includes an instance. An explicitly excluded instance stays excluded
  * even if a targeted resource depends on it.
  */
-function createSelectionPredicate(context: InstanceSelectionContext): SelectionFilter["matches"] {
+function createSelectionPredicate(
+  context: InstanceSelectionContext,
+  state: StateResourcesByAddress,
+): SelectionFilter["matches"] {
   const { names, candidates, inventory } = context;
   const { target, circuit, step, tags, limit } = names;
   const criteria = [
@@ -139,11 +146,25 @@ function createSelectionPredicate(context: InstanceSelectionContext): SelectionF
     // `-limit` does not apply to data sources, because they do not belong to an inventory host and have no value in the
     // state to fall back on.
     const isLimited = limit.length > 0 && candidate.configured?.resource.mode !== "data";
-    if (isLimited && (host === undefined || !isHostSelected(limit, host, inventory.groupsOf(host))))
-      return false;
+    const isWithinLimit = (name: string | undefined) =>
+      name !== undefined && isHostSelected(limit, name, inventory.groupsOf(name));
+    const origins = subject.isShared && !context.destroys ? listOrigins(candidate, inventory, state) : [];
+    if (isLimited && ![host, ...origins].some(isWithinLimit)) return false;
     if (!isAllowed(candidate) || omitted.matches(candidate, subject)) return false;
     return dependencies.has(candidate, host) || named.matches(candidate, subject);
   };
+}
+
+/** Returns the hosts that can notify a shared handler, including removed hosts that are still in the state. */
+function listOrigins(
+  { circuit, configured }: SelectableResource,
+  inventory: Inventory,
+  state: StateResourcesByAddress,
+): readonly (string | undefined)[] {
+  const keys = configured!.notifiers.flatMap((address) => [
+    ...(state.resources.get(address)?.instances.keys() ?? []),
+  ]);
+  return [...inventory.of(circuit!).hosts, ...keys.map((key) => parseHostKey(key)?.host)];
 }
 
 /**

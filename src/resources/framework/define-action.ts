@@ -14,6 +14,7 @@ import type {
   PlanHooks,
   ValidateRequest,
 } from "./step-definition.ts";
+import { suppressedSetting } from "./triggers.ts";
 import type { SettingDeclarations, SettingName, Settings } from "./typed-settings.ts";
 
 /** The input of {@link ActionDefinition.run}. */
@@ -91,7 +92,11 @@ export function defineAction<S extends SettingDeclarations>(definition: ActionDe
   return definedMembers<ActionKind>({
     role: "action",
     type: `conn3x_${name}_action`,
-    schema: buildHostResourceSchema(description, { ...settings, maintenance: maintenanceSetting }),
+    schema: buildHostResourceSchema(description, {
+      ...settings,
+      suppressed: suppressedSetting,
+      maintenance: maintenanceSetting,
+    }),
     ...commonMembers(definition, requests),
     id: { from: id.from, of: (object) => id.format({ settings: typed(object) }) },
     planCheck: check && ((object) => check(requests.config(object))),

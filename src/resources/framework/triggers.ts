@@ -6,7 +6,7 @@
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { splitHostKey } from "../../values/address.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
-import { dynamic, stringMap } from "../../values/schema/schema.ts";
+import { bool, dynamic, stringMap } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import type { ModifyRequest } from "./step-definition.ts";
 
@@ -17,6 +17,14 @@ export const actionTriggers = dynamic({
   optional: true,
   description:
     "A list of values that cause the action to run again when they change. It contains the `revision` attribute of each step that notifies this action on the same host. For a step with several instances, the entry is a map with the `revision` of each instance.",
+});
+
+/** The schema of the setting that distinguishes a handler's own `when` from the absence of notifying steps. */
+export const suppressedSetting = bool({
+  optional: true,
+  hostEffect: false,
+  description:
+    "Whether the handler's own `when` condition is false. The action then does not even run for the removal of its last notifying step.",
 });
 
 /** The declaration of the `triggers` setting for steps that run a command or similar operation. */
@@ -44,7 +52,10 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
   // A skipped maintenance action is replaced too, because its new revision triggers the next action.
   if (diff.config("when") !== false || isMaintenanceAction(diff)) diff.forceReplace("triggers");
   else if (
-    needsFinalRun({ triggers: before, skipped: diff.prior("skipped") }, { triggers: after, when: false })
+    needsFinalRun(
+      { triggers: before, skipped: diff.prior("skipped") },
+      { triggers: after, when: false, suppressed: diff.get("suppressed") },
+    )
   ) {
     diff.setNewComputed("revision");
   }
@@ -55,6 +66,7 @@ const isMaintenanceAction = (diff: ResourceDiff): boolean => diff.config("mainte
 /** Checks whether a handler must run one final time because the last step that notified it has been removed. */
 export const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>
   after.when === false &&
+  after.suppressed !== true &&
   before.skipped !== true &&
   hasRemovedTrigger(before.triggers ?? null, after.triggers ?? null);
 

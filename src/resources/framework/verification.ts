@@ -10,7 +10,7 @@ import type { ActionKind } from "./kind.ts";
 import { reservedSettingNames } from "./settings.ts";
 
 /** The settings of an action that describe when it runs, and therefore do not apply to a check. */
-const schedulingSettings = ["triggers", "maintenance"];
+const schedulingSettings = ["triggers", "suppressed", "maintenance"];
 
 /**
  * Returns a handler type that accepts `verify` blocks.

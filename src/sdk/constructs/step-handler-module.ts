@@ -16,6 +16,11 @@ import { pathFromTarget, SynthesisError } from "./synthesis-target.ts";
 interface StepAndHandlerOptions extends CommonCircuitBlockOptions {
   /** SSH connection settings for this step or handler. They override the defaults in the enclosing `circuit` block. */
   ssh?: Input<Ssh>;
+  /**
+   * Runs the step or handler on a different host, like Ansible's `delegate_to`. Accepts the name of a host in any
+   * circuit, or SSH connection settings.
+   */
+  run_on?: Input<string | (Ssh & { address: string })>;
 }
 
 /** A check of a handler's result, as returned by `waitFor({ … })` or `command({ … })`. */
@@ -24,6 +29,10 @@ type HandlerCheck = Pick<Definition<"step" | "handler", unknown, unknown>, "kind
 };
 
 export interface HandlerOptions extends StepAndHandlerOptions {
+  /** A condition that is evaluated per host. Where it is false, the handler ignores its notifications. */
+  when?: Input<boolean>;
+  /** Whether the circuit that calls this circuit as a module may notify the handler. */
+  expose?: boolean;
   /**
    * Checks that run in order after the action. If one fails, the handler stays pending. An entry with `for_each` is
    * repeated for each element of a collection, which its settings can refer to as `verify.key` and `verify.value`.
@@ -44,14 +53,17 @@ interface StepAndModuleOptions extends CommonCircuitBlockOptions {
   /** Whether to run on a single host instead of on every host, like Ansible's `run_once`. */
   run_once?: boolean;
   /** The handlers to notify. They run on each host where this step or module made a change. */
-  notify?: readonly HandlerConstruct[];
+  notify?: readonly (HandlerConstruct | ModuleHandler)[];
   /** Additional dependencies. A handler in this list runs immediately before this step or module. */
-  depends_on?: readonly Dependency[];
+  depends_on?: readonly (Dependency | ModuleHandler)[];
   /** The tags that `-tags` and `-skip-tags` match against. */
   tags?: readonly string[];
 }
 
 type HandlerConstruct = ConfigBlockConstruct & { readonly role: "handler" };
+
+/** A reference to a handler that a module exposes, as returned by {@link Module.handler}. */
+type ModuleHandler = Expression<{ readonly role: "handler" }>;
 
 /** A custom condition for a variable validation, precondition or postcondition. */
 export interface Condition {
@@ -62,10 +74,6 @@ export interface Condition {
 export interface StepOptions<Settings = Record<string, unknown>>
   extends StepAndModuleOptions,
     StepAndHandlerOptions {
-  /**
-   * Runs the step on a different host, like Ansible's `delegate_to`. Accepts a host name or SSH connection settings.
-   */
-  run_on?: Input<string | (Ssh & { address: string })>;
   /**
    * Whether to delete the managed object, such as a file, when the step is removed from the configuration. By default,
    * it is deleted only if Conn3x created it.
@@ -286,6 +294,17 @@ export class Module<
     super(scope, id, "module", { ...options, source: source.startsWith(".") ? resolve(source) : source });
   }
 
+  /** Returns a handler that the module exposes, for use in the `notify` option of another step or module. */
+  handler(name: string): ModuleHandler {
+    return reference((scope) => {
+      if (scope.node.scopes.includes(this.owner)) return `${this.addressFrom(scope)}.handler.${name}`;
+      throw new SynthesisError(
+        scope,
+        `The handlers of ${this.node.path} can be notified only from its own circuit.`,
+      );
+    });
+  }
+
   toBody(): object {
     const { source, variables, ...options } = this.options;
     return {
@@ -299,7 +318,9 @@ export class Module<
 }
 
 function sequenceBody(member: ConfigBlockConstruct, options: StepAndModuleOptions): object {
-  const foreign = options.notify?.find(({ owner }) => owner !== member.owner);
+  const foreign = options.notify?.find(
+    (one) => one instanceof ConfigBlockConstruct && one.owner !== member.owner,
+  );
   if (foreign !== undefined)
     throw new SynthesisError(
       member,

@@ -19,6 +19,8 @@ export interface InstanceIdentity extends EventSubject {
   readonly role: "step" | "handler" | undefined;
   /** The value of `each.key` for this instance, if the user set `for_each` on the step. */
   readonly ownKey?: string;
+  /** Set for a handler that all hosts of its circuit share. Its `host` is the target of its `run_on`. */
+  readonly isShared?: true;
 }
 
 /**
@@ -44,6 +46,7 @@ export function getInstanceSubject(
     host,
     ...(own === undefined ? {} : { ownKey: own }),
     ...(resource?.origin?.sharesStepName && { sharesStepName: true }),
+    ...(resource?.origin?.isShared && { isShared: true }),
   };
 }
 

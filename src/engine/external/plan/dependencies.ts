@@ -91,7 +91,7 @@ function findReferencedInstances(
 ): readonly PlannedChange[] {
   if (instances === undefined) return [];
   const { all, byLocation, circuits } = instances;
-  if (change.circuit === undefined || !circuits.has(change.circuit)) return all;
+  if (change.circuit === undefined || change.isShared || !circuits.has(change.circuit)) return all;
   if (circuits.size === 1) return byLocation.get(locationKey(change)) ?? [];
   return all.filter(({ circuit, host }) => circuit !== change.circuit || host === change.host);
 }

@@ -72,7 +72,12 @@ export function buildTargets(
   const isDirect = (address: string): boolean => isTargeted(address, direct);
   if (!isSelective(rest)) return { targets: direct, includes: isDirect, problems: [] };
   const stored: StateResourcesByAddress = {
-    resources: new Map(instances.map(({ resource }) => [resource, { instances: new Map() }])),
+    resources: new Map(
+      [...groupBy(instances, ({ resource }) => resource)].map(([resource, own]) => [
+        resource,
+        { instances: new Map(own.map(({ key }) => [key, { dependencies: [] }])) },
+      ]),
+    ),
   };
   const selection = createSelection(rest, options.configured, stored, options.mode, options.inventory);
   const selected = new Set(
@@ -213,6 +218,7 @@ function listInstances(plan: Json, subjects: InstanceIdentityResolver) {
       const [type, name] = [textAt(change, "type") ?? "", textAt(change, "name") ?? ""];
       const address = textAt(change, "address") ?? "";
       return {
+        key: keyAt(change, "index"),
         resource: getResourceAddress({ address, type, name }),
         subject: subjects({ address, type, name, key: keyAt(change, "index") }),
       };
@@ -253,6 +259,9 @@ const dataSourceFilterError = errorDiagnostic(
  */
 const unmatchedKey = "none";
 
+/** The same for a step without `for_each`, whose real keys are host names and therefore contain no slash. */
+const unmatchedHost = "no/host";
+
 /**
  * Adds a dummy target for each earlier `for_each` step that has no instances on the targeted hosts.
  *
@@ -269,12 +278,16 @@ export function withEmptyTargets(
   const originOf = (address: string) => resources.get(address)?.resource.origin;
   const untargetedSteps = [...targeted].flatMap((address) =>
     (resources.get(address)?.allPredecessors ?? []).filter((earlier) => {
-      const { ownKeys, runOnce, circuit } = originOf(earlier) ?? {};
-      return ownKeys && !runOnce && circuit === originOf(address)?.circuit && !targeted.has(earlier);
+      const { ownKeys, runOnce, circuit, isShared } = originOf(earlier) ?? {};
+      // A shared handler is also targeted for a removed host, which has no instance of a new step.
+      const mayBeEmpty = ownKeys || (originOf(address)?.isShared && !isShared);
+      return mayBeEmpty && !runOnce && circuit === originOf(address)?.circuit && !targeted.has(earlier);
     }),
   );
   return [
     ...targets,
-    ...[...new Set(untargetedSteps)].map((address) => instanceAddress(address, unmatchedKey)),
+    ...[...new Set(untargetedSteps)].map((address) =>
+      instanceAddress(address, originOf(address)?.ownKeys ? unmatchedKey : unmatchedHost),
+    ),
   ];
 }

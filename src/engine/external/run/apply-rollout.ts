@@ -42,13 +42,13 @@ export async function applyRollout(
     events,
     signal,
     beginMaintenance: (actions) => beginMaintenance(session, options, actions),
-    async planStage(targets, sink) {
+    async planStage(targets, sink, handlers = []) {
       const shouldRefresh = refresh && targets !== undefined;
       const replaced = replace.filter((address) => targets !== undefined && isTargeted(address, targets));
       const planOptions = {
         mode,
         refresh: shouldRefresh,
-        replace: replaced,
+        replace: [...new Set([...replaced, ...handlers])],
         targets: targets && withEmptyTargets(targets, loaded),
       };
       const streamed = await runEnginePlan(engine, path, planOptions, options, withoutReads(sink));

@@ -25,6 +25,7 @@ import { instanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../plan/instance-identities.ts";
 import { beginsMaintenance } from "./begin-maintenance.ts";
+import { selectBatchHandlers } from "./shared-handlers.ts";
 
 /** One stage of a rolling update, usually a batch of hosts. Each stage is applied with a separate `apply` command. */
 export interface RolloutStage {
@@ -40,6 +41,8 @@ export interface RolloutStage {
   /** The time to wait before the stage starts, in milliseconds. */
   readonly pause: number;
   readonly changes: readonly PlannedChange[];
+  /** The addresses of the shared handlers that must run in this stage, even if their triggers are unchanged. */
+  readonly replace?: readonly string[];
   /**
    * Returns the `circuit` blocks that the given block depends on. They must succeed on every host before it can start.
    */
@@ -76,6 +79,7 @@ export function splitIntoStages(
       (change) =>
         change.circuit === circuit.name &&
         change.host !== undefined &&
+        !change.isShared &&
         !isSharedFacts(getResourceAddress(change), source),
     );
     const hosts = (of: readonly PlannedChange[]) => [...new Set(of.map(({ host }) => host!))];
@@ -99,17 +103,22 @@ export function splitIntoStages(
   const before = findCircuitDependencies(source);
   const stages = sortCircuits(batchedCircuits, before).flatMap(({ circuit, own: circuitChanges, fleet }) => {
     const batches = groupBy(circuitChanges, ({ host }) => fleet.batchOf.get(host!));
-    return Array.from(
-      { length: fleet.batches },
-      (_, batch): RolloutStage => ({
+    const shared = plan.changes.filter(
+      (change) => change.circuit === circuit && change.isShared && isChanging(change),
+    );
+    return Array.from({ length: fleet.batches }, (_, batch): RolloutStage => {
+      const onHosts = batches.get(batch) ?? [];
+      const { notified, replace } = selectBatchHandlers(shared, onHosts, batch === 0, source.configured);
+      return {
         circuit,
         batch,
         maxFailures: fleet.maxFailures,
         pause: batch === 0 ? 0 : fleet.pause,
-        changes: batches.get(batch) ?? [],
+        changes: [...onHosts, ...notified],
+        ...(replace.length > 0 && { replace }),
         after: before,
-      }),
-    );
+      };
+    });
   });
   const staged = new Set(stages.flatMap(({ changes }) => changes));
   const rest = plan.changes.filter((change) => !staged.has(change) && isChanging(change));
@@ -241,6 +250,8 @@ export function checkAgainstApprovedPlan(
     const shown = approvedChanges.get(address);
     // The old instance of such an action was removed from the state just before the batch was planned.
     if (decision.action === "create" && shown !== undefined && beginsMaintenance(shown)) continue;
+    // A shared handler runs in several batches, so an earlier batch may already have created it.
+    if (change.isShared && shown !== undefined && shown.decision.action !== "none") continue;
     const isSameAction = shown?.decision.action === decision.action;
     const attribute = isSameAction ? findChangedPinnedAttribute(shown, change) : undefined;
     if (isSameAction && attribute === undefined) continue;
@@ -264,10 +275,11 @@ export function checkAgainstApprovedPlan(
  */
 export function checkBatchHosts(batch: Plan, { circuit, changes }: RolloutStage): Diagnostic | undefined {
   if (circuit === undefined) return undefined;
-  const hosts = new Set(changes.map(({ host }) => host));
+  const hosts = new Set(changes.filter(({ isShared }) => !isShared).map(({ host }) => host));
   const early = batch.changes.find(
     (change) =>
       change.circuit === circuit &&
+      !change.isShared &&
       !hosts.has(change.host) &&
       change.type !== "conn3x_facts" &&
       !["none", "delete"].includes(change.decision.action),

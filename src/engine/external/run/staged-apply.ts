@@ -31,10 +31,12 @@ export interface StagedApplyOptions {
   /**
    * Runs `plan` for one batch of hosts.
    * @param targets the addresses to pass to `-target`, or undefined to plan all remaining changes without a refresh
+   * @param replace the addresses to pass to `-replace` in addition to the user's
    */
   planStage(
     targets: readonly string[] | undefined,
     events: EventSink,
+    replace?: readonly string[],
   ): Promise<{ readonly plan: Plan | undefined; readonly streamed: StreamedCommandResult }>;
   /** Removes `after` actions from the state before their batch is planned. Returns an error if that fails. */
   beginMaintenance(actions: readonly PlannedChange[]): Promise<Diagnostic | undefined>;
@@ -136,7 +138,11 @@ async function runStage(
     events({ kind: "apply_start", ...deletion });
     events({ kind: "apply_complete", ...deletion, elapsed: 0 });
   }
-  const { plan: stagePlan, streamed } = await planStage(everything ? undefined : targets, events);
+  const { plan: stagePlan, streamed } = await planStage(
+    everything ? undefined : targets,
+    events,
+    stage.replace,
+  );
   if (stagePlan === undefined) return { results: [streamed], settled: [], failed: true };
   const problem = checkAgainstApprovedPlan(stagePlan, plan, failed) ?? checkBatchHosts(stagePlan, stage);
   if (problem !== undefined) {

@@ -1,0 +1,176 @@
+/**
+ * @module Compiles a shared handler, which is a handler with `run_on` that does the same work for every notifying host.
+ * It has one instance for each target instead of one for each host of its circuit (rule C6).
+ *
+ * An instance's `each.value` is the first host that delegates to the target. Its additional attribute `origins` lists
+ * the names of all such hosts.
+ */
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
+import { buildCallChanges } from "../calls/notify-triggers.ts";
+import type { HandlerDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
+import { hostsLocalName, resourceName } from "../generated-names.ts";
+import { isKnownString, literalString } from "../hosts/literal-expressions.ts";
+import { collectBodyExpressions } from "./expressions.ts";
+import { usesTargetLogin } from "./member-login.ts";
+import { resolveExpression } from "./resolve-references.ts";
+import { type CircuitNameScope, createForEachScope, createHostScope } from "./scope.ts";
+import type { StepCompileContext } from "./step-or-handler.ts";
+import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
+import type { HandlerTriggers } from "./triggers.ts";
+
+/** The instance key for a target that `run_on` defines with an object, whose address may be unknown in the plan. */
+const unnamedTargetKey = "delegate";
+
+type ScopeBase = Parameters<typeof createHostScope>[0];
+
+/** Checks whether a handler is shared. It is not if its action, checks, condition or `ssh` block depend on the host. */
+export function isSharedHandler({ runOn, block }: HandlerDeclaration, base: ScopeBase): boolean {
+  // A procedure decides separately for each host whether a handler runs.
+  if (runOn === undefined || base.circuit.isInProcedure) return false;
+  const settings = collectBodyExpressions(block.body).filter((expression) => expression !== runOn);
+  if (settings.some((expression) => dependsOnHost(expression, base))) return false;
+  if (runOn.kind === "object" && dependsOnHost(runOn, base)) return false;
+  // The targets become instance keys, so they must be known before any step or fact is.
+  let isKnownEarly = true;
+  const markAsLate = (): void => {
+    isKnownEarly = false;
+  };
+  const facts = { code: "reference-not-allowed", summary: "", detail: "" };
+  resolveExpression(runOn, createForEachScope({ ...base, steps: new Map(), facts }), markAsLate);
+  return isKnownEarly;
+}
+
+/** Checks whether an expression refers to the current host, directly or through a step or a per-host value. */
+function dependsOnHost(expression: Expression, base: ScopeBase): boolean {
+  let found = false;
+  const record = (build: SyntaxNodeBuilder): Expression => {
+    found = true;
+    return build.broken();
+  };
+  const scope = {
+    ...createHostScope(base),
+    host: record,
+    hostName: record,
+    each: { key: record, value: record },
+  };
+  resolveExpression(expression, scope, () => undefined);
+  return found;
+}
+
+/** Creates the scope of a shared handler. Only `run_on` and the circuit's `ssh` settings use its `host`. */
+export const createSharedHandlerScope = (base: ScopeBase): CircuitNameScope => ({
+  ...createHostScope(base),
+  hostName: (build) => build.path("each", "value", "name"),
+});
+
+/** Builds the `for_each` of a shared handler, which has one element for each target. */
+export function buildTargets(
+  handler: HandlerDeclaration,
+  base: ScopeBase,
+  context: StepCompileContext,
+): Expression {
+  const runOn = handler.runOn!;
+  const build = buildAt(runOn);
+  const hosts = build.path("hosts");
+  const byTarget = build.forObject({
+    valueName: "host",
+    collection: build.path("local", hostsLocalName(context.circuit.name)),
+    key: buildTargetKey(runOn, base, build),
+    value: build.path("host"),
+    grouped: true,
+  });
+  const origins = build.forTuple({ valueName: "host", collection: hosts, value: build.path("host", "name") });
+  const targets = build.forObject({
+    keyName: "target",
+    valueName: "hosts",
+    collection: byTarget,
+    key: build.path("target"),
+    value: build.call("merge", build.index(hosts, build.number(0)), build.object({ origins })),
+  });
+  if (literalString(runOn) === undefined || !usesTargetLogin(handler, context.delegation)) return targets;
+  // The instance must outlive the circuit's last host, because that host's removal is a change on the target.
+  const item = {
+    key: build.parentheses(buildTargetKey(runOn, base, build)),
+    value: build.object({ origins: build.tuple([]) }),
+  };
+  return build.call("merge", { ...build.object({}), items: [item] }, targets);
+}
+
+/** Builds the instance key for the target of `host`. `basename` removes the circuit from `CIRCUIT/HOST`. */
+function buildTargetKey(runOn: Expression, base: ScopeBase, build: SyntaxNodeBuilder): Expression {
+  if (runOn.kind === "object") return build.string(unnamedTargetKey);
+  const text = literalString(runOn);
+  if (text !== undefined) return build.string(text.slice(text.indexOf("/") + 1));
+  const value = resolveExpression(runOn, createForEachScope(base), () => undefined);
+  const name = build.call("basename", value);
+  if (isKnownString(runOn)) return name;
+  // Null selects the host itself, and an object that depends on the host may differ for each host.
+  const own = build.path("host", "name");
+  const otherwise = dependsOnHost(runOn, base)
+    ? own
+    : build.conditional(build.equal(value, build.nullValue()), own, build.string(unnamedTargetKey));
+  return build.call("try", name, otherwise);
+}
+
+/** Builds the `triggers` of a shared handler, and the condition that any notifying step applies to any of its origins. */
+export function buildSharedTriggers(
+  handler: HandlerDeclaration,
+  notifying: readonly StepOrModuleCall[],
+  context: StepCompileContext,
+): HandlerTriggers {
+  const build = buildAt(handler.nameRange);
+  const all = notifying.flatMap((step) => buildOriginChanges(step, handler.runOn!, context, build) ?? []);
+  const anyApplied = build.call(
+    "anytrue",
+    build.call("flatten", build.tuple(all.map(({ applied }) => applied))),
+  );
+  const entries = all.map(({ revisions }) => revisions);
+  if (!context.circuit.isCalled) return { entries, condition: anyApplied };
+  const isEnabled = build.call(
+    "coalesce",
+    combineWithCallerCondition(undefined, build.path("name"), build),
+    build.keyword(true),
+  );
+  return {
+    entries,
+    condition: build.conditional(
+      build.call("anytrue", mapOrigins(isEnabled, build)),
+      anyApplied,
+      build.keyword(false),
+    ),
+  };
+}
+
+const mapOrigins = (value: Expression, build: SyntaxNodeBuilder): Expression =>
+  build.forTuple({ valueName: "name", collection: build.path("each", "value", "origins"), value });
+
+/** Builds the lists of `revision` and `applied` values that a step or module has on the origins of an instance. */
+function buildOriginChanges(
+  step: StepOrModuleCall,
+  runOn: Expression,
+  { circuit }: StepCompileContext,
+  build: SyntaxNodeBuilder,
+): Readonly<Record<"revisions" | "applied", Expression>> | undefined {
+  if ("call" in step) {
+    const { revisions, applied } = buildCallChanges(build.path("name"), step, circuit, build);
+    return { revisions: mapOrigins(revisions, build), applied: mapOrigins(applied, build) };
+  }
+  if (step.kind === undefined) return undefined;
+  const host = build.index(build.call("split", build.string("/"), build.path("k")), build.number(0));
+  const hasOneTarget = runOn.kind === "object" || literalString(runOn) !== undefined;
+  // Without a filter, a removed host stays in the triggers until a targeted run has deleted its instances.
+  const instances = {
+    keyName: "k",
+    valueName: "v",
+    collection: build.path(step.kind.type, resourceName(circuit.name, step.name)),
+    ...(!hasOneTarget && { condition: build.call("contains", build.path("each", "value", "origins"), host) }),
+  };
+  const applied = build.call("coalesce", build.path("v", "applied"), build.keyword(true));
+  // Adding or removing a host on which the step is skipped must not trigger the handler.
+  const revision = build.conditional(applied, build.path("v", "revision"), build.nullValue());
+  return {
+    revisions: build.forTuple({ ...instances, value: revision }),
+    applied: build.forTuple({ ...instances, value: applied }),
+  };
+}

@@ -1,0 +1,153 @@
+/**
+ * @module Applies shared handlers, which have one instance for all hosts that notify them (rule C6).
+ *
+ * In a rollout, such a handler runs in every host batch that makes a change. Its triggers are known only after the
+ * last notifying step, so the earlier runs are not recorded, and the handler stays pending until the last one.
+ */
+import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { getPath, isElements, setPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../values/value.ts";
+import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
+import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
+import { now } from "../event.ts";
+import { getRevision, getSeenRevisions } from "../plan/idle-revisions.ts";
+import { evaluateInstanceConfig } from "../plan/plan-instance.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
+import {
+  type ApplyContext,
+  emitApplyStart,
+  failInstance,
+  hasUndeclaredSecrets,
+  locateDiagnostics,
+  reportAll,
+  skipIfBlocked,
+} from "./apply-context.ts";
+import { applyInstance, resolveCurrentSelf } from "./apply-instance.ts";
+import type { SharedHandlerTask, TaskGraphInput } from "./apply-task.ts";
+
+/** Returns the tasks of a shared handler's instance, one for each host batch in which it may have to run. */
+export function listSharedHandlerTasks(
+  instance: PlannedInstance,
+  { deletes, others }: Pick<TaskGraphInput, "deletes" | "others">,
+  fleet: HostRolloutSchedule | undefined,
+): readonly SharedHandlerTask[] {
+  const seen = getSeenRevisions(instance);
+  const { notifiers } = instance.loaded!;
+  const allSteps = [
+    ...deletes.filter((step) =>
+      instance.existing === undefined ? notifiers.includes(step.resource) : seen.has(getOldRevision(step)),
+    ),
+    ...others.filter(({ resource, decision }) => decision.action !== "none" && notifiers.includes(resource)),
+  ];
+  const getBatch = ({ subject: { host = "" } }: PlannedInstance): number => fleet?.batchOf.get(host) ?? 0;
+  const batches = [...new Set([0, ...allSteps.map(getBatch)])].sort((a, b) => a - b);
+  const origins = listOrigins(instance);
+  const isRelevant = ({ subject, decision }: PlannedInstance): boolean =>
+    decision.action === "delete" || origins.has(subject.host);
+  return batches.map((batch) => ({
+    taskType: "shared_handler",
+    instance,
+    batch,
+    steps: allSteps.filter((step) => getBatch(step) === batch && isRelevant(step)),
+    ...(batch === batches.at(-1) && { allSteps: allSteps.filter(isRelevant) }),
+  }));
+}
+
+const getOldRevision = ({ existing }: PlannedInstance): unknown =>
+  existing && getRevision(existing.object)?.data;
+
+function listOrigins({ self }: PlannedInstance): ReadonlySet<unknown> {
+  const names = getPath(self.each!.value, at("origins"))!.data;
+  return new Set(isElements(names) ? names.map(({ data }) => data) : []);
+}
+
+/** Runs a shared handler for one host batch. A failure stops the handler's circuit, because all its hosts rely on it. */
+export async function applySharedHandler(context: ApplyContext, task: SharedHandlerTask): Promise<void> {
+  const { failureTracker, counter, events } = context;
+  const { instance, allSteps } = task;
+  const { subject } = instance;
+  if (failureTracker.isFailedOrSkipped(instance)) return;
+  const isComplete = allSteps?.every((step) => !failureTracker.isFailedOrSkipped(step)) === true;
+  if (isComplete) await applyInstance(context, instance);
+  else if (isNotified(context, task)) await runWithoutRecording(context, instance);
+  if (failureTracker.isFailedOrSkipped(instance)) {
+    failureTracker.stop(subject.circuit!, `${subject.address} did not complete`);
+  } else if (allSteps !== undefined && !isComplete) {
+    // The failure tracker is not informed, so that the other hosts continue.
+    counter.recordSkip(instance);
+    events({
+      kind: "apply_skipped",
+      subject,
+      because: "a step that notifies it did not complete",
+      at: now(),
+    });
+  }
+}
+
+/** Checks whether a step of the batch has changed its host, or whether an earlier run has left the handler pending. */
+function isNotified(context: ApplyContext, { instance, batch, steps }: SharedHandlerTask): boolean {
+  const wasPending = instance.existing === undefined || instance.existing.stored.tainted;
+  const completed = steps.filter((step) => !context.failureTracker.isFailedOrSkipped(step));
+  if (wasPending && batch === 0 && steps.length === 0) return true;
+  return completed.some((step) => wasPending || hasChangedHost(context, step));
+}
+
+function hasChangedHost({ values, idleRevisions }: ApplyContext, step: PlannedInstance): boolean {
+  const before = getOldRevision(step);
+  if (step.decision.action === "delete") return !idleRevisions.has(before);
+  const object = values.instance(step.resource, step.key)!;
+  const after = getRevision(object)?.data;
+  const wasSkipped = getPath(object, at("applied"))?.data === false;
+  return !wasSkipped && typeof after === "string" && after !== before && !idleRevisions.has(after);
+}
+
+/** Runs a handler's action and verification by creating an instance that is never saved. */
+async function runWithoutRecording(context: ApplyContext, instance: PlannedInstance): Promise<void> {
+  const { provider, scopes } = context;
+  const { loaded, type, subject } = instance;
+  if (skipIfBlocked(context, instance, loaded!.allPredecessors)) return;
+  const self = resolveCurrentSelf(context, instance);
+  const evaluated = evaluateInstanceConfig(
+    { loaded: loaded!, self, refreshed: undefined },
+    scopes,
+    [],
+    (found) => {
+      if (hasErrors(found)) failInstance(context, instance, found);
+      return !hasErrors(found);
+    },
+  );
+  if (evaluated === undefined || getPath(evaluated.config, at("when"))?.data === false) return;
+  const { marks } = evaluated;
+  const config = withoutUnknownTriggers(evaluated.config);
+  const request = {
+    type: type.name,
+    config,
+    prior: nullValue(type.objectType),
+    sensitivePaths: marks.map(({ path }) => path),
+  };
+  const emitEnd = emitApplyStart(context, instance, "create");
+  const plan = await provider.planResource({ ...request, priorPrivate: new Uint8Array() });
+  const { diagnostics } = hasErrors(plan.diagnostics)
+    ? plan
+    : await provider.applyResource({
+        ...request,
+        instance: subject.address,
+        planned: plan.planned,
+        plannedPrivate: plan.private,
+        sensitive: hasUndeclaredSecrets(type, marks),
+        checked: true,
+      });
+  const problems = withoutSecrets(diagnostics, config, marks);
+  emitEnd(hasErrors(problems) ? "apply_errored" : "apply_complete");
+  if (hasErrors(problems)) failInstance(context, instance, problems);
+  else reportAll(context, locateDiagnostics(instance, problems));
+}
+
+/** Replaces the two settings of a handler that depend on the steps of later batches. */
+const withoutUnknownTriggers = (config: Value): Value =>
+  setPath(
+    setPath(config, at("triggers"), () => tupleValue([])),
+    at("when"),
+    (when) => (isUnknown(when) ? boolValue(true) : when),
+  );
