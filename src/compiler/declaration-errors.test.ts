@@ -11,6 +11,16 @@ const unexpectedLabel = (type: string): Pick<ErrorCase, "summary" | "detail"> =>
 });
 
 const cases: Readonly<Record<string, ErrorCase>> = {
+  "rejects keep_on_removal that depends on the host": {
+    text: inCircuit(`  keep_on_removal = «host.vars.keep»\n${validStep}`),
+    summary: 'Invalid use of "keep_on_removal"',
+    detail: "only to input variables",
+  },
+  "rejects keep_on_removal if the first step has for_each": {
+    text: step('for_each = toset(["a"])').replace("  step", "  keep_on_removal = «true»\n  step"),
+    summary: 'Invalid use of "keep_on_removal"',
+    detail: "Add a step before it",
+  },
   "rejects a variable name that is reserved in module blocks": {
     text: variable("type = string", '«"source"»'),
     summary: 'Reserved variable name "source"',

@@ -25,7 +25,7 @@ export const contract: KindContract = {
     {
       settings: () => ({ backend: "nftables", rules: ["allow 6060/tcp", "deny 6000-6100/tcp"] }),
       known: "backend",
-      edited: () => ({ backend: "nftables", rules: ["deny 6000-6100/tcp", "allow 6060/tcp"] }),
+      edited: () => ({ backend: "nftables", rules: ["deny 6000-6100/tcp", "allow 6062/tcp"] }),
       another: () => ({ backend: "ufw", rules: ["allow 6061/tcp"] }),
       drift: { script: () => "nft flush ruleset", paths: ["in_sync"] },
       proof: runs("tcp dport 6060 accept"),

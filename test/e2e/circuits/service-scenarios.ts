@@ -41,9 +41,17 @@ export const serviceScenarios: Readonly<Record<string, CircuitScenario>> = {
         /page.*404|404.*page/s,
     },
     drift: "echo broken >/etc/nginx/nginx.conf; systemctl stop nginx",
-    upgrade: { '200 ok;"': '200 fine;", "= /host" = "return 200 $http_host;"' },
+    upgrade: {
+      '200 ok;"': '200 fine;", "= /host" = "return 200 $http_host;"',
+      locations: `ordered_locations = [
+  { match = "~ ^/order/z", directives = "return 200 first;" },
+  { match = "~ ^/order", directives = "return 200 second;" },
+]
+locations`,
+    },
     upgraded: {
       "curl -sS localhost:8080/health": "fine",
+      "curl -sS https://localhost/order/z https://localhost/order/a": "firstsecond",
       "curl -sS -H 'Host: localhost:4443' https://localhost/host": "localhost:4443",
     },
     removed: stopped("nginx"),

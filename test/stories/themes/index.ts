@@ -19,5 +19,7 @@ export const themes: readonly Theme[] = [
 
 /** The kinds that stories do not use, with the reason for each. */
 export const omittedKinds: Readonly<Record<string, string>> = {
+  firewall_rules:
+    "A host has only one list, so test/e2e/kinds/firewall.test.ts covers its edits with each backend.",
   selinux: "It cannot change anything without SELinux in the kernel, so test/vm/selinux.test.ts covers it.",
 };

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { objectValue, stringValue, tupleValue } from "../../values/value.ts";
+import { createForgottenHostCheck } from "./forgotten-hosts.ts";
+
+const strings = (entries: Readonly<Record<string, string>>) =>
+  objectValue(Object.fromEntries(Object.entries(entries).map(([name, text]) => [name, stringValue(text)])));
+
+test.for([
+  [{ address: "10.0.0.1", login: "web/web1" }, true, false],
+  [{ address: "10.0.0.2", login: "web/web2" }, false, true],
+  // The host stays in another circuit.
+  [{ address: "10.0.0.5", login: "web/db1" }, true, true],
+  // The circuit does not set on_host_removed.
+  [{ address: "10.0.0.6", login: "db/db2" }, true, false],
+  // These instances were last applied without the setting.
+  [{ address: "10.0.0.2" }, true, true],
+  [{ address: "10.0.0.5" }, true, false],
+  [{ address: "10.0.0.2" }, false, false],
+] as const)(
+  "for the login %j, with all resources in circuits %s, returns %s",
+  ([ssh, isCovered, expected]) => {
+    const inventory = objectValue({
+      web: strings({ web1: "10.0.0.1" }),
+      db: strings({ db1: "10.0.0.5" }),
+      ...(isCovered && { "*": strings({}) }),
+    });
+    expect(createForgottenHostCheck(inventory, tupleValue([stringValue("web")]))(strings(ssh))).toBe(
+      expected,
+    );
+  },
+);
