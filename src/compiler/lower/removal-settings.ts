@@ -31,9 +31,11 @@ export function buildDelegated(runOn: Expression, scope: CircuitNameScope): Attr
  */
 export function buildRemovalScopes(step: StepDeclaration, scope: CircuitNameScope): Attribute | undefined {
   const { keepOnRemoval, steps, name } = scope.circuit;
-  if (keepOnRemoval === undefined) return undefined;
+  const isFirst = step.name === steps[0]?.name;
+  const hasObject = step.kind?.schema.attributes.on_remove !== undefined;
+  if (keepOnRemoval === undefined || !(isFirst || hasObject)) return undefined;
   const build = buildAt(keepOnRemoval);
-  const listed = step.name === steps[0]!.name ? steps.filter(({ forEach }) => forEach !== undefined) : [];
+  const listed = isFirst ? steps.filter(({ forEach }) => forEach !== undefined) : [];
   const scopes = [step, ...listed].map((one) =>
     build.template(`${name}/${one.name}/`, scope.hostName(build)),
   );

@@ -61,14 +61,30 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
                 }
               }
             `;
-            await project.configure(circuit({ kept, removed }, moment === "before" ? forget : ""), { steps });
+            const maintenance = `
+              maintenance "pool" {
+                before "drain" {
+                  run_on = { address = "${kept.address}" }
+                  command { run = "echo \${host.name} >>/srv/drained" }
+                }
+                before "stop" {
+                  command { run = "rm /srv/app/config" }
+                }
+                after "ready" {
+                  command { run = "true" }
+                }
+              }`;
+            await project.configure(
+              circuit({ kept, removed }, (moment === "before" ? forget : "") + maintenance),
+              { steps },
+            );
             await project.converge();
             const logins = await countLogins(removed);
-            await project.configure(circuit({ kept }, forget), { steps });
+            await project.configure(circuit({ kept }, forget + maintenance), { steps });
             expect((await project.converge()).output).toContain("will be forgotten");
             expect(await countLogins(removed)).toBe(logins);
             expect(await removed.must("cat /srv/app/config; id -un app")).toBe("workers = 4\napp\n");
-            expect(await kept.must("ls /srv/member-*")).toBe("/srv/member-kept\n");
+            expect(await kept.must("ls /srv/member-*; cat /srv/drained")).toBe("/srv/member-kept\nremoved\n");
             expect((await project.run(["state", "list"])).output).not.toContain("removed");
           },
         );

@@ -26,9 +26,11 @@ describeLab("guides", { timeout: 600_000, tags: ["exhaustive"] }, () => {
     const [balancer, forgotten, removed] = lab.hosts;
     for (const host of [forgotten, removed])
       await host.must("apt-get install -y --no-install-recommends nftables");
+    await balancer.must("install -m 755 /dev/stdin /usr/bin/shop-pool", '#!/bin/sh\necho "$@" >>/srv/pool\n');
     await follow("decommission-hosts.md", ["10.0.1.2", "10.0.1.5", "10.0.1.6"]);
     expect(await removed.must("nft list ruleset")).toBe("");
     expect(await forgotten.must("nft list ruleset")).toContain("tcp dport 9100 drop");
+    expect(await balancer.must("grep drain /srv/pool")).toBe("drain web2\ndrain web1\n");
     await balancer.must("! grep -s web /etc/shop-members");
   });
 
