@@ -26,7 +26,10 @@ describeLab("guides", { timeout: 600_000, tags: ["exhaustive"] }, () => {
     const [balancer, forgotten, removed] = lab.hosts;
     for (const host of [forgotten, removed])
       await host.must("apt-get install -y --no-install-recommends nftables");
-    await balancer.must("install -m 755 /dev/stdin /usr/bin/shop-pool", '#!/bin/sh\necho "$@" >>/srv/pool\n');
+    await balancer.must(
+      "cat >/usr/bin/shop-pool && chmod +x /usr/bin/shop-pool",
+      '#!/bin/sh\necho "$@" >>/srv/pool\n',
+    );
     await follow("decommission-hosts.md", ["10.0.1.2", "10.0.1.5", "10.0.1.6"]);
     expect(await removed.must("nft list ruleset")).toBe("");
     expect(await forgotten.must("nft list ruleset")).toContain("tcp dport 9100 drop");

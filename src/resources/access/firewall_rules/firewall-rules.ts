@@ -73,12 +73,13 @@ export const firewallRulesKind = defineStep({
     query: firewallFacts,
     absent: null,
     followUp: firewallFollowUp,
+    // A list that is only live is the remainder of a killed create, and must not be adopted.
     exists: ({
       settings,
       facts: {
         firewall: { list },
       },
-    }) => !hasList(list, []) || parseRules(settings.rules).length === 0,
+    }) => !list.isSaved([]) || parseRules(settings.rules).length === 0,
     isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
     values({
       settings,
