@@ -11,8 +11,8 @@ const unexpectedLabel = (type: string): Pick<ErrorCase, "summary" | "detail"> =>
 });
 
 const cases: Readonly<Record<string, ErrorCase>> = {
-  "rejects keep_on_removal that depends on the host": {
-    text: inCircuit(`  keep_on_removal = «host.vars.keep»\n${validStep}`),
+  "rejects keep_on_removal that refers to more than variables": {
+    text: step("").replace("  step", '  keep_on_removal = «path.module == "."»\n  step'),
     summary: 'Invalid use of "keep_on_removal"',
     detail: "only to input variables",
   },
