@@ -37,7 +37,7 @@ export const formatRecordKey = (id: string, started: Date): string =>
   `${started.toISOString().replace(/[-:.]/g, "")}-${id}`;
 
 /** Parses the key of a record, or returns undefined if the string is not a key. */
-export function parseRecordKey(key: string): RecordKey | undefined {
+function parseRecordKey(key: string): RecordKey | undefined {
   const pattern = /^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\d)(\d{3})Z-[0-9a-f]{12}$/;
   if (!pattern.test(key)) return undefined;
   const started = new Date(key.replace(pattern, "$1-$2-$3:$4:$5.$6Z"));

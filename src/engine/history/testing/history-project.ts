@@ -45,7 +45,7 @@ export async function createProject(
 }
 
 /** Returns the ID of the run with a number, such as `000000000002`. */
-export const runId = (number: number): string => String(number).padStart(12, "0");
+const runId = (number: number): string => String(number).padStart(12, "0");
 
 /**
  * Records a successful run that started at midnight UTC on the given day of January 2027, and returns its warnings.
