@@ -32,7 +32,8 @@ export type {
   HostTracingOptions,
 } from "./trace/host-event.ts";
 export { createRedactor } from "./trace/redactor.ts";
-export { createRunAttribution, formatLogLine, type RunAttribution } from "./system-log.ts";
+export type { RunAttribution } from "./session.ts";
+export { createRunAttribution, formatLogLine } from "./system-log.ts";
 export { hiddenFromLog } from "./trace/traced-session.ts";
 export { SshConfigError } from "./config/config-lookup.ts";
 export { listConfiguredHosts } from "./config/configured-hosts.ts";

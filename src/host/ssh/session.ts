@@ -6,7 +6,6 @@ import type { Script } from "../shell/script.ts";
 import type { HostError } from "./host-error.ts";
 import type { SshLoginSettings } from "./login/login.ts";
 import type { RequestPipelinePosition } from "./shell/request-pipeline.ts";
-import type { RunAttribution } from "./system-log.ts";
 import type { AuthenticatedSshIdentity } from "./transport/transport.ts";
 
 /** The exit status and unmodified output of a command. */
@@ -232,6 +231,14 @@ export interface SessionCounters {
   readonly requests: number;
   /** The number of SSH channels that were opened, including the one for the persistent shell. */
   readonly channels: number;
+}
+
+/** Identifies a run in the history and in the system logs of hosts. */
+export interface RunAttribution {
+  /** The run ID, which consists of 12 random hexadecimal characters. */
+  readonly id: string;
+  /** The user who started the run, as `user@machine`. */
+  readonly user: string;
 }
 
 /** The SSH sessions of one Conn3x run. Hosts with identical connection settings share a session. */

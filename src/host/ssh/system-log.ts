@@ -6,15 +6,8 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { getUserName } from "../../platform/process/user-name.ts";
+import type { RunAttribution } from "./session.ts";
 import { toEvalCommand } from "./shell/shell-command-lines.ts";
-
-/** Identifies a run in the history and in the system logs of hosts. */
-export interface RunAttribution {
-  /** The run ID, which consists of 12 random hexadecimal characters. */
-  readonly id: string;
-  /** The user who started the run, as `user@machine`. */
-  readonly user: string;
-}
 
 /** Creates the attribution of a new run by the current user. */
 export const createRunAttribution = (): RunAttribution => ({
