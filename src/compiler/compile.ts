@@ -267,7 +267,7 @@ function compileCircuits(
   const report = skipped.blocks.size === 0 ? reportAll : suppressUnknownCircuits(reportAll);
   const unique = removeDuplicateNames(declared, "circuit", report).map((circuit) => ({
     ...withModuleHandlers(
-      removeConflictingLocals(procedure ? adaptToProcedure(circuit) : circuit, locals, report),
+      removeConflictingLocals(procedure ? adaptToProcedure(circuit, report) : circuit, locals, report),
       kinds,
       report,
     ),

@@ -11,13 +11,13 @@ export interface ProcedureSummary {
   readonly block: Block;
 }
 
-/** The purpose of a step that is not an ordinary `step` block, in a procedure or in a module that a procedure calls. */
+/** The purpose of a step of a procedure that is not an ordinary `step` block. */
 export type ProcedureStepRole =
   | { readonly phase: "on_error" | "finally" }
   | {
       readonly phase: "before" | "after";
       /** The name of the `maintenance` block that contains the action. */
       readonly maintenance: string;
-      /** The addresses of the watched resources and module calls within the module. Undefined means all of them. */
+      /** The addresses of the watched resources and module calls. Undefined means all of them. */
       readonly watch: readonly string[] | undefined;
     };

@@ -64,7 +64,7 @@ export const resolveStepDependencies = (
  * Returns the address of a step, handler or module call as a one-element list. The list is empty if the resource type
  * is invalid.
  */
-function getMemberAddress(
+export function getMemberAddress(
   circuit: CircuitDeclaration,
   member: StepOrModuleCall | HandlerDeclaration,
 ): readonly string[] {

@@ -8,8 +8,10 @@ import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { buildCallChanges, buildHandlerRevisions } from "../calls/notify-triggers.ts";
 import {
   type CircuitDeclaration,
+  type HandlerDeclaration,
   listStepsAndCalls,
   type MaintenanceDeclaration,
+  type StepOrModuleCall,
 } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
 import { mayHaveSkippedMembers } from "../source/syntax-error-ranges.ts";
@@ -21,14 +23,13 @@ import { buildAt } from "./syntax-builder.ts";
  * Invalid entries of `watch` are reported and omitted.
  */
 export function buildWatchedRevisions(
-  { watch, nameRange }: MaintenanceDeclaration,
+  block: MaintenanceDeclaration,
   circuit: CircuitDeclaration,
   report: DiagnosticCallback,
 ): readonly Expression[] {
-  const build = buildAt(watch?.range ?? nameRange);
+  const build = buildAt(block.watch?.range ?? block.nameRange);
   const host = build.path("each", "key");
-  if (watch?.range.kind === "tuple" && watch.range.items.length === 0) report(emptyWatchError(watch.range));
-  const listed = watch && new Set(watch.items.map((item) => findMember(item, circuit, report)));
+  const listed = findWatchedMembers(block, circuit, report);
   const steps = listStepsAndCalls(circuit).filter((step) => listed?.has(step) ?? true);
   const handlers = circuit.handlers.filter((handler) => listed?.has(handler) ?? true);
   return [
@@ -41,9 +42,25 @@ export function buildWatchedRevisions(
   ];
 }
 
-function findMember(item: Expression, circuit: CircuitDeclaration, report: DiagnosticCallback): unknown {
+type WatchedMember = StepOrModuleCall | HandlerDeclaration;
+
+/** Returns the members that `watch` lists, or undefined if it is not set. Invalid entries are reported and omitted. */
+export function findWatchedMembers(
+  { watch }: MaintenanceDeclaration,
+  circuit: CircuitDeclaration,
+  report: DiagnosticCallback,
+): ReadonlySet<WatchedMember> | undefined {
+  if (watch?.range.kind === "tuple" && watch.range.items.length === 0) report(emptyWatchError(watch.range));
+  return watch && new Set(watch.items.flatMap((item) => findMember(item, circuit, report) ?? []));
+}
+
+function findMember(
+  item: Expression,
+  circuit: CircuitDeclaration,
+  report: DiagnosticCallback,
+): WatchedMember | undefined {
   const [root = "", name] = getReferencePath(item)!;
-  const members = new Map<string, readonly { readonly name: string }[]>([
+  const members = new Map<string, readonly WatchedMember[]>([
     ["step", circuit.steps],
     ["handler", circuit.handlers],
     ["module", circuit.calls],

@@ -14,10 +14,13 @@ import { subjectFromAddress } from "../step-address.ts";
 import type { ChangeResult, RecordedChange, RecordedReason } from "./run-record.ts";
 import { type RunDescription, type RunRecording, startRecording } from "./run-recording.ts";
 
-/** The description of an apply. The operation defaults to `apply`, `destroy` or `refresh`, according to the plan. */
+/** The description of an apply. The operation defaults to `apply`, `destroy`, `refresh` or `procedure NAME`, according to the plan. */
 export type ApplyDescription = Omit<RunDescription, "operation"> & { readonly operation?: string };
 
 const operations = { normal: "apply", destroy: "destroy", "refresh-only": "refresh" } as const;
+
+const getOperation = ({ mode, procedure }: Plan): string =>
+  procedure === undefined ? operations[mode] : `procedure ${procedure}`;
 
 /** Applies one plan and records it in the history. */
 export interface ApplyRecorder {
@@ -47,7 +50,7 @@ export function createApplyRecorder(): ApplyRecorder {
       const { plan } = run;
       if (plan === undefined || !planHasChanges(plan)) return run.apply();
       let outcome: ApplyOutcome | undefined;
-      const started = await startRecording({ operation: operations[plan.mode], ...description }, () =>
+      const started = await startRecording({ operation: getOperation(plan), ...description }, () =>
         listChanges(plan, events, outcome),
       );
       recording = started;
@@ -100,7 +103,10 @@ function listChanges(
   const errors = new Map(outcome?.failed.map(({ address, reason }) => [address, reason]));
   const statuses = outcome && events.results(plan, outcome);
   return plan.changes.flatMap((change, position) => {
-    const action = actions[classifyEffect(change)];
+    // A procedure also applies a step that was up to date in its plan.
+    const action =
+      actions[classifyEffect(change)] ??
+      (change.condition && actions[statuses?.[position]?.effect ?? "none"]);
     if (action === undefined) return [];
     const status = statuses === undefined ? events.statusSoFar(change) : statuses[position]!.status;
     // A `before` action runs when its instance is deleted, even if a failure then prevents the new instance.
@@ -118,7 +124,8 @@ const describeChange = (change: PlannedChange) => ({
   step: stepPath(change),
   host: change.host,
   type: change.type,
-  reasons: change.decision.reasons.map(toRecordedReason),
+  // Every step of a procedure is new to its empty state, which is no reason for a change.
+  reasons: change.condition === undefined ? change.decision.reasons.map(toRecordedReason) : [],
   movedFrom: change.movedFrom && stepPath(subjectFromAddress(change.movedFrom)),
 });
 

@@ -71,8 +71,12 @@ function classifyProcedureStep({ decision, type, after, condition }: PlannedChan
   if (isSkipped(after)) return "left_out";
   if (decision.isIdle) return "none";
   if (!hasReadableObject(type)) return "runs";
-  return decision.found === undefined && condition !== "outdated" ? "new" : "updated";
+  const isNew = decision.found === undefined && condition !== "outdated" && !typesWithoutCreation.has(type);
+  return isNew ? "new" : "updated";
 }
+
+/** The types whose first apply changes existing objects on the host instead of creating one. */
+const typesWithoutCreation: ReadonlySet<string> = new Set(["conn3x_absent", "conn3x_package_upgrade"]);
 
 /**
  * Classifies a step that is deleted or disabled by `when`. Its object is either removed from the host, kept there, or

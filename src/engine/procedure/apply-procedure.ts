@@ -163,8 +163,11 @@ class ProcedureRun {
         return response;
       },
     };
+    const isOmitted = wasSkipped(getFields(instance.planned));
     const events: ApplyContext["events"] = (event) => {
       if (event.kind === "apply_start") this.#results.set(instance, false);
+      // The plan does not show a step whose `when` is false, and there is no state in which to record it.
+      if (isOmitted && (event.kind === "apply_start" || event.kind === "apply_complete")) return;
       if (event.kind !== "apply_complete") return context.events(event);
       // A failed attempt may have made the change before a retry found the object up to date.
       const isUnchanged = responses.length === 1 && didNothing(responses[0]!);

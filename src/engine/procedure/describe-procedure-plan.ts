@@ -40,6 +40,8 @@ function getCondition(instance: PlannedInstance): ProcedureCondition {
   return instance.decision.needsNoOperation ? "outdated" : "always";
 }
 
+const isWait = ({ type }: PlannedInstance): boolean => /^conn3x_wait_for(_action)?$/.test(type.name);
+
 function findIdleInstances(instances: readonly PlannedInstance[]): ReadonlySet<PlannedInstance> {
   const idle = new Set<PlannedInstance>();
   const changing: PlannedInstance[] = [];
@@ -49,12 +51,12 @@ function findIdleInstances(instances: readonly PlannedInstance[]): ReadonlySet<P
     if (subject.role === "handler" || getPhase(instance) === "before" || isSkipped(instance)) continue;
     if (type.name === "conn3x_facts" || (decision.needsNoOperation && !changingHosts.has(subject.host)))
       idle.add(instance);
-    else if (type.name !== "conn3x_wait_for") {
+    else if (!isWait(instance)) {
       changing.push(instance);
       changingHosts.add(subject.host);
     }
   }
-  const waits = instances.filter(({ type }) => type.name === "conn3x_wait_for");
+  const waits = instances.filter(isWait);
   const notifiers = indexByResource([...changing, ...waits]);
   for (const handler of instances.filter(({ subject }) => subject.role === "handler")) {
     if (findReferencedInstances(handler, notifiers).length === 0) idle.add(handler);

@@ -1,5 +1,4 @@
 /** @module Groups the actions of a procedure's `maintenance` blocks by host, and finds the steps that each block watches. */
-import { inModule } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
@@ -26,26 +25,24 @@ export function findMaintenanceWindows(
   const actions = instances.flatMap((instance) => {
     const role = instance.loaded?.resource.origin?.procedure;
     if (role === undefined || !("maintenance" in role)) return [];
-    return [{ instance, role, host: instance.subject.host!, module: instance.loaded!.module.address }];
+    return [{ instance, role, host: instance.subject.host! }];
   });
-  const blocks = groupBy(actions, ({ host, module, role }) =>
-    JSON.stringify([host, module, role.maintenance]),
-  );
+  const blocks = groupBy(actions, ({ host, role }) => JSON.stringify([host, role.maintenance]));
   const windows = [...blocks.values()].map((own): MaintenanceWindow => {
-    const { host, module, role } = own[0]!;
+    const { host, role } = own[0]!;
     const inPhase = (phase: string) => own.flatMap((one) => (one.role.phase === phase ? one.instance : []));
-    const watched = role.watch?.map((address) => inModule(module, address)) ?? [module];
     return {
       host,
       before: inPhase("before"),
       after: inPhase("after"),
       watches: (instance) =>
-        getPhase(instance) === undefined && watched.some((outer) => isWithin(instance.resource, outer)),
+        getPhase(instance) === undefined &&
+        (role.watch?.some((outer) => isWithin(instance.resource, outer)) ?? true),
     };
   });
   return groupBy(windows, ({ host }) => host);
 }
 
-/** Checks whether a resource has the address `outer`, or belongs to that module. The root module's address is empty. */
+/** Checks whether a resource has the address `outer`, or belongs to that module. */
 const isWithin = (resource: string, outer: string): boolean =>
-  outer === "" || resource === outer || resource.startsWith(`${outer}.`) || resource.startsWith(`${outer}[`);
+  resource === outer || resource.startsWith(`${outer}.`) || resource.startsWith(`${outer}[`);

@@ -2,7 +2,15 @@
  * Tests `conn3x procedure` against hosts that all use the local transport. The steps append to a log file, which shows
  * what ran and in which order. The lab test for `conn3x//patch` covers real hosts.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
@@ -153,6 +161,76 @@ describe("the order of steps", () => {
   });
 });
 
+describe("maintenance", () => {
+  const maintenance = (name = "m", watch = "", drain = {}) =>
+    `maintenance "${name}" {\n${watch}\n${logs("before", `drain_${name}`, drain)}\n${logs("after", `ready_${name}`)}\n}`;
+  const wait = () => `step "w" {\nwait_for {\npath = "${cwd}"\n}\n}`;
+  const onlyOnB = { settings: 'only_if = "test ${host.name} = b"' };
+
+  test.each<[title: string, members: () => string[], log: string, stillInMaintenance?: string]>([
+    [
+      "drains only a host that changes, and runs the after actions behind the handlers",
+      () => [
+        maintenance(),
+        wait(),
+        writes("f", "1"),
+        logs("step", "s", { ...onlyOnB, args: "notify = [handler.h]" }),
+        logs("handler", "h"),
+        logs("finally", "end"),
+      ],
+      "a:ready_m a:end b:drain_m b:s b:h b:ready_m b:end",
+    ],
+    [
+      "drains just before the first watched change, and nests the blocks",
+      () => [
+        maintenance("m", "watch = [handler.h]"),
+        maintenance("n", "watch = [step.t, handler.h]"),
+        logs("step", "s", { ...onlyOnB, args: "notify = [handler.h]" }),
+        logs("step", "t", { args: 'when = host.name == "a"' }),
+        logs("handler", "h"),
+      ],
+      "a:drain_n a:t a:ready_n a:ready_m b:s b:drain_m b:drain_n b:h b:ready_n b:ready_m",
+    ],
+    [
+      "leaves a host in maintenance if a step fails",
+      () => [maintenance(), logs("step", "s", failsOnA), logs("on_error", "alert")],
+      "a:drain_m a:s a:alert",
+      "a",
+    ],
+    [
+      "does not change a host that cannot be drained",
+      () => [maintenance("m", "", failsOnA), logs("step", "s"), logs("finally", "end")],
+      "a:drain_m a:end",
+      "a",
+    ],
+    [
+      "watches the steps of a module",
+      () => {
+        mkdirSync(join(cwd, "inner"));
+        const step = logs("step", "t", { settings: 'only_if = "test ${var.name} = b"' });
+        write(`variable "name" {}\ncircuit "inner" {\n${step}\n}\n`, "inner/main.circuit.hcl");
+        return [
+          maintenance("m", "watch = [module.inner]"),
+          logs("step", "s"),
+          'module "inner" {\nsource = "./inner"\nname = host.name\n}',
+          logs("step", "u"),
+        ];
+      },
+      "a:s a:u a:ready_m b:s b:drain_m b:t b:u b:ready_m",
+    ],
+  ])("%s", async (_, members, log, stillInMaintenance) => {
+    write("1", "f-a");
+    write("1", "f-b");
+    write(procedure(...members()));
+    const { status, text } = await run();
+    expect([readLog(), /Still in maintenance: (\w+)/.exec(text)?.[1], status], text).toEqual([
+      log,
+      stillInMaintenance,
+      stillInMaintenance === undefined ? 0 : 1,
+    ]);
+  });
+});
+
 describe("the rest of the configuration", () => {
   const circuit = () =>
     `variable "release" {}\nlocals {\nrevision = conn3x_file.web__c["a"].revision\n}\ncircuit "web" {\n${hosts}${writes("c", "${var.release}")}\n}\n`;
@@ -230,6 +308,11 @@ describe("the command", () => {
     expect(readLog()).toBe("");
     expect(await conn3x("procedure p", { input: "yes\n" })).toMatchObject({ status: 0 });
     expect(readLog()).toBe("a:s b:s");
+  });
+
+  test("records the run in the history", async () => {
+    await run();
+    expect((await conn3x("history")).stdout).toMatch(/procedure p .*succeeded/);
   });
 
   test("prints JSON lines", async () => {

@@ -67,8 +67,9 @@ function renderSettings(
   const { before, after, decision } = change;
   switch (effect) {
     case "updated":
-      // A procedure has no prior object, so the step is compared with the object on the host.
-      if (change.condition !== undefined) return renderSettings(change, "taken_over", expand);
+      // A procedure has no prior object, so the step is compared with the object on the host, if that differs.
+      if (change.condition !== undefined)
+        return renderSettings(change, decision.existing ? "taken_over" : "new", expand);
       return [
         ...renderChangedSettings(change, before, after, expand),
         ...detailLines(change, before, expand),

@@ -74,6 +74,9 @@ step "boot" {
   },
   plan: { modify: runCondition.modifyPlan, checksHost: false },
   apply: rebootIfNeeded,
+  display: {
+    condition: ({ settings }) => (settings.only_if_required === true ? "only if the host requires it" : ""),
+  },
   execution: {
     result: ({ responses, prior }) => ({
       attributes: { boot_id: parseBootId(responses.at(-1)) ?? prior?.boot_id ?? null },
