@@ -13,7 +13,9 @@ import { startTimeServer } from "./time-server.ts";
 const scenarios = { ...systemScenarios, ...serviceScenarios };
 
 test("every ready-made circuit has a scenario", () => {
-  const circuits = readdirSync(join(repositoryRoot, "circuits")).filter((name) => name !== "README.md");
+  // The patch module belongs in a procedure, and patch.test.ts runs it.
+  const others = ["README.md", "patch"];
+  const circuits = readdirSync(join(repositoryRoot, "circuits")).filter((name) => !others.includes(name));
   expect(Object.keys(scenarios).sort()).toEqual(circuits.sort());
 });
 

@@ -49,7 +49,7 @@ test("ready-made circuits are formatted and contain only circuit files and a REA
 
 test.each(names)("%s has a transcript, an output, and variables with types and descriptions", (name) => {
   const read = (file: string) => readFileSync(join(circuits, name, file), "utf8");
-  expect(read("README.md")).toMatch(/^```console\n.*^\$ conn3x apply .*\*\*Removing\*\*/ms);
+  expect(read("README.md")).toMatch(/^```console\n.*^\$ conn3x (apply|procedure) .*\*\*Removing\*\*/ms);
   expect(read("main.circuit.hcl")).toMatch(/^output "/m);
   const variables = read("variables.circuit.hcl").split(/^(?=variable )/m);
   expect(variables.filter((text) => !/^ {2}description +=.*^ {2}type +=/ms.test(text))).toEqual([]);
@@ -155,6 +155,7 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["kernel", 'arguments = ["$(reboot)"]', "NAME=VALUE"],
     ["nginx", "sites = { a = {} }", "exactly one of root"],
     ["node_exporter", "port = 80", "does not run as root"],
+    ["patch", 'services = ["a\'; reboot"]', "name of a systemd unit"],
     ["postgresql", 'major_version = 15\npasswords = { a = "HUSH" }', "defined in roles"],
     ["redis", 'password = "HUSH"', "at least 16 characters"],
     ["sshd", 'root_login = "yes"', "root_login must be"],

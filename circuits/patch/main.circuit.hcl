@@ -1,0 +1,46 @@
+circuit "patch" {
+  step "upgrade" {
+    package_upgrade {
+      security_only = var.security_only
+      exclude       = var.exclude
+      allow_removal = var.allow_removal
+      # Package lists that are an hour old, as the default allows, may lack the fix that prompted this run.
+      cache_valid_time = 300
+    }
+  }
+
+  # The host is checked even if nothing was upgraded, so that a run that failed before the reboot can be repeated.
+  step "reboot" {
+    when = var.reboot != "never"
+    reboot {
+      only_if_required = var.reboot == "if_required"
+      timeout          = var.timeout
+      triggers         = { upgrade = step.upgrade.revision }
+    }
+  }
+
+  step "service" {
+    for_each = var.services
+    wait_for {
+      command  = "systemctl is-active '${each.key}'"
+      timeout  = var.timeout
+      triggers = { upgrade = step.upgrade.revision }
+    }
+  }
+
+  step "healthy" {
+    when = var.health_url != null
+    wait_for {
+      # The settings of a skipped step are still validated, so it needs a URL.
+      http      = coalesce(var.health_url, "http://localhost/")
+      http_from = var.health_url_from
+      timeout   = var.timeout
+      triggers  = { upgrade = step.upgrade.revision }
+    }
+  }
+}
+
+output "package_changes" {
+  description = "The package changes on each host, such as \"upgrade curl 7.88.1-10 -> 7.88.1-11\", by host name."
+  value       = { for name, upgrade in conn3x_package_upgrade.patch__upgrade : name => upgrade.package_changes }
+}
