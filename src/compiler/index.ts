@@ -23,7 +23,6 @@ export type {
   Resource,
   VariableBlock,
 } from "./model.ts";
-export type { ProcedureStepRole } from "./procedure-model.ts";
 export { loadConfiguration, loadProcedure } from "./source/load-configuration.ts";
 export { collectConfigurations } from "./source/collect-configurations.ts";
 export {

@@ -5,6 +5,7 @@ import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import type { Plan, StreamedResourceChanges } from "./plan.ts";
+import type { CleanupOptions } from "./procedure/apply-procedure.ts";
 import { getInputsForDisplay, getInputsToSave, mergeEphemeralInputs } from "./saved/ephemeral-inputs.ts";
 import type { SavedPlan, SavedPlanOptions } from "./saved/saved-plan.ts";
 import { normalizeSelection, type RunFilterOptions } from "./select/selection-options.ts";
@@ -50,11 +51,7 @@ export interface RunOptions extends RunFilterOptions {
    */
   readonly signal?: AbortSignal;
   /** The means to run the `finally` steps of a procedure after {@link signal} has stopped the provider. */
-  readonly cleanup?: {
-    readonly createProvider: () => Provider;
-    /** The signal that is aborted by the second Ctrl-C. */
-    readonly signal: AbortSignal | undefined;
-  };
+  readonly cleanup?: CleanupOptions;
 }
 
 /** Overrides the options of a run with the options from a saved plan. */

@@ -1,9 +1,11 @@
 /** @module Implements `conn3x validate`, which checks the configuration without connecting to hosts. */
 
 import { collectConfigurations, loadConfiguration } from "../../compiler/index.ts";
+import { createProvider } from "../../core/index.ts";
 import { hasErrors, sortByLocation } from "../../diagnostics/diagnostic.ts";
 import { validateJson } from "../../diagnostics/json.ts";
-import { embeddedEngine } from "../../engine/index.ts";
+import { buildStaticPlan } from "../../engine/index.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec } from "../command-line/option.ts";
@@ -29,10 +31,12 @@ export async function runValidate({
   const files = collectConfigurations(configuration).flatMap((one) => one.files);
   const all = [...configuration.diagnostics, ...variables.diagnostics, ...found];
   for (const procedure of await compileProcedures({ configuration, variables: variables.inputs })) {
-    const request = { ...procedure, variables: { ...variables, inputs: procedure.variables }, connect };
-    all.push(
-      ...withoutRepetitions([...procedure.diagnostics, ...(await embeddedEngine.validate(request))], all),
-    );
+    // Procedures run under the embedded engine, whichever engine is selected. Validation never connects to a host.
+    const own = buildStaticPlan({
+      ...procedure,
+      provider: createProvider({ sessions: createSessionPool() }),
+    });
+    all.push(...withoutRepetitions([...procedure.diagnostics, ...own.diagnostics], all));
   }
   const diagnostics = sortByLocation(all, files);
   const valid = !hasErrors(diagnostics);

@@ -145,7 +145,7 @@ const readerByBlockType: Readonly<Record<string, BlockReader>> = {
   },
   procedure: (block, found, context) => {
     if (block.header === context.procedure?.header)
-      return addCircuit(declareProcedure(block, context), found);
+      return addCircuit(declareProcedure(block, context.kinds, context.modules, context.report), found);
     checkInCircuitFile(block, "A procedure", context.report);
     pushIfDefined(found.procedures, summarizeProcedure(block, context.report));
   },

@@ -2,11 +2,11 @@
 
 import { type DiagnosticCallback, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { type Attribute, type Block, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import type { Configuration } from "../model.ts";
 import { getItemName } from "../overrides/merge-block.ts";
 import type { ProcedureSummary } from "../procedure-model.ts";
 import { declareCircuit } from "./circuit.ts";
-import type { DeclarationContext } from "./collect-declarations.ts";
-import type { CircuitDeclaration, StepDeclaration } from "./declaration.ts";
+import type { CircuitDeclaration, KindRegistry, StepDeclaration } from "./declaration.ts";
 import { readNameLabel, removeDuplicateNames } from "./labels.ts";
 import { readLiteralString } from "./literal-arguments.ts";
 import { declareStep } from "./step.ts";
@@ -49,7 +49,9 @@ const unsupportedMembers: ReadonlyMap<string, string> = new Map([
 /** Reads a procedure as a circuit whose last steps are the `on_error` and `finally` steps. */
 export function declareProcedure(
   block: Block,
-  { kinds, modules, report }: DeclarationContext,
+  kinds: KindRegistry,
+  modules: ReadonlyMap<string, Configuration>,
+  report: DiagnosticCallback,
 ): CircuitDeclaration | undefined {
   const { items } = block.body;
   const isOwnItem = (item: Attribute | Block): boolean =>

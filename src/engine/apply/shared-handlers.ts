@@ -68,6 +68,7 @@ export async function applySharedHandler(context: ApplyContext, task: SharedHand
   const { instance, allSteps } = task;
   const { subject } = instance;
   if (failureTracker.isFailedOrSkipped(instance)) return;
+  if (context.hasChangedHost !== undefined) return applyInProcedure(context, task, context.hasChangedHost);
   const isComplete = allSteps?.every((step) => !failureTracker.isFailedOrSkipped(step)) === true;
   if (isComplete) await applyInstance(context, instance);
   else if (isNotified(context, task)) await runWithoutRecording(context, instance);
@@ -83,6 +84,19 @@ export async function applySharedHandler(context: ApplyContext, task: SharedHand
       at: now(),
     });
   }
+}
+
+/** Runs a shared handler of a procedure. It is never pending, so only the changes of the current batch count. */
+async function applyInProcedure(
+  context: ApplyContext,
+  { instance, steps }: SharedHandlerTask,
+  hasChanged: (step: PlannedInstance) => boolean,
+): Promise<void> {
+  if (steps.some(hasChanged)) await runWithoutRecording(context, instance);
+  const { failureTracker } = context;
+  const { circuit, address } = instance.subject;
+  if (failureTracker.isFailedOrSkipped(instance))
+    failureTracker.stop(circuit!, `${address} did not complete`);
 }
 
 /** Checks whether a step of the batch has changed its host, or whether an earlier run has left the handler pending. */

@@ -24,8 +24,14 @@ import { configureProvider } from "../evaluate/resources/provider-config.ts";
 import { failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { getRevision } from "../plan/idle-revisions.ts";
 import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
-import type { RunOptions } from "../run-options.ts";
 import { findMaintenanceWindows, getPhase, type MaintenanceWindow } from "./maintenance-windows.ts";
+
+/** The means to run the `finally` steps after the first Ctrl-C has stopped the provider of the run. */
+export interface CleanupOptions {
+  readonly createProvider: () => Provider;
+  /** The signal that is aborted by the second Ctrl-C. */
+  readonly signal: AbortSignal | undefined;
+}
 
 /**
  * Applies the plan of a procedure. Host errors are reported in the outcome and never reject the promise.
@@ -34,7 +40,7 @@ import { findMaintenanceWindows, getPhase, type MaintenanceWindow } from "./main
  */
 export async function applyProcedure(
   options: ApplyOptions,
-  cleanup: RunOptions["cleanup"],
+  cleanup: CleanupOptions | undefined,
 ): Promise<ApplyOutcome> {
   const run = new ProcedureRun(options.decided.others, cleanup);
   // A step batch would apply several steps before the result of the first one is known.
@@ -43,6 +49,7 @@ export async function applyProcedure(
     ...options,
     provider,
     applyInstance: (context, instance) => run.visit(context, instance),
+    hasChangedHost: (step) => run.hasChangedHost(step),
   });
   const leftInMaintenance = run.listHostsInMaintenance();
   return leftInMaintenance.length === 0 ? outcome : { ...outcome, leftInMaintenance };
@@ -50,7 +57,7 @@ export async function applyProcedure(
 
 /** The progress of one run of a procedure. */
 class ProcedureRun {
-  readonly #cleanup: RunOptions["cleanup"];
+  readonly #cleanup: CleanupOptions | undefined;
   readonly #windows: ReadonlyMap<string | undefined, readonly MaintenanceWindow[]>;
   /** The windows whose `before` actions have started, each with a promise for the end of those actions. */
   readonly #entered = new Map<MaintenanceWindow, Promise<void>>();
@@ -59,11 +66,12 @@ class ProcedureRun {
   readonly #results = new Map<PlannedInstance, boolean>();
   /** The revisions of the steps that have changed their hosts. A handler runs if its triggers contain one. */
   readonly #changedRevisions = new Set<unknown>();
+  readonly #changedSteps = new Set<PlannedInstance>();
   /** The failures of `on_error` steps, which are not blocked by the failure that they handle. */
   readonly #errorHandlingFailures: FailureTracker;
   #cleanupProvider: Provider | undefined;
 
-  constructor(instances: readonly PlannedInstance[], cleanup: RunOptions["cleanup"]) {
+  constructor(instances: readonly PlannedInstance[], cleanup: CleanupOptions | undefined) {
     this.#cleanup = cleanup;
     this.#windows = findMaintenanceWindows(instances);
     this.#errorHandlingFailures = new FailureTracker(instances);
@@ -82,6 +90,10 @@ class ProcedureRun {
     this.#startedHosts.add(host);
     if (isCleanup) await this.#runCleanupStep(context, instance);
     else if (await this.#prepare(context, instance)) await this.#apply(context, instance);
+  }
+
+  hasChangedHost(step: PlannedInstance): boolean {
+    return this.#changedSteps.has(step);
   }
 
   /** Returns the hosts on which a `before` action has started and an `after` action has not succeeded. */
@@ -172,7 +184,10 @@ class ProcedureRun {
       // A failed attempt may have made the change before a retry found the object up to date.
       const isUnchanged = responses.length === 1 && didNothing(responses[0]!);
       const { state, reportsNoChange } = responses.at(-1)!;
-      if (!isUnchanged && !reportsNoChange) this.#changedRevisions.add(getRevision(state)?.data);
+      if (!isUnchanged && !reportsNoChange) {
+        this.#changedRevisions.add(getRevision(state)?.data);
+        this.#changedSteps.add(instance);
+      }
       context.events(isUnchanged ? { ...event, unchanged: true } : event);
     };
     await applyInstance({ ...context, provider, events }, withoutAssumptions(instance));

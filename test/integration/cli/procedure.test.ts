@@ -120,6 +120,17 @@ describe("the order of steps", () => {
       1,
     ],
     [
+      "a delegated handler runs only in the batches that make a change",
+      () => [
+        logs("step", "s", { args: "notify = [handler.h]", settings: 'only_if = "test ${host.name} = b"' }),
+        logs("step", "t"),
+        `handler "h" {\nrun_on = "a"\ncommand {\nrun = "echo h >>${cwd}/log"\n}\n}`,
+        logs("finally", "end"),
+      ],
+      "a:t a:end b:s b:t h b:end",
+      0,
+    ],
+    [
       "a handler runs only where changed_when matches",
       () => [
         logs("step", "s", {
