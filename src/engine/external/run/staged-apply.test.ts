@@ -104,6 +104,18 @@ const [a1, b1, a2, b2] = changesOnHosts("h1", "h2").map(({ address }) => address
 const batches = [stage(0, changesOnHosts("h1")), stage(1, changesOnHosts("h2", "h3"))];
 
 describe("batches", () => {
+  test("refresh the unchanged facts of other hosts with the first batch", async () => {
+    const facts = (host: string, action: InstancePlanAction) => ({
+      ...change("facts", host, action),
+      type: "conn3x_facts",
+      address: `conn3x_facts.web__facts["${host}"]`,
+    });
+    const [f1, f2, f3] = [facts("h1", "create"), facts("h2", "none"), facts("h3", "create")];
+    const plan = fakePlan([f1, f2, f3, change("a", "h2", "none")]);
+    const { calls } = await runScenario({ plan, stages: [stage(0, [f1]), stage(1, [f3])] });
+    expect(calls).toEqual([`plan ${f1.address} ${f2.address}`, "apply", `plan ${f3.address}`, "apply"]);
+  });
+
   test("are planned and applied one after the other, with every instance as a target", async () => {
     const { calls, outcome } = await runScenario({ stages: [...batches, finalStage()] });
     const [, , a3, b3] = changesOnHosts("h2", "h3").map(({ address }) => address);

@@ -3,6 +3,7 @@
  * batch.
  */
 
+import { providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import { type Event, type EventSink, type EventSubject, now } from "../../event.ts";
@@ -124,6 +125,7 @@ async function runStage(
   const everything = stage.circuit === undefined && failed.size === 0 && plan.isPartial !== true;
   if (stage.circuit === undefined && !everything && addresses.size === 0)
     return { results: [], settled: [], failed: false };
+  for (const { address } of listSharedFacts(plan, stage)) addresses.add(address);
   // A partial plan may not list all instances of a resource, so the targets cannot be shortened to resource addresses.
   const targets =
     plan.isPartial === true ? [...addresses] : toTargetAddresses(plan.changes.map(toAddressPair), addresses);
@@ -157,6 +159,18 @@ async function runStage(
     settled: settled.map(({ address }) => address),
     failed: applied.status !== 0 || hasErrors(applied.diagnostics),
   };
+}
+
+/**
+ * Lists the unchanged instances with volatile attributes, such as facts, that the first batch refreshes on the other
+ * hosts. The approved plan used their current values, and an engine takes untargeted instances from the state.
+ */
+function listSharedFacts(plan: Plan, { circuit, batch, changes }: RolloutStage): readonly PlannedChange[] {
+  if (circuit === undefined || batch > 0) return [];
+  const hasVolatileValues = ({ type }: PlannedChange) =>
+    Object.values(providerSchema.resources.get(type)?.attributes ?? {}).some(({ volatile }) => volatile);
+  const resources = new Set(changes.filter(hasVolatileValues).map(getResourceAddress));
+  return plan.changes.filter((change) => !isChanging(change) && resources.has(getResourceAddress(change)));
 }
 
 const toAddressPair = (change: PlannedChange) => ({
