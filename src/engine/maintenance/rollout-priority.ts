@@ -1,5 +1,7 @@
 /** @module Finds the hosts that a `maintenance` block moves to the front of a rollout. */
 
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { drainsRemovedHost } from "./actions.ts";
 import { type ChangeOnHost, findPendingAfterActions } from "./hosts-in-maintenance.ts";
 
@@ -9,7 +11,7 @@ import { type ChangeOnHost, findPendingAfterActions } from "./hosts-in-maintenan
  *
  * @param changes the planned changes of one circuit
  * @param runsOnce checks whether a change belongs to a `run_once` step. Later steps on every host rely on such a step,
- *   so its host must stay first.
+ *   so its host must stay first, unless the step is skipped.
  */
 export function findPriorityHosts<C extends ChangeOnHost>(
   changes: readonly C[],
@@ -17,10 +19,15 @@ export function findPriorityHosts<C extends ChangeOnHost>(
 ): Readonly<Record<"leaving" | "resuming", readonly string[]>> {
   const toHosts = (some: readonly ChangeOnHost[]) => some.flatMap(({ host }) => host ?? []);
   const hasRunOnceChange = changes.some(
-    (change) => !["none", "delete"].includes(change.decision.action) && runsOnce(change),
+    (change) =>
+      !["none", "delete"].includes(change.decision.action) && runsOnce(change) && !isPlannedAsSkipped(change),
   );
   return {
     leaving: toHosts(changes.filter(drainsRemovedHost)),
     resuming: hasRunOnceChange ? [] : toHosts(findPendingAfterActions(changes)),
   };
 }
+
+/** Checks whether the `when` condition of a change is known to be false. */
+export const isPlannedAsSkipped = ({ after }: Pick<ChangeOnHost, "after">): boolean =>
+  wasSkipped(getFields(after));

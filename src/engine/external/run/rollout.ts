@@ -20,7 +20,7 @@ import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/host-
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
-import { findPriorityHosts } from "../../maintenance/rollout-priority.ts";
+import { findPriorityHosts, isPlannedAsSkipped } from "../../maintenance/rollout-priority.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../plan/instance-identities.ts";
@@ -102,7 +102,10 @@ export function splitIntoStages(
   if (problems.failed || batchedCircuits.length === 0) return { stages: [], problems: problems.all };
   const before = findCircuitDependencies(source);
   const stages = sortCircuits(batchedCircuits, before).flatMap(({ circuit, own: circuitChanges, fleet }) => {
-    const batches = groupBy(circuitChanges, ({ host }) => fleet.batchOf.get(host!));
+    // Every host depends on a `run_once` step. Its own host comes later if the step is skipped and others are in maintenance.
+    const batches = groupBy(circuitChanges, (change) =>
+      runsOnce(change) && isPlannedAsSkipped(change) ? 0 : fleet.batchOf.get(change.host!),
+    );
     const shared = plan.changes.filter(
       (change) => change.circuit === circuit && change.isShared && isChanging(change),
     );
