@@ -36,7 +36,10 @@ export function verifyObject(
   const observed = kind.observe(facts, desired);
   const wrong = attributeEntries(kind.schema).find(
     ([name, attribute]) =>
-      attribute.observed && desired[name] !== null && !isDeepStrictEqual(desired[name], observed[name]),
+      attribute.observed &&
+      !attribute.volatile &&
+      desired[name] !== null &&
+      !isDeepStrictEqual(desired[name], observed[name]),
   );
   if (wrong !== undefined) {
     const [name] = wrong;
