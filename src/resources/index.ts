@@ -43,6 +43,8 @@ import { pythonEnvironmentKind } from "./software/python_environment/python-envi
 import { downloadKind } from "./software/download/download.ts";
 import { archiveKind } from "./software/archive/archive.ts";
 import { gitKind } from "./software/git/git.ts";
+import { releaseDirectoryKind } from "./software/release_directory/release-directory.ts";
+import { releaseRetentionKind } from "./software/release_retention/release-retention.ts";
 import { certificateKind } from "./access/certificate/certificate.ts";
 import { maintenanceKind } from "./control/maintenance_action/maintenance-action.ts";
 import { waitForActionKind } from "./control/wait_for_action/wait-for-action.ts";
@@ -133,6 +135,8 @@ const registered = new Map<string, Kind>(
     downloadKind,
     archiveKind,
     gitKind,
+    releaseDirectoryKind,
+    releaseRetentionKind,
     // Services and schedules
     serviceKind,
     systemdUnitKind,

@@ -12,7 +12,8 @@ const printable: Readonly<Record<string, string>> = {
     "mount.identity_error swap.identity_error filesystem.identity_error lvm.identity_error",
   "is a count of matches": "replace.pending",
   "is chosen by the host or the remote": "git.commit git.upstream lvm.device_uuids lvm.volume_uuids",
-  "is the digest of a whole archive, not of a setting": "archive.source_sha256",
+  "is the digest of a whole archive, not of a setting":
+    "archive.source_sha256 release_directory.source_sha256",
   "is the output of a script, which the step controls":
     "command.stdout command.stderr custom_facts.facts data.command.stdout data.command.stderr",
 };

@@ -489,6 +489,8 @@ export const diagnosticCodes: readonly string[] = [
   "regexp-matches-every-line",
   "relative-link-target",
   "relative-mount-source",
+  "release-path-not-shared",
+  "release-source-changed",
   "removal-weakens-host",
   "removed-host-forgotten",
   "removed-host-unreachable",

@@ -25,6 +25,34 @@ describeLab("diagnostic codes of software", () => {
     detail: "missing.tar could not be read on the controller",
   });
 
+  const release = (name: string, source: string) => `path = "/srv/${name}"; version = "1"; ${source}`;
+  const recordRelease = (name: string, origin: string) =>
+    `mkdir -p /srv/${name}/releases/.conn3x /srv/${name}/releases/1 && echo id ${origin} >/srv/${name}/releases/.conn3x/1.release`;
+  triggers("release_directory", "missing-argument", {
+    settings: release("unchecked", 'url = "https://example.com/a.tgz"'),
+    detail: 'Set "checksum" or "checksum_url"',
+  });
+  triggers("release_directory", "local-file-read-failed", {
+    settings: release("missing", 'source = "missing.tar"'),
+    detail: "missing.tar is missing or unreadable on the controller",
+  });
+  triggers("release_directory", "path-type-conflict", {
+    setUp: "mkdir -p /srv/foreign/releases/1",
+    settings: release("foreign", 'repository = "/srv/a.git"'),
+    detail: "is not a release that Conn3x created",
+  });
+  triggers("release_directory", "release-source-changed", {
+    setUp: recordRelease("changed", "ref:v1"),
+    settings: release("changed", 'repository = "/srv/a.git"; ref = "v2"'),
+    detail: "was created from the Git reference v1, but the configuration specifies v2",
+  });
+  triggers("release_directory", "release-path-not-shared", {
+    setUp: `${recordRelease("unshared", "ref:1")} && mkdir /srv/unshared/releases/1/log`,
+    earlier: release("unshared", 'repository = "/srv/a.git"; shared = ["log"]'),
+    settings: release("unshared", 'repository = "/srv/a.git"; shared = ["log"]'),
+    detail: "/srv/unshared/releases/1/log is not a link to the shared path",
+  });
+
   triggers("download", "download-blocked", {
     settings: `path = "/srv/download"; url = "${serverUrl}/a"; checksum = "sha256:${"0".repeat(64)}"`,
     phase: "apply",

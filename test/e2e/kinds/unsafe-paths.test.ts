@@ -27,6 +27,8 @@ describeLab("plans with unsafe paths", () => {
     ["download", { url: "https://example.com/a" }],
     ["archive", { url: "https://example.com/a.tar" }],
     ["python_environment", {}],
+    ["release_directory", { version: "1", repository: "https://example.com/a.git" }],
+    ["release_retention", { version: "1" }],
     ["git", { url: "https://example.com/a.git" }],
   ])(
     "%s warns about a user's link and about a path that crosses between two users' directories",

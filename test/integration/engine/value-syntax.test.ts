@@ -23,6 +23,7 @@ const exempt = [
   /^(?:custom|http_request)\.(?:ignore|select)$/,
   // One quoted argument, or a quoted SQL name.
   /^(?:link\.target|git\..*|archive\.(?:include|exclude)|python_environment\.python)$/,
+  /^release_directory\.(?:repository|ref|signed_by|exclude|shared)$/,
   /^(?:postgresql|mysql)_/,
   /\.(?:create_|key_)?(?:owner|group)$/,
   // fstab(5), with white space escaped.

@@ -21,5 +21,9 @@ export const themes: readonly Theme[] = [
 export const omittedKinds: Readonly<Record<string, string>> = {
   firewall_rules:
     "A host has only one list, so test/e2e/kinds/firewall.test.ts covers its edits with each backend.",
+  release_directory:
+    "It never changes or removes a complete release. test/e2e/circuits/release.test.ts covers it.",
+  release_retention:
+    "Its result depends on the order of earlier applies. test/e2e/circuits/release.test.ts covers it.",
   selinux: "It cannot change anything without SELinux in the kernel, so test/vm/selinux.test.ts covers it.",
 };

@@ -20,6 +20,11 @@ import refuseExternalLinksScript from "./refuse-external-links.sh";
 import type { ArchiveSettings } from "./schema.ts";
 import unpackScript from "./unpack.sh";
 
+type ExtractionSettings = Pick<
+  Desired<ArchiveSettings>,
+  "path" | "url" | "host_source" | "strip" | "include" | "exclude"
+>;
+
 const stripLeadingDirectories = (levels: number): Script => script`level=0
 while [ $level -lt ${levels} ]; do
   level=$((level + 1))
@@ -52,7 +57,7 @@ find tree -mindepth 1 -depth -type d ${others} -exec rmdir {} + 2>/dev/null`;
 /**
  * Returns a description of the archive for error messages. The URL is never included, because it may contain a token.
  */
-function describeArchive({ path, url, host_source: hostSource }: Desired<ArchiveSettings>): string {
+function describeArchive({ path, url, host_source: hostSource }: ExtractionSettings): string {
   if (hostSource !== null) return `the archive ${hostSource}`;
   return `the ${url === null ? "uploaded" : "downloaded"} archive for ${path}`;
 }
@@ -64,7 +69,7 @@ export const refuseExternalLinks: Script = raw(refuseExternalLinksScript);
  * Returns a script that extracts the archive to `./tree` and applies `strip`, `include` and `exclude`. The script exits
  * on failure. The caller must include the shell helpers from `programCheckFunctions` first.
  */
-export function extract(desired: Desired<ArchiveSettings>): Script {
+export function extract(desired: ExtractionSettings): Script {
   const include = desired.include ?? [];
   return lines([
     script`c3x_archive=${describeArchive(desired)}`,

@@ -14,8 +14,21 @@ import { type GitSettings, isCommit, isPgpKey } from "./schema.ts";
 import switchTreeScript from "./switch-tree.sh";
 import updateSubmodulesScript from "./update-submodules.sh";
 
+type CheckoutSettings = Pick<
+  Desired<GitSettings>,
+  | "url"
+  | "ref"
+  | "commit"
+  | "branch"
+  | "depth"
+  | "submodules"
+  | "local_changes"
+  | "signed_by"
+  | "ssh_key_file"
+>;
+
 /** Returns the checkout script. It must run inside the checkout's directory, as the owner of that directory. */
-export function checkOut(desired: Desired<GitSettings>, current: GitCheckoutStatus | undefined): Script {
+export function checkOut(desired: CheckoutSettings, current: GitCheckoutStatus | undefined): Script {
   const keys = desired.signed_by ?? [];
   const policy = desired.local_changes ?? "refuse";
   return lines([

@@ -12,6 +12,7 @@ import {
   oneOf,
   onRemove,
   rejectUrlCredentials,
+  type Show,
   string,
   stringList,
   wholeNumber,
@@ -28,6 +29,20 @@ export const isPgpKey = (key: string): boolean => key.includes("-----BEGIN PGP P
 const checkSshKey = matching(
   /^(ssh|ecdsa|sk)-\S+ [A-Za-z0-9+/=]+( .*)?\n?$/,
   'a public key such as "ssh-ed25519 AAAA…"',
+);
+
+/** Validates the location of a repository. Returns an error message, or undefined if it is valid. */
+export const checkRepositoryUrl = (url: string, show: Show): string | undefined =>
+  rejectUrlCredentials(url, "use ssh_key_file, or configure a Git credential helper for the owner") ??
+  matching(/^(\/\P{Cc}*|\w[\w.@+-]*:(?!:)\P{Cc}+)$/u, "a URL, USER@SERVER:PATH or an absolute path")(
+    url,
+    show,
+  );
+
+/** Validates the name of a branch, tag or commit. See git-check-ref-format(1). */
+export const checkRefName = matching(
+  /^(?![-+/])(?!.*(\.\.|@\{))[^\s\p{Cc}~^:?*[\\]+$/u,
+  "a branch name, a tag name or a commit hash",
 );
 
 const checkoutFlags = { computed: true, observed: true, follows: ["path"] } as const;
@@ -50,21 +65,13 @@ export const gitSettings = {
     observed: true,
     description:
       "The location of the repository as seen from the host: a URL, `USER@SERVER:PATH` or an absolute path. It is configured as the remote `origin`. A repository on the host itself is rejected if a user other than root and the checkout's owner can modify it or any of its parent directories. To use a repository that other users can modify, access it over SSH.",
-    check: (url, show) =>
-      rejectUrlCredentials(url, "use ssh_key_file, or configure a Git credential helper for the owner") ??
-      matching(/^(\/\P{Cc}*|\w[\w.@+-]*:(?!:)\P{Cc}+)$/u, "a URL, USER@SERVER:PATH or an absolute path")(
-        url,
-        show,
-      ),
+    check: checkRepositoryUrl,
   }),
   ref: string({
     optional: true,
     description:
       "The branch, tag or commit to check out. A full reference name such as `refs/pull/7/head` is also accepted. A commit must be given as its full hash. Defaults to the repository's default branch.",
-    check: matching(
-      /^(?![-+/])(?!.*(\.\.|@\{))[^\s\p{Cc}~^:?*[\\]+$/u,
-      "a branch name, a tag name or a commit hash",
-    ),
+    check: checkRefName,
   }),
   update: bool({
     optional: true,

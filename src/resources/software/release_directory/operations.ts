@@ -1,0 +1,180 @@
+/**
+ * @module Builds the operations that create a release. The release is built at its final path, because build tools store
+ * absolute paths, for example in a Python environment. Only the last operation records it as complete.
+ */
+
+import { randomBytes } from "node:crypto";
+import {
+  type Desired,
+  knownEntries,
+  lines,
+  normalizeSlashes,
+  type Operation,
+  programCheckFunctions,
+  raw,
+  type Script,
+  type ScriptOperation,
+  script,
+} from "../../framework/index.ts";
+import { extract, refuseExternalLinks } from "../archive/extract.ts";
+import { downloadToFile, fetchAdvice, verifyChecksum } from "../download/fetch.ts";
+import { checkOut } from "../git/check-out.ts";
+import {
+  discardRelease,
+  enterRecords,
+  getReleasePath,
+  type ReleaseFacts,
+} from "../shared/release-records.ts";
+import { runAsOwner } from "../shared/run-as-owner.ts";
+import { getTimeout } from "../shared/settings.ts";
+import linkSharedLibrary from "./link-shared.sh";
+import type { ReleaseDirectorySettings } from "./schema.ts";
+
+type DesiredRelease = Desired<ReleaseDirectorySettings>;
+
+/** All operations have the same `work` key, so that a retry does not overlap with the build of an interrupted run. */
+const toOperation = (desired: DesiredRelease, purpose: string, body: Script): ScriptOperation => ({
+  do: "script",
+  script: body,
+  purpose,
+  dedicatedChannel: true,
+  timeout: getTimeout(desired),
+  work: `release ${getReleasePath(desired)}`,
+});
+
+const runInRelease = (desired: DesiredRelease, owner: string | null, body: Script): Script =>
+  runAsOwner({ path: getReleasePath(desired), owner }, body);
+
+const getSharedDirectory = ({ path }: DesiredRelease): string => `${normalizeSlashes(path)}/shared`;
+
+const requireSharedPaths = (desired: DesiredRelease, names: readonly string[]): Script =>
+  lines(
+    names.map((name) => {
+      const target = `${getSharedDirectory(desired)}/${name}`;
+      return script`[ -e ${target} ] || c3x_fail ${`the shared path ${target} does not exist. Create it in an earlier step.`}`;
+    }),
+  );
+
+const linkSharedPaths = (desired: DesiredRelease, names: readonly string[], replace: "y" | "n"): Script =>
+  lines([
+    raw(linkSharedLibrary),
+    ...names.map((name) => script`c3x_link_shared ${getSharedDirectory(desired)} ${name} ${replace} || exit`),
+  ]);
+
+/** Returns the operation that adds missing links to a complete release. It runs as the owner of the release. */
+export const restoreLinks = (desired: DesiredRelease, names: readonly string[]): Operation =>
+  toOperation(
+    desired,
+    `link the shared paths into ${getReleasePath(desired)}`,
+    lines([
+      programCheckFunctions,
+      requireSharedPaths(desired, names),
+      runInRelease(desired, null, linkSharedPaths(desired, names, "n")),
+    ]),
+  );
+
+/**
+ * Returns the operations that discard any remains of the release, and then fetch, link and build it.
+ *
+ * @param origin the origin of the files, which is stored in the release's record
+ */
+export function createRelease(
+  desired: DesiredRelease,
+  facts: ReleaseFacts,
+  origin: string,
+): readonly Operation[] {
+  const { path, version, owner, repository } = desired;
+  const directory = getReleasePath(desired);
+  const shared = desired.shared ?? [];
+  const build = desired.build ?? [];
+  const current = `${normalizeSlashes(path)}/current`;
+  // If the current release was deleted from the host, its link must not expose the files while they are rebuilt.
+  const isCurrent = facts.current === version;
+  const prepare = lines([
+    programCheckFunctions,
+    requireSharedPaths(desired, shared),
+    enterRecords(path),
+    ...(isCurrent ? [script`rm -f -- ${current} || exit`] : []),
+    discardRelease(desired),
+  ]);
+  const complete = lines([
+    ...(repository === null ? [] : [script`(${runInRelease(desired, owner, raw("rm -rf .git"))}) || exit`]),
+    enterRecords(path),
+    // The files must be on the disk before the record, in case the host loses power.
+    raw("sync -f . 2>/dev/null || sync"),
+    script`printf '%s %s\n' ${randomBytes(8).toString("hex")} ${origin} >${`./${version}.release`} || exit`,
+    ...(isCurrent ? [script`ln -s ${`releases/${version}`} ${current}`] : []),
+  ]);
+  const link = runInRelease(desired, owner, linkSharedPaths(desired, shared, "y"));
+  return [
+    toOperation(desired, `prepare ${directory}`, prepare),
+    ...(repository === null ? extractArchive(desired) : [checkOutCommit(desired, repository)]),
+    ...(shared.length === 0 ? [] : [toOperation(desired, `link the shared paths into ${directory}`, link)]),
+    ...build.map((command, i) => ({
+      ...toOperation(desired, `build ${directory}`, runBuildCommand(desired, command)),
+      subject: build.length === 1 ? "the build command" : `build command ${i + 1} of ${build.length}`,
+      advice: `The incomplete release stays in ${directory} for inspection. The next apply creates it again from the start.`,
+    })),
+    toOperation(desired, `record ${directory} as complete`, complete),
+  ];
+}
+
+/** Returns the operations that extract the archive in a private directory, and then move the files to the release's path. */
+function extractArchive(desired: DesiredRelease): readonly Operation[] {
+  const { path, version, url, source, owner } = desired;
+  const directory = getReleasePath(desired);
+  const [staging, upload] = [`${version}.staging`, `${version}.upload`];
+  const file = raw("archive");
+  const body = script`${programCheckFunctions}
+${enterRecords(path)}
+c3x_clean() { rm -rf -- ${staging} ${upload}; }
+trap c3x_clean EXIT
+trap 'exit 1' HUP INT TERM PIPE
+rm -rf -- ${staging} && (umask 077 && mkdir -- ${staging}) || exit
+(
+umask 022
+cd -P -- ${`./${staging}`} || exit
+${url === null ? script`mv -- ${`../${upload}`} archive || exit` : downloadToFile({ ...desired, url }, file)}
+${verifyChecksum(url === null ? desired.checksum : null, file)}
+${extract({ ...desired, path: directory, host_source: null, include: null })}
+${owner === null ? raw("") : script`uid=$(id -u -- ${owner}) && chown -hR -- "$uid:$(id -g -- ${owner})" tree || exit`}
+${desired.allow_external_links === true ? raw("") : script`if c3x_is_trusted "$(c3x_stat %u ./tree)"; then ${refuseExternalLinks}; fi`}
+chmod 755 tree && mv -- tree ${`../../${version}`}
+)`;
+  const unpack = {
+    ...toOperation(desired, `extract the archive into ${directory}`, body),
+    ...fetchAdvice(desired.authorization),
+  };
+  if (source === null) return [unpack];
+  // The preconditions ensure that the file could be read during the plan.
+  const content = { localPath: source, sha256: desired.source_sha256! };
+  const target = `${normalizeSlashes(path)}/releases/.conn3x/${upload}`;
+  return [{ do: "put", path: target, content, mode: 0o600, follow: false }, unpack];
+}
+
+function checkOutCommit(desired: DesiredRelease, url: string): Operation {
+  const ref = desired.ref ?? desired.version;
+  const checkout = { url, ref, depth: 1, submodules: true, commit: null, branch: null } as const;
+  const body = script`${checkOut({ ...desired, ...checkout, local_changes: "discard" }, undefined)}
+[ -z "$branch" ] || c3x_fail "$ref is a branch, so hosts could receive different code under the same version. Set ref to a tag, or to the branch's commit $commit."
+rm -rf REVISION && printf '%s\n' "$commit" >REVISION`;
+  return toOperation(
+    desired,
+    `check out ${getReleasePath(desired)}`,
+    runInRelease(desired, desired.owner, body),
+  );
+}
+
+/**
+ * Returns a script that runs a build command as the owner. The command is passed through a pipe to keep it out of the
+ * process list. Its output goes to standard error, which the error message of a failed script shows.
+ */
+const runBuildCommand = (desired: DesiredRelease, command: string): Script =>
+  runInRelease(
+    desired,
+    desired.owner,
+    lines([
+      ...knownEntries(desired.environment).map(([name, value]) => script`export ${`${name}=${value}`}`),
+      script`printf %s ${command} | /bin/sh -ec 'eval "$(cat)"' >&2`,
+    ]),
+  );

@@ -1,0 +1,128 @@
+/** @module Declares the settings of `conn3x_release_directory`. */
+
+import {
+  driftList,
+  each,
+  environmentVariables,
+  matching,
+  string,
+  stringList,
+  stringMap,
+} from "../../framework/index.ts";
+import { archiveSettings } from "../archive/schema.ts";
+import { checkUrl, fetchSettings } from "../download/fetch.ts";
+import { checkRefName, checkRepositoryUrl, gitSettings } from "../git/schema.ts";
+import { applicationPath, checkVersion } from "../shared/release-records.ts";
+import { directoryOwnerSetting } from "../shared/run-as-owner.ts";
+
+/** The mutually exclusive settings that specify the origin of the files. */
+export const originSettings = ["url", "source", "repository"] as const;
+
+/** Schema flags for the settings that only take effect when a release is created. */
+const creationFlags = { optional: true, hostEffect: false } as const;
+
+const checkSharedPath = matching(
+  /^(?!(.*\/)?\.\.?(\/|$))[^/\p{Cc}]+(\/[^/\p{Cc}]+)*$/u,
+  'a relative path without "." or ".." components and without a trailing slash, such as "public/uploads"',
+);
+
+function checkNoOverlap(paths: readonly string[]): string | undefined {
+  const overlaps = paths.some((inner, i) =>
+    paths.some((outer, j) => i !== j && `${inner}/`.startsWith(`${outer}/`)),
+  );
+  return overlaps ? "must not list a path twice, or together with one of its parent directories" : undefined;
+}
+
+export const releaseDirectorySettings = {
+  path: applicationPath,
+  version: string({
+    required: true,
+    description:
+      "The name of the release, which is created in `PATH/releases/VERSION`. If it changes, the directory of the previous version stays on the host.",
+    check: checkVersion,
+  }),
+  url: string({
+    ...creationFlags,
+    oneOf: "origin",
+    description:
+      "The URL from which the host downloads a tar or zip archive. It requires `checksum` or `checksum_url`. Exactly one of `url`, `source` and `repository` is required.",
+    check: checkUrl,
+  }),
+  source: string({
+    ...creationFlags,
+    oneOf: "origin",
+    localFile: true,
+    description:
+      "The path of a tar or zip archive on the controller. The file may be missing if the release is already on the host.",
+    check: matching(/./, "the path of a file"),
+  }),
+  ...fetchSettings,
+  checksum: { ...fetchSettings.checksum, hostEffect: true } as const,
+  strip: { ...archiveSettings.strip, inheritsHostValue: false } as const,
+  exclude: {
+    ...archiveSettings.exclude,
+    inheritsHostValue: false,
+    description:
+      "Shell patterns for the paths in the archive to skip. They are matched after `strip` is applied.",
+  } as const,
+  allow_external_links: archiveSettings.allow_external_links,
+  repository: string({
+    ...creationFlags,
+    oneOf: "origin",
+    description:
+      "The location of a Git repository as seen from the host: a URL, `USER@SERVER:PATH` or an absolute path. Submodules are included. The commit hash is written to the file `REVISION`, and `.git` is deleted after the build.",
+    check: checkRepositoryUrl,
+  }),
+  ref: string({
+    optional: true,
+    description:
+      "The tag or full commit hash to check out. A branch is rejected, because hosts could then receive different code under the same version. Defaults to `version`.",
+    check: checkRefName,
+  }),
+  signed_by: { ...gitSettings.signed_by, ...creationFlags },
+  ssh_key_file: gitSettings.ssh_key_file,
+  owner: {
+    ...directoryOwnerSetting("git"),
+    ...creationFlags,
+    description:
+      "The name of the user who owns the files of a new release. Git and the build commands run as this user. Defaults to the effective user.",
+  },
+  shared: stringList({
+    optional: true,
+    description:
+      "The relative paths that become links to the same paths in `PATH/shared`, which must exist. In a new release, the links replace any files at these paths before the build starts. In an existing release, only missing links are added.",
+    check: (paths, show) => each(checkSharedPath)(paths, show) ?? checkNoOverlap(paths),
+  }),
+  build: stringList({
+    ...creationFlags,
+    description:
+      "The commands that build a new release. Each one runs with `/bin/sh -e` in the release's directory, and has its own `timeout`.",
+    check: each(matching(/\S/, "a command")),
+  }),
+  environment: stringMap({
+    ...creationFlags,
+    description: "Environment variables for the build commands.",
+    check: environmentVariables,
+  }),
+  source_sha256: string({
+    computed: true,
+    reveals: ["source"],
+    description: "The SHA-256 checksum of `source`, or null if `source` is not set.",
+  }),
+  build_id: string({
+    computed: true,
+    observed: true,
+    description:
+      "A random identifier that the release receives when it is completed on the host. It does not change when the release is reused.",
+  }),
+  unlinked: driftList([], "The paths in `shared` whose link is missing from the release."),
+  migrated: stringList({
+    computed: true,
+    observed: true,
+    volatile: true,
+    description:
+      "The last 100 lines of `PATH/releases/.conn3x/migrated`, in which `conn3x//release` lists the versions whose migration has run. This step only reads the file.",
+  }),
+};
+
+export type ReleaseDirectorySettings = typeof releaseDirectorySettings;

@@ -1,0 +1,38 @@
+import { expect, test } from "vitest";
+import { present, testObject } from "../../framework/testing/test-object.ts";
+import type { ReleaseFacts } from "../shared/release-records.ts";
+import { releaseRetentionKind } from "./release-retention.ts";
+
+/** Each letter is a version. An upper-case letter in `onHost` marks an incomplete release. */
+function describeHost(onHost: string, healthy: string, current: string): ReleaseFacts {
+  const releases = [...onHost].map(
+    (letter) => [letter.toLowerCase(), /[a-z]/.test(letter) ? { buildId: "1", origin: "" } : null] as const,
+  );
+  return {
+    releases: new Map(releases),
+    healthy: [...healthy],
+    current,
+    migrated: [],
+    isOccupied: true,
+    unlinked: [],
+    unshared: [],
+  };
+}
+
+test.each([
+  ["deletes the oldest release", "abc", "ab", "c", "c", "a"],
+  ["does not count failed releases", "abCd", "a", "d", "d", "bc"],
+  ["keeps failed releases after a rollback", "abC", "a", "a", "a", ""],
+  ["orders releases by their last deployment", "abc", "ba", "c", "c", "b"],
+  ["does not count a healthy release that was deleted", "aBc", "ab", "c", "c", "b"],
+  ["keeps the release that the link leads to", "abc", "ab", "a", "c", ""],
+])("%s", (_, onHost, healthy, current, version, deleted) => {
+  const operations = releaseRetentionKind.operate(
+    testObject(releaseRetentionKind, { path: "/srv/a", version, keep: 2, expired: [] }),
+    present(describeHost(onHost, healthy, current)),
+  );
+  const purposes = operations.map((operation) => ("purpose" in operation ? operation.purpose : ""));
+  expect(purposes.filter((purpose) => purpose.startsWith("delete"))).toEqual(
+    [...deleted].map((old) => `delete the old release /srv/a/releases/${old}`),
+  );
+});

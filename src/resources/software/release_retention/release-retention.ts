@@ -1,0 +1,156 @@
+/**
+ * @module Defines `conn3x_release_retention`, which records a release as healthy and deletes old releases.
+ *
+ * It avoids these bugs of Capistrano, Deployer and similar tools (see test/e2e/circuits/release.test.ts):
+ * - Failed deployments count as releases, so the last working release is deleted (capistrano#1907, #2120, deployer#579).
+ * - The current release is deleted, as are directories that the tool did not create (capistrano#68).
+ * - A rollback deletes the failed release before it can be inspected (capistrano#547).
+ * - Releases are ordered by name or by time, which is wrong after a rollback.
+ */
+
+import {
+  type ApplyRequest,
+  defineStep,
+  definiteValue,
+  describeEach,
+  driftList,
+  lines,
+  normalizeSlashes,
+  number,
+  type Operation,
+  pathLock,
+  reportReadFailure,
+  script,
+  string,
+  truncateDriftList,
+  wholeNumber,
+} from "../../framework/index.ts";
+import {
+  applicationPath,
+  checkVersion,
+  discardRelease,
+  enterRecords,
+  getReleasePath,
+  type ReleaseFacts,
+  type ReleaseLocation,
+  releaseFacts,
+} from "../shared/release-records.ts";
+
+const defaultKeep = 5;
+
+const releaseRetentionSettings = {
+  path: applicationPath,
+  version: string({
+    required: true,
+    description: "The release that has just passed its health check.",
+    check: checkVersion,
+  }),
+  keep: number({
+    optional: true,
+    description: `The number of healthy releases to keep, including \`version\`. It must be at least 2, so that a rollback is always possible. Defaults to ${defaultKeep}.`,
+    check: wholeNumber(2),
+  }),
+  expired: driftList([], "The releases that are due to be deleted. It is empty after an apply."),
+};
+
+type ReleaseRetentionSettings = typeof releaseRetentionSettings;
+
+export const releaseRetentionKind = defineStep({
+  name: "release_retention",
+  description:
+    "Records a release as healthy, and deletes old releases that [`release_directory`](release_directory.md) created. Place it after the health check. The step keeps the releases that were healthy most recently, and the one that `PATH/current` leads to. Releases that never became healthy do not count towards `keep`. They stay for inspection after a rollback, and are deleted when another version becomes healthy. Links are not followed, other directories in `PATH/releases` are ignored, and a release that contains a mount point is not deleted. Removing the step does not change the host.",
+  example: `step "prune" {
+  release_retention {
+    path    = "/srv/shop"
+    version = "v2.1.0"
+    keep    = 3
+  }
+}`,
+  settings: releaseRetentionSettings,
+  occupies: {
+    id: { from: ["path"], format: ({ settings }) => `${normalizeSlashes(settings.path)}/releases` },
+    lock: pathLock,
+  },
+  read: {
+    query: releaseFacts,
+    exists: ({ facts, settings }) => facts.healthy.at(-1) === settings.version,
+    values: ({ facts, settings }) => ({
+      expired: truncateDriftList(listExpired(facts, settings.version!, settings.keep)),
+    }),
+    differences: {
+      expired: ({ found }) =>
+        describeEach(
+          found.expired,
+          (version) => `The old release ${version} is still on the host.`,
+          "Some old releases are still on the host.",
+        ),
+    },
+    onFailure: reportReadFailure("release history"),
+  },
+  plan: {
+    modify: ({ diff }) => diff.setNew("expired", []),
+    sideEffects({ planned, facts }) {
+      const version = definiteValue(planned.version);
+      const keep = planned.keep === null ? null : definiteValue(planned.keep);
+      if (version === undefined || keep === undefined) return undefined;
+      // An earlier step of the run usually switches the link, so the release that is current now is not exempt.
+      const expired = listExpired({ ...facts, current: version }, version, keep);
+      return {
+        text: expired.map((old) => `deletes ${getReleasePath({ path: planned.path, version: old })}`),
+      };
+    },
+  },
+  apply: applyRetention,
+});
+
+/** Returns the healthy versions after `version` has been recorded, with the most recent one last. */
+const withHealthy = ({ healthy }: ReleaseFacts, version: string): readonly string[] => [
+  ...healthy.filter((other) => other !== version),
+  version,
+];
+
+/** Returns the versions of the releases to delete once `version` is healthy. */
+function listExpired(facts: ReleaseFacts, version: string, keep: number | null): readonly string[] {
+  const healthy = withHealthy(facts, version);
+  const usable = healthy.filter((one) => one === version || facts.releases.get(one));
+  const kept = new Set([...usable.slice(-(keep ?? defaultKeep)), facts.current]);
+  const keepsFailed = facts.healthy.at(-1) === version;
+  return [...facts.releases.keys()].filter(
+    (one) => !kept.has(one) && (healthy.includes(one) || !keepsFailed),
+  );
+}
+
+function applyRetention({
+  desired: { path, version, keep, expired },
+  facts,
+}: ApplyRequest<ReleaseRetentionSettings, ReleaseFacts>): readonly Operation[] {
+  const isRecorded = facts.healthy.at(-1) === version;
+  if (isRecorded && expired === null) return [];
+  const deletions = listExpired(facts, version, keep).map((old) => deleteRelease({ path, version: old }));
+  if (isRecorded) return deletions;
+  const history = withHealthy(facts, version).filter((one) => one === version || facts.releases.has(one));
+  const record = script`${enterRecords(path)}
+printf '%s\n' ${history} >healthy.new && mv -f healthy.new healthy`;
+  return [
+    {
+      do: "script",
+      script: record,
+      purpose: `record release ${version} as healthy`,
+      dedicatedChannel: false,
+    },
+    ...deletions,
+  ];
+}
+
+/** The link is read again immediately before the deletion, in case it was switched since the host was read. */
+const deleteRelease = (release: ReleaseLocation): Operation => ({
+  do: "script",
+  script: lines([
+    enterRecords(release.path),
+    script`(cd -P .. && c3x_read_current ${normalizeSlashes(release.path)} && [ "$c3x_current" != ${release.version!} ]) || exit 0`,
+    discardRelease(release),
+    script`rm -rf -- ${["staging", "upload", "release"].map((suffix) => `./${release.version}.${suffix}`)}`,
+  ]),
+  purpose: `delete the old release ${getReleasePath(release)}`,
+  dedicatedChannel: true,
+});

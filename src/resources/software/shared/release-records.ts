@@ -1,0 +1,151 @@
+/**
+ * @module Reads the records that `conn3x_release_directory` and `conn3x_release_retention` keep about an application's
+ * releases. The records are in `PATH/releases/.conn3x`, where the owner of a release cannot edit them:
+ *
+ * - `VERSION.release` exists for each directory that Conn3x created. It is empty until the build has finished, and then
+ *   contains the build ID and the origin of the files.
+ * - `healthy` lists the versions that passed their health check, with the most recent one last.
+ * - `migrated` lists the versions whose migration has run.
+ */
+
+import {
+  absolutePath,
+  buildRecordsScript,
+  definiteValue,
+  exitOnRefusal,
+  type FactQuery,
+  knownStrings,
+  lines,
+  type MaybeUnknown,
+  matching,
+  normalizeSlashes,
+  parseFailureCause,
+  parseRecords,
+  type ReadResult,
+  raw,
+  removeWithContents,
+  type Script,
+  type Sections,
+  script,
+  unreadable,
+  walkFunctions,
+} from "../../framework/index.ts";
+import factsLibrary from "./release-facts.sh";
+import recordsLibrary from "./release-records.sh";
+import { parseUnsafeLocation, reportLocation } from "./run-as-owner.ts";
+
+/** The record of a release whose files are in place and whose build has succeeded. */
+export interface CompleteRelease {
+  readonly buildId: string;
+  /** The origin of the files, in the form `METHOD:VALUE`, such as `ref:v1.2`. It is empty if it is unknown. */
+  readonly origin: string;
+}
+
+/** The state of an application's releases on one host. */
+export interface ReleaseFacts {
+  /** The releases that Conn3x created, keyed by version. The value is null if the release is incomplete or was deleted. */
+  readonly releases: ReadonlyMap<string, CompleteRelease | null>;
+  /** The version that the `current` link leads to, or an empty string. */
+  readonly current: string;
+  /** The versions that passed their health check, with the most recent one last. */
+  readonly healthy: readonly string[];
+  /** The versions whose migration has run, with the most recent one last. */
+  readonly migrated: readonly string[];
+  /** Whether anything exists at the path of the queried version. */
+  readonly isOccupied: boolean;
+  /** The shared paths whose link is missing from the queried version, or leads elsewhere. */
+  readonly unlinked: readonly string[];
+  /** The shared paths at which the queried version has a file or directory of its own. */
+  readonly unshared: readonly string[];
+}
+
+/** The settings that identify a release. */
+export interface ReleaseLocation {
+  readonly path: string;
+  /** It is only null in the type of a stored object, because these kinds cannot be imported. */
+  readonly version: string | null;
+}
+
+const versionPattern = /^\w[\w.+~@-]{0,199}$/;
+
+/** Declares the `path` setting. */
+export const applicationPath = {
+  ...absolutePath(() => undefined),
+  description:
+    "The absolute path of the application's directory, which contains `releases`, `shared` and `current`. Only root and the effective user may be able to modify it, its parents and `releases`.",
+} as const;
+
+/** Validates the `version` setting, which becomes the name of a directory. */
+export const checkVersion = matching(
+  versionPattern,
+  'a name such as "1.4.2", which starts with a letter or digit and contains no slashes or spaces',
+);
+
+/** Returns the absolute path of a release's directory. */
+export const getReleasePath = ({ path, version }: ReleaseLocation): string =>
+  `${normalizeSlashes(path)}/releases/${version}`;
+
+/**
+ * Returns a script that enters the records directory, and creates it if necessary. The script exits if another user can
+ * modify the directory or one of its parents.
+ */
+export const enterRecords = (path: string): Script =>
+  lines([
+    walkFunctions,
+    exitOnRefusal(path),
+    raw(recordsLibrary),
+    script`c3x_enter_records ${normalizeSlashes(path)} y`,
+  ]);
+
+/**
+ * Returns a script that deletes a release's directory, and leaves an empty record. The record is emptied first, so that
+ * a partly deleted release is never reused. The script must run in the records directory.
+ */
+export const discardRelease = (
+  release: ReleaseLocation,
+): Script => script`: >${`./${release.version}.release`} || exit
+(${removeWithContents(getReleasePath(release))}) || exit`;
+
+type ReleaseQueryKey = readonly [path: string, version: string, ...sharedPaths: string[]];
+
+interface QueriedSettings {
+  readonly path: string;
+  readonly version: MaybeUnknown<string | null>;
+  readonly shared?: MaybeUnknown<readonly MaybeUnknown<string | null>[] | null>;
+}
+
+/** The query that reads the records of all releases, and the links of one release. */
+export const releaseFacts: FactQuery<ReleaseFacts, ReleaseQueryKey, QueriedSettings> = {
+  subject: ({ path, version, shared }) => [
+    normalizeSlashes(path),
+    definiteValue(version) ?? "",
+    ...knownStrings(shared),
+  ],
+  buildScript: (subjects) =>
+    buildRecordsScript(
+      subjects.map((subject) => script`c3x_releases ${subject}`),
+      lines([reportLocation, raw(recordsLibrary), raw(factsLibrary)]),
+    ),
+  parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseReleaseFacts),
+};
+
+function parseReleaseFacts(record: Sections): ReadResult<ReleaseFacts> {
+  const why = record.get("unreadable");
+  if (why !== undefined) return unreadable(why, parseFailureCause(record.get("cause")));
+  // The versions become parts of the paths that are deleted, so names such as ".." are ignored.
+  const isVersion = (name: string) => versionPattern.test(name);
+  const releases = record.all("release").flatMap((line) => {
+    const [version = "", buildId = "", origin = ""] = line.split(" ");
+    return isVersion(version) ? [[version, buildId === "" ? null : { buildId, origin }] as const] : [];
+  });
+  const facts = {
+    releases: new Map(releases),
+    current: record.get("current") ?? "",
+    healthy: record.lines("healthy").filter(isVersion),
+    migrated: record.lines("migrated").filter(isVersion),
+    isOccupied: record.has("occupied"),
+    unlinked: record.all("unlinked"),
+    unshared: record.all("unshared"),
+  };
+  return parseUnsafeLocation(record) ?? { state: "present", facts };
+}
