@@ -158,6 +158,11 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["patch", 'services = ["a\'; reboot"]', "name of a systemd unit"],
     ["postgresql", 'major_version = 15\npasswords = { a = "HUSH" }', "defined in roles"],
     ["redis", 'password = "HUSH"', "at least 16 characters"],
+    [
+      "release",
+      'path = "/srv/a"\nrelease = "../1"\nowner = "a"\ngit = { url = "/a" }',
+      "contains no slashes or spaces",
+    ],
     ["sshd", 'root_login = "yes"', "root_login must be"],
     ["unattended_upgrades", 'origins = ["backports"]', "origin must be a pattern"],
     ["users_baseline", "umask = 027", "three octal digits"],

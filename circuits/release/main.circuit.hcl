@@ -1,0 +1,193 @@
+locals {
+  directory = "${var.path}/releases/${var.release}"
+
+  packages = compact([
+    var.git == null ? "" : "git",
+    try(var.archive.url, null) == null && var.health_check.http == null ? "" : "curl",
+    can(regex("\\.zip($|\\?)", coalesce(var.archive.url, var.archive.source))) ? "unzip" : "",
+  ])
+
+  # A host that joins later has no record of the migration, so the records of all hosts count. The filter omits the hosts
+  # that have never been applied because of -limit or a condition.
+  is_migrated = anytrue([
+    for files in conn3x_release_directory.release__files : try(contains(files.migrated, var.release), false) if files.applied != false
+  ])
+}
+
+circuit "release" {
+  step "package" {
+    for_each = toset(local.packages)
+    package {
+      name = each.key
+    }
+  }
+
+  # The application's user must not be able to replace a release or the current link.
+  step "directory" {
+    directory {
+      path  = var.path
+      owner = "root"
+      mode  = "0755"
+    }
+    on_remove = "keep"
+  }
+
+  step "releases" {
+    directory {
+      path  = "${var.path}/releases"
+      owner = "root"
+      mode  = "0755"
+    }
+    on_remove = "keep"
+  }
+
+  step "shared" {
+    for_each = toset(var.shared_directories)
+    directory {
+      path  = "${var.path}/shared/${each.key}"
+      owner = var.owner
+    }
+    on_remove = "keep"
+  }
+
+  step "files" {
+    release_directory {
+      path                 = var.path
+      version              = var.release
+      url                  = try(var.archive.url, null)
+      source               = try(var.archive.source, null)
+      checksum             = try(var.archive.checksum, null)
+      checksum_url         = try(var.archive.checksum_url, null)
+      strip                = try(var.archive.strip, null)
+      exclude              = try(var.archive.exclude, null)
+      allow_external_links = try(var.archive.allow_external_links, null)
+      ca_file              = try(var.archive.ca_file, null)
+      proxy                = try(var.archive.proxy, null)
+      authorization        = var.authorization
+      repository           = try(var.git.url, null)
+      ref                  = try(var.git.ref, null)
+      ssh_key_file         = try(var.git.ssh_key_file, null)
+      signed_by            = try(var.git.signed_by, null)
+      owner                = var.owner
+      shared               = concat(var.shared_directories, var.shared_files)
+      build                = var.build
+      environment          = var.environment
+      timeout              = var.timeout
+    }
+  }
+
+  # Each release has its own instance of this step. Its condition becomes false once the migration has run, so later
+  # changes are ignored. The command checks the record again, in case the plan did not read the host.
+  step "migrate" {
+    run_once = true
+    for_each = toset(var.migrate == null ? [] : [var.release])
+    when     = !local.is_migrated
+    command {
+      run         = <<-EOT
+        # migration of ${var.release}
+        if grep -sqxF ${var.release} ../.conn3x/migrated; then exit; fi
+        set -e
+        ${coalesce(var.migrate, ":")}
+      EOT
+      cwd         = local.directory
+      user        = var.owner
+      environment = var.environment
+      timeout     = var.timeout
+      triggers    = { release = var.release }
+    }
+    lifecycle {
+      ignore_changes = all
+    }
+  }
+
+  # The build ID also restarts the service if the current release was deleted from the host and has been built again.
+  step "record" {
+    command {
+      run = "grep -sqxF ${var.release} migrated || echo ${var.release} >>migrated"
+      cwd = "${var.path}/releases/.conn3x"
+      triggers = {
+        build = step.files.build_id
+        # This value stays unknown if the first host fails before or in the migration, which stops the other hosts too.
+        migrated = var.migrate == null || local.is_migrated ? true : step.migrate[var.release].skipped ? true : step.migrate[var.release].ran == true
+      }
+    }
+    notify = [handler.restart]
+    lifecycle {
+      precondition {
+        condition     = var.migrate == null || local.is_migrated || try(step.migrate[var.release].skipped || step.migrate[var.release].ran, false)
+        error_message = "The migration of release ${var.release} has not run, so ${host.name} cannot switch to it. Apply the release to the first host before you select other hosts with -limit."
+      }
+    }
+  }
+
+  step "current" {
+    link {
+      path   = "${var.path}/current"
+      target = "releases/${var.release}"
+    }
+    notify    = [handler.restart]
+    on_remove = "keep"
+  }
+
+  step "service" {
+    when = var.service != null
+    service {
+      name    = coalesce(var.service, "none")
+      running = true
+    }
+    notify = [handler.restart]
+  }
+
+  handler "restart" {
+    when   = var.service != null
+    expose = true
+    service {
+      name   = coalesce(var.service, "none")
+      action = var.service_action
+    }
+    verify {
+      wait_for {
+        http    = var.health_check.http
+        port    = var.health_check.port
+        command = var.health_check.command
+        timeout = var.health_check.timeout
+      }
+    }
+  }
+
+  # Without a service, there is no restart that could verify the release.
+  step "healthy" {
+    when       = var.service == null
+    depends_on = [handler.restart]
+    wait_for {
+      http     = var.health_check.http
+      port     = var.health_check.port
+      command  = var.health_check.command
+      timeout  = var.health_check.timeout
+      triggers = { record = step.record.revision, current = step.current.revision }
+    }
+  }
+
+  step "prune" {
+    release_retention {
+      path    = var.path
+      version = var.release
+      keep    = var.keep
+    }
+  }
+}
+
+output "current" {
+  description = "The path of the link to the current release."
+  value       = "${var.path}/current"
+}
+
+output "directory" {
+  description = "The path of the deployed release."
+  value       = local.directory
+}
+
+output "shared" {
+  description = "The path of the directory that contains the shared directories and files."
+  value       = "${var.path}/shared"
+}
