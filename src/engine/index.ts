@@ -34,7 +34,6 @@ export {
   type OutputChange,
   type Plan,
   type PlannedChange,
-  type ProcedureCondition,
   type StreamedResourceChanges,
   planHasChanges,
 } from "./plan.ts";

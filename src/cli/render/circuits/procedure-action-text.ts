@@ -1,5 +1,7 @@
 /** @module Formats the last column of a plan row for a step or handler of a procedure. */
-import type { ProcedureCondition } from "../../../engine/index.ts";
+import type { PlannedChange } from "../../../engine/index.ts";
+
+type ProcedureCondition = NonNullable<PlannedChange["condition"]>;
 
 const conditionTexts: Readonly<Record<ProcedureCondition, string>> = {
   always: "",
