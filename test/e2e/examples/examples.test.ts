@@ -1,8 +1,7 @@
-/** Runs the examples on real hosts as their READMEs describe. circuit-modules/fleet.test.ts covers `fleet`. */
+/** Runs the examples on real hosts as their READMEs describe. Other files cover `fleet` and `cluster`. */
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
@@ -10,7 +9,7 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createLabProject, type LabProject, readLabScript, repositoryRoot } from "../circuits/lab-project.ts";
 
 describeLab("examples", { timeout: 600_000 }, () => {
-  const lab = labHosts(4);
+  const lab = labHosts(2);
   const first = (count: number) => lab.hosts.slice(0, count);
   const hosts = (count: number) =>
     Object.fromEntries(first(count).map(({ address }, i) => [`web${i + 1}`, address]));
@@ -40,31 +39,6 @@ describeLab("examples", { timeout: 600_000 }, () => {
     await expect.poll(() => page(address), { timeout: 60_000 }).toBe("<h1>web1</h1>");
     await project.run(0, "destroy", "-auto-approve");
     await expect(page(address)).rejects.toThrow();
-  });
-
-  // `circuit-modules/fleet.test.ts` and `canary.test.ts` cover rollouts.
-  test("cluster drains one host at a time without dropping a request", { tags: ["exhaustive"] }, async () => {
-    const balancer = lab.hosts[3]!;
-    const project = example("cluster", { hosts: hosts(3), balancer: balancer.address });
-    await project.apply();
-
-    let rolling = true;
-    const responses = new Set<string>();
-    async function browse(): Promise<void> {
-      for (; rolling; await setTimeout(50)) responses.add(await page(balancer.address).catch(String));
-    }
-    const rollout = project.apply("-var", "release=2").finally(() => {
-      rolling = false;
-    });
-    await Promise.all([rollout, browse()]);
-    expect([...responses].filter((response) => !/^shop [12] on web\d$/.test(response))).toEqual([]);
-
-    const log = await balancer.must("journalctl --sync; journalctl -o cat -u haproxy _TRANSPORT=stdout");
-    const events = [...log.matchAll(/shop\/(web\d) is (going DOWN for maintenance|UP\/READY)/g)];
-    expect(events.slice(-6).map(([, name, event]) => `${name} ${event}`)).toEqual(
-      Object.keys(hosts(3)).flatMap((name) => [`${name} going DOWN for maintenance`, `${name} UP/READY`]),
-    );
-    await expect.poll(() => page(balancer.address), { timeout: 60_000 }).toBe("shop 2 on web3");
   });
 
   test("shared-settings reverts only the settings that Conn3x manages", async () => {
