@@ -98,7 +98,15 @@ const findPossibleMembers = ({ body }: Block): readonly Block[] =>
   body.items.filter((item): item is Block => item.kind === "block" && !otherBlocks.includes(item.type));
 
 /** The block types other than `step` and `handler` that are recognised inside a `circuit` block. */
-const otherBlocks: readonly string[] = ["ssh", "rollout", "moved", "hosts", "module"];
+const otherBlocks: readonly string[] = [
+  "ssh",
+  "rollout",
+  "moved",
+  "hosts",
+  "module",
+  "maintenance",
+  "locals",
+];
 
 /** Checks whether a block or any of its nested blocks contains text that could not be parsed. */
 export const hasGap = ({ body }: Block): boolean =>
