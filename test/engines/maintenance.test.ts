@@ -364,6 +364,14 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await logOf(shop({ maintenance: null }))).toEqual(web1("build"));
   });
 
+  test("counts a drain that has run as done, and the instances that a failure prevented as not applied", async () => {
+    const { logOf, apply } = createProject();
+    expect((await apply(shop(), "build")).output).toContain("7 not applied. 0 of 1 host changed.");
+    await logOf(shop());
+    const { output } = await apply(shop({ release: 2 }), "build");
+    expect(output).toMatch(/4 not applied\. 1 of 1 host changed\. 2 maintenance actions ran\./);
+  });
+
   test("does not drain a host for a step that needs no operation", async () => {
     const { logOf } = createProject();
     await logOf(shop());

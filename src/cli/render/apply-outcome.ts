@@ -212,7 +212,11 @@ function failureTable(
   const inOrder = [...failed].sort((a, b) => (orders.get(a.host) ?? 0) - (orders.get(b.host) ?? 0));
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
   const missing = new Set(notDone);
-  const missed = plan.changes.filter(({ address }) => missing.has(address));
+  const missed = plan.changes.filter(
+    // The bookkeeping of a maintenance block would read like an action that was due and did not run.
+    (change) =>
+      missing.has(change.address) && !(change.role === "handler" && classifyEffect(change) === "recorded"),
+  );
   const reported = new Set<string | undefined>();
   const name = createStepNamer(plan.changes);
   const rows = inOrder.map((instance): FailureTableRow => {

@@ -1,8 +1,8 @@
 /** @module Adds the hosts that an apply has left in maintenance to its outcome. */
 
 import type { ApplyOutcome } from "../apply-outcome.ts";
-import type { Plan, PlannedChange } from "../plan.ts";
-import { drainsRemovedHost, getPhase, isCreatedWithoutRunning, runsBeforeAction } from "./actions.ts";
+import type { Plan } from "../plan.ts";
+import { drainsRemovedHost, getPhase, runsBeforeAction } from "./actions.ts";
 import { createHasRunPredicate, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
 /**
@@ -21,14 +21,16 @@ export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan)
         : failed.has(change.address) && drainsRemovedHost(change),
     ),
   );
-  const hasNothingToRun = (change: PlannedChange): boolean =>
-    isCreatedWithoutRunning(change) && (!runsBeforeAction(change) || unrecorded.has(change.address));
-  const stateOnly = new Set(changes.filter(hasNothingToRun).map(({ address }) => address));
-  const notDone = outcome.notDone.filter((address) => !stateOnly.has(address));
+  const ran = new Set(
+    changes
+      .filter((change) => runsBeforeAction(change) && unrecorded.has(change.address))
+      .map(({ address }) => address),
+  );
+  // The `after` actions follow the creation of these instances, so the apply still counts as incomplete.
+  const notDone = outcome.notDone.filter((address) => !ran.has(address));
   return {
     ...outcome,
-    // An apply that lacks only these instances must still count as incomplete.
-    notDone: notDone.length + failed.size > 0 ? notDone : outcome.notDone,
+    notDone,
     ...(inMaintenance.length > 0 && { inMaintenance }),
   };
 }
