@@ -1,9 +1,6 @@
 /** @module Warns under plain OpenTofu and Terraform when a planned removal makes a host less secure. */
-import { describeWeakening, type PlannedObjectChange } from "../src/core/index.ts";
+import { describeStoredHost, describeWeakening, type PlannedObjectChange } from "../src/core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
-import { formatEndpoint, getEndpoint } from "../src/host/login/index.ts";
-import { getPath } from "../src/values/nested-values.ts";
-import { at } from "../src/values/path.ts";
 
 /**
  * Creates a check that reports each lost protection once per host. The provider cannot group the warnings, because it
@@ -13,8 +10,7 @@ export function createWeakeningCheck(): (change: PlannedObjectChange) => readonl
   const reported = new Set<string>();
   return (change) =>
     describeWeakening(change).flatMap((effect) => {
-      const endpoint = getEndpoint(getPath(change.before, at("ssh")));
-      const summary = `Removal weakens ${endpoint === undefined ? "a host" : formatEndpoint(endpoint)}: ${effect}`;
+      const summary = `Removal weakens ${describeStoredHost(change.before)}: ${effect}`;
       if (reported.has(summary)) return [];
       reported.add(summary);
       return warningDiagnostic(

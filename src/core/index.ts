@@ -99,4 +99,4 @@ export {
 } from "../host/login/index.ts";
 export { isDelegated } from "./login/forget-removed-host.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
-export { describeWeakening } from "./objects/weakened-security.ts";
+export { describeStoredHost, describeWeakening } from "./objects/weakened-security.ts";

@@ -15,7 +15,7 @@ import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../host
 import { buildFirstHost, buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import { type CircuitNameScope, generatedHostVariable } from "../lower/scope.ts";
-import type { StepCompileContext } from "../lower/step-or-handler.ts";
+import type { StepCompileContext } from "../lower/step-compile-context.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { ModuleCall, NamedExpression } from "../model.ts";
 import { listHostArguments } from "../per-host/analyse-module.ts";

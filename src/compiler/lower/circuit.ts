@@ -48,7 +48,8 @@ import { usesTargetLogin } from "./member-login.ts";
 import { lowerMoves } from "./moved-blocks.ts";
 import { checkKeepOnRemoval } from "./removal-settings.ts";
 import { createHostScope } from "./scope.ts";
-import { lowerHandler, lowerStep, type StepCompileContext } from "./step-or-handler.ts";
+import type { StepCompileContext } from "./step-compile-context.ts";
+import { lowerHandler, lowerStep } from "./step-or-handler.ts";
 import { buildAt } from "./syntax-builder.ts";
 
 export interface CircuitCompileResult {

@@ -11,7 +11,7 @@ import { findHostDependencies } from "../per-host/host-dependencies.ts";
 import { collectBodyExpressions } from "./expressions.ts";
 import { visitExpression } from "./rewrite-expression.ts";
 import { type CircuitNameScope, createHostScope } from "./scope.ts";
-import type { StepCompileContext } from "./step-or-handler.ts";
+import type { StepCompileContext } from "./step-compile-context.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 export interface FactsDeclaration {

@@ -17,7 +17,8 @@ import {
 } from "../declare/declaration.ts";
 import { plainStepSettings } from "../declare/maintenance.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
-import { lowerStep, type StepCompileContext, withAttribute } from "./step-or-handler.ts";
+import type { StepCompileContext } from "./step-compile-context.ts";
+import { lowerStep, withAttribute } from "./step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 import { buildWatchedRevisions } from "./watched-revisions.ts";
 

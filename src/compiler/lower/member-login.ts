@@ -10,7 +10,7 @@ import { isKnownString, literalString } from "../hosts/literal-expressions.ts";
 import { buildLogin, circuitHostTarget } from "../hosts/ssh-block.ts";
 import { resolveExpression } from "./resolve-references.ts";
 import type { CircuitNameScope } from "./scope.ts";
-import type { StepCompileContext } from "./step-or-handler.ts";
+import type { StepCompileContext } from "./step-compile-context.ts";
 import { buildAt } from "./syntax-builder.ts";
 
 type StepOrHandler = StepDeclaration | HandlerDeclaration;

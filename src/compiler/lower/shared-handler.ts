@@ -15,7 +15,7 @@ import { collectBodyExpressions } from "./expressions.ts";
 import { usesTargetLogin } from "./member-login.ts";
 import { resolveExpression } from "./resolve-references.ts";
 import { type CircuitNameScope, createForEachScope, createHostScope } from "./scope.ts";
-import type { StepCompileContext } from "./step-or-handler.ts";
+import type { StepCompileContext } from "./step-compile-context.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 import type { HandlerTriggers } from "./triggers.ts";
 

@@ -15,16 +15,13 @@ import {
 } from "../declare/declaration.ts";
 import { checkDrift } from "../declare/drift.ts";
 import { hostsLocalName, resourceName } from "../generated-names.ts";
-import type { DelegationHosts } from "../hosts/delegation-hosts.ts";
-import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { literalKeys } from "../hosts/literal-expressions.ts";
-import type { CircuitSshSecrets } from "../hosts/secrets.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
 import { buildRunCondition } from "../per-host/run-condition.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildLaterEdits } from "./later-edits.ts";
-import { buildManagedPaths, type CircuitWithHostFacts } from "./managed-paths.ts";
+import { buildManagedPaths } from "./managed-paths.ts";
 import { buildMemberLogin } from "./member-login.ts";
 import { buildPackagePins, buildPackageRemovals } from "./package-removals.ts";
 import { buildDelegated, buildRemovalScopes } from "./removal-settings.ts";
@@ -42,22 +39,9 @@ import {
   createSharedHandlerScope,
   isSharedHandler,
 } from "./shared-handler.ts";
+import type { StepCompileContext } from "./step-compile-context.ts";
 import { buildAt } from "./syntax-builder.ts";
 import { buildConditionArguments, buildHandlerTriggers } from "./triggers.ts";
-
-export interface StepCompileContext {
-  readonly circuit: CircuitDeclaration;
-  readonly hosts: NormalisedHosts;
-  readonly facts: CircuitNameScope["facts"];
-  readonly secrets: CircuitSshSecrets;
-  readonly delegation: DelegationHosts;
-  /**
-   * Returns the other `circuit` blocks in the module. They are searched for managed paths that `purge` and `recurse`
-   * must skip.
-   */
-  readonly otherCircuits: () => readonly CircuitWithHostFacts[];
-  readonly report: DiagnosticCallback;
-}
 
 /** The position of a step, handler or module call in the execution order. */
 export interface ExecutionOrderPosition {

@@ -1,6 +1,10 @@
 /** @module Describes how a planned removal makes its host less secure, from the kind's `removal.weakens` hook. */
+import { formatEndpoint, getEndpoint } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import { unmarkDeep } from "../../values/marks.ts";
+import { getPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import type { Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { type PlannedObjectChange, removesObject } from "./object-removal.ts";
 
@@ -15,4 +19,10 @@ export function describeWeakening(change: PlannedObjectChange): readonly string[
   if (kind?.role !== "step" || kind.weakens === undefined || removesObject(change) !== "yes") return [];
   const prior = plainObject(unmarkDeep(before).value);
   return prior.state === "absent" ? [] : kind.weakens(prior);
+}
+
+/** Returns the address of the host that a stored object is on, with its port if that is not 22, or "a host". */
+export function describeStoredHost(stored: Value): string {
+  const endpoint = getEndpoint(getPath(stored, at("ssh")));
+  return endpoint === undefined ? "a host" : formatEndpoint(endpoint);
 }

@@ -4,10 +4,10 @@
  */
 
 import { setTimeout as delay } from "node:timers/promises";
+import { providerSchema } from "../../../core/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { kinds } from "../../../resources/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../../values/nested-values.ts";
@@ -223,7 +223,7 @@ function findChangedPinnedAttribute(
   approved: PlannedChange,
   { type, after }: PlannedChange,
 ): string | undefined {
-  const schema = kinds.get(type)?.schema;
+  const schema = providerSchema.resources.get(type);
   return (schema === undefined ? [] : pinnedAttributes(schema)).find((name) => {
     const [shown, now] = [approved.after, after].map((object) => getPath(unmarkDeep(object).value, at(name)));
     return shown !== undefined && now !== undefined && isWhollyKnown(shown) && !valuesEqual(shown, now);
