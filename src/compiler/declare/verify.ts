@@ -6,13 +6,12 @@ import { getEffectiveBlockType, readDynamicBlock } from "./dynamic-block.ts";
 /** Checks whether a block is a `verify` block, or a `dynamic` block that generates them. */
 export const isVerifyBlock = (block: Block): boolean => getEffectiveBlockType(block) === "verify";
 
-/** Returns the `verify` blocks among a handler's blocks, and reports the empty ones, which would always succeed. */
+/** Returns the `verify` blocks of a handler. Empty ones would always succeed, so they are reported and omitted. */
 export function declareVerification(blocks: readonly Block[], report: DiagnosticCallback): readonly Block[] {
-  const found = blocks.filter(isVerifyBlock);
-  for (const block of found) {
+  return blocks.filter(isVerifyBlock).filter((block) => {
     // Errors in a dynamic block are reported when the handler's settings are checked.
     const content = block.type === "dynamic" ? readDynamicBlock(block, () => undefined)?.content : block;
-    if (content?.body.items.length !== 0 || content.body.gaps !== undefined) continue;
+    if (content?.body.items.length !== 0 || content.body.gaps !== undefined) return true;
     report(
       errorDiagnostic(
         "missing-kind",
@@ -21,6 +20,6 @@ export function declareVerification(blocks: readonly Block[], report: Diagnostic
         { range: content.header },
       ),
     );
-  }
-  return found;
+    return false;
+  });
 }
