@@ -138,7 +138,7 @@ ${outputs}`,
   test("stops if another process keeps dpkg's lock", exhaustive, async () => {
     write(upgrade("lock_timeout = 1"));
     await plan(2, "-out=saved");
-    await must(`echo 'DPkg::Pre-Invoke "touch /tmp/locked; while [ -e /tmp/locked ]; do sleep 0.2; done";' >/tmp/wait.conf
+    await must(`echo 'DPkg::Pre-Invoke:: "touch /tmp/locked; while [ -e /tmp/locked ]; do sleep 0.2; done";' >/tmp/wait.conf
 systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev/null; until [ -e /tmp/locked ]; do sleep 0.1; done`);
     onTestFinished(async () => void (await must("rm -f /tmp/locked")));
     expect(await run(1, "apply", "saved")).toContain("another process holds the package manager lock");
