@@ -37,7 +37,8 @@ export function verifyObject(
   const wrong = attributeEntries(kind.schema).find(
     ([name, attribute]) =>
       attribute.observed &&
-      !attribute.volatile &&
+      // The apply does not control a value that is only recorded and that can change at any time.
+      !(attribute.recorded && attribute.volatile) &&
       desired[name] !== null &&
       !isDeepStrictEqual(desired[name], observed[name]),
   );

@@ -112,6 +112,7 @@ export const releaseDirectorySettings = {
   build_id: string({
     computed: true,
     observed: true,
+    recorded: true,
     description:
       "A random identifier that the release receives when it is completed on the host. It does not change when the release is reused.",
   }),
@@ -119,6 +120,7 @@ export const releaseDirectorySettings = {
   migrated: stringList({
     computed: true,
     observed: true,
+    recorded: true,
     volatile: true,
     description:
       "The last 100 lines of `PATH/releases/.conn3x/migrated`, in which `conn3x//release` lists the versions whose migration has run. This step only reads the file.",
