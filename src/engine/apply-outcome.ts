@@ -2,7 +2,6 @@
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Value } from "../values/value.ts";
-import type { HostInMaintenance } from "./maintenance/hosts-in-maintenance.ts";
 
 /** The result of an apply: instance counts by action, failures, outputs and diagnostics. */
 export interface ApplyOutcome {
@@ -20,8 +19,8 @@ export interface ApplyOutcome {
   readonly notDone: readonly string[];
   /** The addresses of the planned handlers that are missing from the state after the run, and so are pending. */
   readonly unrecordedHandlers?: readonly string[];
-  /** The hosts that the run has left in maintenance, if any. */
-  readonly inMaintenance?: readonly HostInMaintenance[];
+  /** One warning for each `maintenance` block in which the run has left hosts, if any. */
+  readonly maintenanceWarnings?: readonly Diagnostic[];
   /** The handlers that had been notified but had not yet run when a step failed on their host, if any. */
   readonly pendingHandlers?: readonly PendingHandler[];
   /**

@@ -2,12 +2,12 @@
 
 import { type Diagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import { formatNameList } from "../diagnostics/name-list.ts";
+import { getActionPhase } from "../revision/maintenance-change.ts";
 import { getFields } from "../revision/proposed-new-state.ts";
 import { wasSkipped } from "../revision/skipped-instances.ts";
 import { groupBy } from "../values/group-by.ts";
 import { isNull, isUnknown } from "../values/value.ts";
 import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
-import { getPhase } from "./maintenance/actions.ts";
 import {
   findPendingAfterActions,
   type HostInMaintenance,
@@ -70,7 +70,7 @@ export const describeHostsInMaintenance = (
 const toKey = ({ circuit, block, host }: HostInMaintenance): string => `${circuit} ${block} ${host}`;
 
 const isActiveBeforeAction = (change: PlannedChange): boolean =>
-  getPhase(change) === "before" && !wasSkipped(getFields(change.after));
+  getActionPhase(change) === "before" && !wasSkipped(getFields(change.after));
 
 /** Returns the actions for which the plan changes a watched object that already exists on their host. */
 function selectTriggered(

@@ -46,7 +46,7 @@ import { gitKind } from "./software/git/git.ts";
 import { releaseDirectoryKind } from "./software/release_directory/release-directory.ts";
 import { releaseRetentionKind } from "./software/release_retention/release-retention.ts";
 import { certificateKind } from "./access/certificate/certificate.ts";
-import { maintenanceKind } from "./control/maintenance_action/maintenance-action.ts";
+import { maintenanceActionKind } from "./control/maintenance_action/maintenance-action.ts";
 import { waitForActionKind } from "./control/wait_for_action/wait-for-action.ts";
 import { rebootKind } from "./control/reboot/reboot.ts";
 import { serviceKind } from "./services/service/service.ts";
@@ -195,7 +195,7 @@ const registered = new Map<string, Kind>(
     commandActionKind,
     waitForActionKind,
     // The resource type that records a `maintenance` block
-    maintenanceKind,
+    maintenanceActionKind,
   ].map((kind) => [kind.type, withIdSensitivity(addVerification(kind))]),
 );
 
@@ -243,7 +243,7 @@ export {
   withPositions,
 } from "./access/firewall_rule/rule.ts";
 export { factsData, templateStep };
-export const maintenanceRecordType = maintenanceKind.type;
+export const maintenanceRecordType = maintenanceActionKind.type;
 
 // The core applies these guards to the steps of every kind.
 export * from "./access/guards/index.ts";

@@ -11,12 +11,8 @@ import {
   type PlannedChange,
   parseStepPath,
 } from "../../engine/index.ts";
-import {
-  type AppliedChangeResult,
-  classifyEffect,
-  describeHostsInMaintenance,
-  getMaintenancePhase,
-} from "../../engine/json/index.ts";
+import { type AppliedChangeResult, classifyEffect } from "../../engine/json/index.ts";
+import { getActionPhase } from "../../revision/maintenance-change.ts";
 import { withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
@@ -171,7 +167,7 @@ function renderPendingHandlerNotice(
     (change) =>
       missing.has(change.address) &&
       !notStarted.has(change.host) &&
-      getMaintenancePhase(change) === undefined &&
+      getActionPhase(change) === undefined &&
       classifyEffect(change) === "runs",
   );
   if (pending.length === 0) return "";
@@ -184,13 +180,8 @@ function renderPendingHandlerNotice(
 }
 
 /** Returns a notice for each `maintenance` block that still has hosts in maintenance, or an empty string. */
-export const renderMaintenanceNotice = ({ inMaintenance = [] }: ApplyOutcome): string =>
-  describeHostsInMaintenance(
-    inMaintenance,
-    "Apply a working configuration, such as the previous one, to run them.",
-  )
-    .map(({ summary, detail }) => `\n${summary}. ${sanitizeText(detail)}\n`)
-    .join("");
+export const renderMaintenanceNotice = ({ maintenanceWarnings = [] }: ApplyOutcome): string =>
+  maintenanceWarnings.map(({ summary, detail }) => `\n${summary}. ${sanitizeText(detail)}\n`).join("");
 
 interface FailureTableRow {
   readonly host: string;

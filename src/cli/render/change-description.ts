@@ -2,7 +2,8 @@
 
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../engine/index.ts";
-import { classifyEffect, runsBeforeAction } from "../../engine/json/index.ts";
+import { classifyEffect } from "../../engine/json/index.ts";
+import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";

@@ -4,11 +4,12 @@
 
 import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createOutputReporter } from "../event.ts";
-import { drainsRemovedHost, runsBeforeAction } from "../maintenance/actions.ts";
+import { drainsRemovedHost } from "../maintenance/actions.ts";
 import { objectName, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import { goneHostAdvice, isOnGoneHost } from "../plan/stored/plan-deletions.ts";
 import {

@@ -5,13 +5,13 @@
  */
 
 import { maintenanceRecordType } from "../../compiler/index.ts";
+import { getActionPhase } from "../../revision/maintenance-change.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { ApplyOutcome, PendingHandler } from "../apply-outcome.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { listCallers } from "../evaluate/modules/module-instance.ts";
-import { getPhase } from "../maintenance/actions.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { getChangeResource } from "../step-address.ts";
 
@@ -53,7 +53,7 @@ function wasPending(
   { resources }: LoadedConfiguration,
 ): boolean {
   const { action } = handler.decision;
-  if (getPhase(handler) !== undefined || handler.type === maintenanceRecordType) return false;
+  if (getActionPhase(handler) !== undefined || handler.type === maintenanceRecordType) return false;
   if (handler.role !== "handler" || handler.circuit !== step.circuit) return false;
   if ((action !== "create" && action !== "replace") || getPath(handler.after, at("skipped"))?.data === true)
     return false;

@@ -5,10 +5,10 @@
 
 import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { getActionPhase } from "../../revision/maintenance-change.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { getPhase } from "../maintenance/actions.ts";
 import {
   getRevision,
   hasOnlyIdleTriggerChanges,
@@ -36,7 +36,7 @@ export async function skipUntriggeredHandler(
   const isReplaced = decision.action === "replace" && decision.requiresReplace.length > 0;
   if (subject.role !== "handler" || !(isReplaced || decision.isIdle)) return undefined;
   // A `before` action has already run when its instance was deleted, so it needs the new revision.
-  if (!decision.isIdle && getPhase(toActionChange(instance)) === "before") return undefined;
+  if (!decision.isIdle && getActionPhase(toActionChange(instance)) === "before") return undefined;
   const { object, private: priorPrivate } = existing!;
   const prior =
     !instance.hasPendingNotification && hasOnlyIdleTriggerChanges(instance, config, idleRevisions)

@@ -1,5 +1,7 @@
 /** @module Records the apply of a plan, with any engine. */
+
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { formatPath } from "../../values/path.ts";
 import { stepPath } from "../../values/step-name.ts";
@@ -7,7 +9,6 @@ import { type ApplyOutcome, isComplete } from "../apply-outcome.ts";
 import type { EventSink } from "../event.ts";
 import { ApplyEventRecorder, type ChangeApplyStatus } from "../json/apply-results.ts";
 import { type ChangeEffect, classifyEffect } from "../json/change-effect.ts";
-import { runsBeforeAction } from "../maintenance/actions.ts";
 import { type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
 import type { RunAwaitingApply } from "../run.ts";
 import { subjectFromAddress } from "../step-address.ts";

@@ -1,7 +1,7 @@
 /** @module Determines the result of each planned change from the events of an apply. */
+import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { Event } from "../event.ts";
-import { runsBeforeAction } from "../maintenance/actions.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { type ChangeEffect, classifyEffect } from "./change-effect.ts";
 

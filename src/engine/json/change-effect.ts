@@ -1,13 +1,14 @@
 /** @module Classifies a planned change by its effect on the host. */
 
 import { kinds } from "../../resources/index.ts";
+import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { isCreatedWithoutRunning, runsBeforeAction } from "../maintenance/actions.ts";
+import { isCreatedWithoutRunning } from "../maintenance/actions.ts";
 import type { PlannedChange } from "../plan.ts";
 
 /**

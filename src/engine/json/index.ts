@@ -3,8 +3,6 @@
  * Source: https://opentofu.org/docs/internals/json-format/
  */
 
-export { getPhase as getMaintenancePhase, runsBeforeAction } from "../maintenance/actions.ts";
-export { describeHostsInMaintenance } from "../maintenance-warnings.ts";
 export { getUiReason, reasonData, uiActionNames } from "./action-names.ts";
 export { type AppliedChangeResult, ApplyEventRecorder, type ChangeApplyStatus } from "./apply-results.ts";
 export { type ChangeEffect, changesHost, classifyEffect } from "./change-effect.ts";

@@ -4,11 +4,11 @@
  */
 
 import { maintenanceRecordType } from "../../compiler/index.ts";
+import { type ActionChange, getActionPhase } from "../../revision/maintenance-change.ts";
 import { getPath, isElements } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isNull } from "../../values/value.ts";
 import type { PlannedChange } from "../plan.ts";
-import { type ActionChange, getPhase } from "./actions.ts";
 
 /** A host on which the `after` actions of one `maintenance` block are pending. */
 export interface HostInMaintenance {
@@ -49,7 +49,9 @@ const toKey = ({ circuit, member, host }: MemberOnHost): string => `${circuit} $
 /** Returns the `after` actions that an earlier run left pending. */
 export function findPendingAfterActions(changes: readonly ChangeOnHost[]): readonly ChangeOnHost[] {
   const hasRun = createHasRunPredicate(changes);
-  return changes.filter((change) => isNull(change.before) && hasRun(change) && getPhase(change) === "after");
+  return changes.filter(
+    (change) => isNull(change.before) && hasRun(change) && getActionPhase(change) === "after",
+  );
 }
 
 /** Returns each combination of a host and a `maintenance` block that the given actions belong to. */
@@ -67,7 +69,7 @@ export function listHostsOfActions(actions: readonly MemberOnHost[]): readonly H
 export function withMaintenanceReasons(changes: readonly PlannedChange[]): readonly PlannedChange[] {
   const hasRun = createHasRunPredicate(changes);
   return changes.map((change) => {
-    if (change.decision.action !== "create" || getPhase(change) === undefined) return change;
+    if (change.decision.action !== "create" || getActionPhase(change) === undefined) return change;
     const kind = hasRun(change) ? "maintenance" : "create";
     return { ...change, decision: { ...change.decision, reasons: [{ kind }] } };
   });

@@ -1,12 +1,14 @@
 /** @module Adds the hosts that an apply has left in maintenance to its outcome. */
 
+import { getActionPhase, runsBeforeAction } from "../../revision/maintenance-change.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
+import { describeHostsInMaintenance } from "../maintenance-warnings.ts";
 import type { Plan } from "../plan.ts";
-import { drainsRemovedHost, getPhase, runsBeforeAction } from "./actions.ts";
+import { drainsRemovedHost } from "./actions.ts";
 import { createHasRunPredicate, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
 /**
- * Sets `inMaintenance`. A `before` action that has run no longer counts as not applied, although its new instance is
+ * Sets `maintenanceWarnings`. A `before` action that has run no longer counts as not applied, although its new instance is
  * only created at the end of the maintenance.
  */
 export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan): ApplyOutcome {
@@ -16,7 +18,7 @@ export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan)
   const hasRun = createHasRunPredicate(changes);
   const inMaintenance = listHostsOfActions(
     changes.filter((change) =>
-      getPhase(change) === "after"
+      getActionPhase(change) === "after"
         ? unrecorded.has(change.address) && hasRun(change)
         : failed.has(change.address) && drainsRemovedHost(change),
     ),
@@ -28,9 +30,9 @@ export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan)
   );
   // The `after` actions follow the creation of these instances, so the apply still counts as incomplete.
   const notDone = outcome.notDone.filter((address) => !ran.has(address));
-  return {
-    ...outcome,
-    notDone,
-    ...(inMaintenance.length > 0 && { inMaintenance }),
-  };
+  const maintenanceWarnings = describeHostsInMaintenance(
+    inMaintenance,
+    "Apply a working configuration, such as the previous one, to run them.",
+  );
+  return { ...outcome, notDone, ...(maintenanceWarnings.length > 0 && { maintenanceWarnings }) };
 }

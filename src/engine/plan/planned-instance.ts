@@ -2,6 +2,7 @@
 
 import type { DeferredError, PlanResponse, RealNames } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { ActionChange } from "../../revision/maintenance-change.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress, splitResourceAddress } from "../../values/address.ts";
 import { markPaths, type ValuePathWithMarks, withMarks } from "../../values/marks.ts";
@@ -14,7 +15,6 @@ import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load-configur
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
-import type { ActionChange } from "../maintenance/actions.ts";
 import type { PlannedChange } from "../plan.ts";
 import type { CheckResult } from "../state/check-results.ts";
 import type { MovedInstance } from "./stored/moved-blocks.ts";

@@ -6,9 +6,9 @@ import { describeDataLoss } from "../../../core/index.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { ChangeEffect } from "../../../engine/json/index.ts";
-import { getMaintenancePhase, runsBeforeAction } from "../../../engine/json/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
+import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-change.ts";
 import type { Reason } from "../../../revision/plan-decision.ts";
 import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
@@ -123,15 +123,13 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
 }
 
 const describeSkipReason = (change: PlannedChange): string =>
-  change.role === "handler" && getMaintenancePhase(change) === undefined
-    ? "no step notifies it"
-    : whenFalseReason;
+  change.role === "handler" && getActionPhase(change) === undefined ? "no step notifies it" : whenFalseReason;
 
 function describeRun(change: PlannedChange, why: string, { removed, tense }: PlanRowContext): string {
   const { decision, role } = change;
   const { run } = verbs[tense];
   if (runsBeforeAction(change)) return withReason(`${run} first`, why);
-  if (getMaintenancePhase(change) === "after" && decision.reasons.some(({ kind }) => kind === "triggers"))
+  if (getActionPhase(change) === "after" && decision.reasons.some(({ kind }) => kind === "triggers"))
     return `${run} to end the maintenance`;
   if (decision.runs && decision.action === "update")
     return withReason(

@@ -4,7 +4,8 @@
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
-import { classifyEffect, getMaintenancePhase, runsBeforeAction } from "../../../engine/json/index.ts";
+import { classifyEffect } from "../../../engine/json/index.ts";
+import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-change.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
@@ -183,7 +184,7 @@ function groupIntoRows(
   });
   // A maintenance action nearly always names its host, which would give each host a row of its own.
   const key = (one: ChangeWithDescription) =>
-    getMaintenancePhase(one.change) === undefined ? head(one) : { ...head(one), subject: "" };
+    getActionPhase(one.change) === undefined ? head(one) : { ...head(one), subject: "" };
   const rows = groupBy(described, (one) =>
     JSON.stringify([expand ? one.change.address : one.change.type, key(one)]),
   );
@@ -199,7 +200,7 @@ function groupIntoRows(
 function summarizeTitles(changes: readonly PlannedChange[]): string {
   const title = objectTitle(changes[0]!);
   const varies =
-    getMaintenancePhase(changes[0]!) !== undefined && changes.some((change) => objectTitle(change) !== title);
+    getActionPhase(changes[0]!) !== undefined && changes.some((change) => objectTitle(change) !== title);
   return varies ? `${title} (and similar)` : title;
 }
 

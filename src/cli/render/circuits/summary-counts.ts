@@ -8,7 +8,8 @@ import { formatNameList } from "../../../diagnostics/name-list.ts";
 import { wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
 import type { AppliedChangeResult } from "../../../engine/json/index.ts";
-import { type ChangeEffect, classifyEffect, getMaintenancePhase } from "../../../engine/json/index.ts";
+import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
+import { getActionPhase } from "../../../revision/maintenance-change.ts";
 import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { plannedLabel, stateAppearances } from "./status-labels.ts";
 import { describeCoverage } from "./targeting-and-rollout-lines.ts";
@@ -126,7 +127,7 @@ function formatSummary(
 
 /** Counts commands and handlers: `1 command and 3 handlers to run`. */
 function formatRunCounts(running: readonly PlannedChange[], wording: SummaryWording): string {
-  const actions = running.filter((change) => getMaintenancePhase(change) !== undefined).length;
+  const actions = running.filter((change) => getActionPhase(change) !== undefined).length;
   const handlers = running.filter(({ role }) => role === "handler").length - actions;
   const commands = running.length - handlers - actions;
   const words = [

@@ -7,7 +7,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { getPhase } from "../../maintenance/actions.ts";
+import { getActionPhase } from "../../../revision/maintenance-change.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { EngineSession } from "../program/engine-session.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
@@ -15,7 +15,7 @@ import { stripErrorFormatting } from "../program/stderr-parser.ts";
 /** Checks whether a change deletes the stored instance of an `after` action, which begins a maintenance. */
 export const beginsMaintenance = (change: PlannedChange): boolean =>
   (change.decision.action === "replace" || change.decision.action === "delete") &&
-  getPhase(change) === "after";
+  getActionPhase(change) === "after";
 
 /** The number of addresses per command, which keeps the arguments far below the limit of the operating system. */
 const addressesPerCommand = 500;

@@ -7,7 +7,7 @@
 
 import { defineAction, stringList } from "../../framework/index.ts";
 
-export const maintenanceKind = defineAction({
+export const maintenanceActionKind = defineAction({
   name: "maintenance",
   description:
     "Records that the `after` actions of a `maintenance` block have succeeded on a host at least once. Conn3x generates this resource, and reports that the host is in maintenance if one of the listed actions is missing from the state. The resource does not change the host.",

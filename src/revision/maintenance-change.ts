@@ -1,0 +1,34 @@
+/** @module Determines whether a planned change belongs to a maintenance action, and whether it runs one (rule C16). */
+
+import type { Value } from "../values/value.ts";
+import { getMaintenancePhase, type MaintenancePhase } from "./maintenance-action.ts";
+import type { Decision } from "./plan-decision.ts";
+import { getFields } from "./proposed-new-state.ts";
+import { wasSkipped } from "./skipped-instances.ts";
+
+/** The parts of a planned change that determine its role in a `maintenance` block. */
+export interface ActionChange {
+  readonly type: string;
+  readonly decision: Decision;
+  /** The stored object, or null for a create. */
+  readonly before: Value;
+  /** The planned object, or null for a delete. */
+  readonly after: Value;
+}
+
+/** Returns the phase of a maintenance action, or undefined for any other change. */
+export const getActionPhase = ({
+  type,
+  before,
+  after,
+}: Omit<ActionChange, "decision">): MaintenancePhase | undefined =>
+  type.endsWith("_action") ? (getMaintenancePhase(after) ?? getMaintenancePhase(before)) : undefined;
+
+/** Checks whether a change runs a `before` action, which happens when it deletes or replaces the stored instance. */
+export function runsBeforeAction({ type, decision, before }: Omit<ActionChange, "after">): boolean {
+  const { action, keeps, isIdle } = decision;
+  if ((action !== "delete" && action !== "replace") || keeps !== undefined || isIdle) return false;
+  return (
+    type.endsWith("_action") && getMaintenancePhase(before) === "before" && !wasSkipped(getFields(before))
+  );
+}
