@@ -10,12 +10,12 @@ export function createWeakeningCheck(): (change: PlannedObjectChange) => readonl
   const reported = new Set<string>();
   return (change) =>
     describeWeakening(change).flatMap((effect) => {
-      const summary = `Removal weakens ${describeStoredHost(change.before)}: ${effect}`;
-      if (reported.has(summary)) return [];
-      reported.add(summary);
+      const loss = `${describeStoredHost(change.before)}: ${effect}`;
+      if (reported.has(loss)) return [];
+      reported.add(loss);
       return warningDiagnostic(
         "removal-weakens-host",
-        summary,
+        `Removal weakens ${loss}`,
         'If you removed the host and it keeps running, set on_host_removed = "forget" in the circuit. If you removed a step, restore it, apply it with on_remove = "keep", and then remove it again.',
       );
     });
