@@ -1,13 +1,12 @@
 /** @module Warns about hosts that are in maintenance, and about changes that happen without a `before` action. */
 
-import { type Diagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { formatNameList } from "../diagnostics/name-list.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { getActionPhase } from "../revision/maintenance-change.ts";
 import { getFields } from "../revision/proposed-new-state.ts";
 import { wasSkipped } from "../revision/skipped-instances.ts";
-import { groupBy } from "../values/group-by.ts";
 import { isNull, isUnknown } from "../values/value.ts";
 import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
+import { describeHostsInMaintenance, warnPerBlock } from "./maintenance/block-warnings.ts";
 import {
   findPendingAfterActions,
   type HostInMaintenance,
@@ -50,23 +49,6 @@ export function checkMaintenance(
   ];
 }
 
-/**
- * Returns one warning for each `maintenance` block that has hosts in maintenance.
- *
- * @param advice a sentence with the next step
- */
-export const describeHostsInMaintenance = (
-  hosts: readonly HostInMaintenance[],
-  advice: string,
-): readonly Diagnostic[] =>
-  warnPerBlock(
-    hosts,
-    "host-in-maintenance",
-    "Hosts are in maintenance",
-    (block, names) =>
-      `The "after" actions of ${block} have not succeeded on ${names}, which may be out of service. ${advice}`,
-  );
-
 const toKey = ({ circuit, block, host }: HostInMaintenance): string => `${circuit} ${block} ${host}`;
 
 const isActiveBeforeAction = (change: PlannedChange): boolean =>
@@ -93,14 +75,3 @@ function selectTriggered(
       ?.notifiers.some((watched) => changed.has(`${watched} ${action.host}`)),
   );
 }
-
-const warnPerBlock = (
-  hosts: readonly HostInMaintenance[],
-  code: string,
-  summary: string,
-  describe: (block: string, hosts: string) => string,
-): readonly Diagnostic[] =>
-  [...groupBy(hosts, ({ circuit, block }) => `maintenance "${block}" in circuit "${circuit}"`)].map(
-    ([block, own]) =>
-      warningDiagnostic(code, summary, describe(block, formatNameList(own.map(({ host }) => host)))),
-  );

@@ -2,9 +2,9 @@
 
 import { getActionPhase, runsBeforeAction } from "../../revision/maintenance-change.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
-import { describeHostsInMaintenance } from "../maintenance-warnings.ts";
 import type { Plan } from "../plan.ts";
 import { drainsRemovedHost } from "./actions.ts";
+import { describeHostsInMaintenance } from "./block-warnings.ts";
 import { createHasRunPredicate, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
 /**

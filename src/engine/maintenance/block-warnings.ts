@@ -1,0 +1,35 @@
+/** @module Creates one warning for each `maintenance` block that affects a list of hosts. */
+
+import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatNameList } from "../../diagnostics/name-list.ts";
+import { groupBy } from "../../values/group-by.ts";
+import type { HostInMaintenance } from "./hosts-in-maintenance.ts";
+
+/**
+ * Returns one warning for each `maintenance` block that has hosts in maintenance.
+ *
+ * @param advice a sentence with the next step
+ */
+export const describeHostsInMaintenance = (
+  hosts: readonly HostInMaintenance[],
+  advice: string,
+): readonly Diagnostic[] =>
+  warnPerBlock(
+    hosts,
+    "host-in-maintenance",
+    "Hosts are in maintenance",
+    (block, names) =>
+      `The "after" actions of ${block} have not succeeded on ${names}, which may be out of service. ${advice}`,
+  );
+
+/** Groups hosts by block. `describe` receives the formatted block and host names, and returns the detail. */
+export const warnPerBlock = (
+  hosts: readonly HostInMaintenance[],
+  code: string,
+  summary: string,
+  describe: (block: string, hosts: string) => string,
+): readonly Diagnostic[] =>
+  [...groupBy(hosts, ({ circuit, block }) => `maintenance "${block}" in circuit "${circuit}"`)].map(
+    ([block, own]) =>
+      warningDiagnostic(code, summary, describe(block, formatNameList(own.map(({ host }) => host)))),
+  );
