@@ -30,6 +30,15 @@ describeLab("diagnostic codes of firewall rules", () => {
     detail: "only root can read the firewall",
   });
 
+  triggers("firewall_rules", "conflicting-settings", {
+    settings: 'rules = ["allow 80/tcp"]; backend = "ufw"; zone = "public"',
+    detail: "Only firewalld has zones",
+  });
+  triggers("firewall_rules", "firewall-not-found", {
+    settings: 'rules = ["allow 80/tcp"]; backend = "firewalld"',
+    detail: "firewalld is not running",
+  });
+
   describe("with nftables and ufw", { tags: ["exhaustive"] }, () => {
     beforeAll(() => lab.hosts[0].must(installScript("nftables ufw")), 300_000);
     const nftables = 'backend = "nftables"';
@@ -61,6 +70,21 @@ describeLab("diagnostic codes of firewall rules", () => {
       // The drift block belongs to the step, so the settings close the block of the kind first.
       settings: `${watched}; }; drift {; mode = "warn"`,
       detail: "missing from the live ruleset",
+    });
+    triggers("firewall_rules", "firewall-rule-ineffective", {
+      settings: 'rules = ["allow 81/tcp"]; backend = "ufw"',
+      detail: "ufw is disabled on the host",
+    });
+    triggers("firewall_rules", "login-access-removed", {
+      settings: `rules = ["deny 22/tcp", "allow 22/tcp from 192.0.2.0/24"]; ${nftables}`,
+      detail: "Conn3x logs in on port 22",
+    });
+    const watchedList = `rules = ["allow 81/tcp"]; ${nftables}`;
+    triggers("firewall_rules", "setting-changed-on-host", {
+      earlier: watchedList,
+      drift: "nft flush table inet conn3x",
+      settings: `${watchedList}; }; drift {; mode = "warn"`,
+      detail: "live ruleset",
     });
   });
 });
