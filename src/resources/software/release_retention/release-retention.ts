@@ -58,7 +58,7 @@ type ReleaseRetentionSettings = typeof releaseRetentionSettings;
 export const releaseRetentionKind = defineStep({
   name: "release_retention",
   description:
-    "Records a release as healthy, and deletes old releases that [`release_directory`](release_directory.md) created. Place it after the health check. The step keeps the releases that were healthy most recently, and the one that `PATH/current` leads to. Releases that never became healthy do not count towards `keep`. They stay for inspection after a rollback, and are deleted when another version becomes healthy. Links are not followed, other directories in `PATH/releases` are ignored, and a release that contains a mount point is not deleted. Removing the step does not change the host.",
+    "Records a release as healthy, and deletes old releases that a `release_directory` step created. Place it after the health check. The step keeps the releases that were healthy most recently, and the one that `PATH/current` leads to. Releases that never became healthy do not count towards `keep`. They stay for inspection after a rollback, and are deleted when another version becomes healthy. Links are not followed, other directories in `PATH/releases` are ignored, and a release that contains a mount point is not deleted. Removing the step does not change the host.",
   example: `step "prune" {
   release_retention {
     path    = "/srv/shop"
