@@ -328,7 +328,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects a circuit that is used as a value": {
     text: file('      path = "/${«circuit.web».name}"'),
     summary: '"circuit" cannot be used as a value',
-    detail: "one of its resources",
+    detail: "refer to its resource",
   },
   "rejects a reference to an unknown step": {
     text: inCircuit(

@@ -137,10 +137,10 @@ describe("a circuit", () => {
         .map((event) => event.kind === "apply_start" && `${event.action} ${event.subject.address}`)
         .filter(Boolean),
     ).toEqual([
-      'delete test_action.web__reload["h1"]',
-      'delete test_action.web__reload["h2"]',
       'update test_file.web__b["h1"]',
       'update test_file.web__b["h2"]',
+      'delete test_action.web__reload["h1"]',
+      'delete test_action.web__reload["h2"]',
       'create test_action.web__reload["h1"]',
       'create test_action.web__reload["h2"]',
     ]);

@@ -2,7 +2,7 @@
  * Checks that the HCL examples in the language documentation compile and are formatted canonically. An example that
  * contains only steps or handlers is wrapped in a circuit first.
  */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { compileFiles } from "../../src/compiler/testing/compile-files.ts";
@@ -18,9 +18,17 @@ const locals = `locals {\n  conn3x_web_hosts = {}\n}\n`;
 /** The step that the example of an override file changes. */
 const overriddenStep = 'step "config" {\nfile {\npath = "/etc/web.conf"\ncontent = ""\n}\n}\n';
 
+/** The ready-made module whose handler an example notifies. */
+const nginxModule = compileFiles(
+  readdirSync(join(import.meta.dirname, "../../circuits/nginx"))
+    .filter((name) => /\.(hcl|tf)$/.test(name))
+    .map((name) => new SourceFile(name, readPage(`circuits/nginx/${name}`))),
+  { directory: "circuits/nginx", kinds, isModule: true },
+);
+
 function configurationWith(example: string): string {
   if (example.startsWith("resource")) return locals + example;
-  return /^(step|handler)/.test(example) ? `circuit "web" {\n${hosts}${example}}\n` : example;
+  return /^(step|handler|module "nginx")/.test(example) ? `circuit "web" {\n${hosts}${example}}\n` : example;
 }
 
 describe.each(["docs/concepts/circuits.md", "docs/reference/language.md"])("examples of %s", (page) => {
@@ -39,6 +47,7 @@ describe.each(["docs/concepts/circuits.md", "docs/reference/language.md"])("exam
         directory: ".",
         kinds,
         isModule: example.startsWith("# modules/"),
+        modules: new Map([["conn3x//nginx", nginxModule]]),
       },
     );
     expect(diagnostics).toEqual([]);

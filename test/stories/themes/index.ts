@@ -21,6 +21,8 @@ export const themes: readonly Theme[] = [
 export const omittedKinds: Readonly<Record<string, string>> = {
   firewall_rules:
     "A host has only one list, so test/e2e/kinds/firewall.test.ts covers its edits with each backend.",
+  package_upgrade:
+    "Its result depends on when new versions appear, and cannot be undone. The lab tests of upgrades cover it.",
   release_directory:
     "It never changes or removes a complete release. test/e2e/circuits/release.test.ts covers it.",
   release_retention:
