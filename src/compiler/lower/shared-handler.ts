@@ -97,13 +97,19 @@ export function buildTargets(
   return build.call("merge", { ...build.object({}), items: [item] }, targets);
 }
 
-/** Builds the instance key for the target of `host`. `basename` removes the circuit from `CIRCUIT/HOST`. */
+/**
+ * Builds the instance key for the target of `host`, which is the target's name without its circuit. If the target depends
+ * on the host, `CIRCUIT/HOST` becomes `HOST@CIRCUIT` instead, because two circuits may use one name for different machines.
+ */
 function buildTargetKey(runOn: Expression, base: ScopeBase, build: SyntaxNodeBuilder): Expression {
   if (runOn.kind === "object") return build.string(unnamedTargetKey);
   const text = literalString(runOn);
   if (text !== undefined) return build.string(text.slice(text.indexOf("/") + 1));
   const value = resolveExpression(runOn, createForEachScope(base), () => undefined);
-  const name = build.call("basename", value);
+  const parts = build.call("split", build.string("/"), value);
+  const name = dependsOnHost(runOn, base)
+    ? build.call("join", build.string("@"), build.call("reverse", parts))
+    : build.call("basename", value);
   if (isKnownString(runOn)) return name;
   // Null selects the host itself, and an object that depends on the host may differ for each host.
   const own = build.path("host", "name");
