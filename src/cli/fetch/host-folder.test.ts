@@ -100,6 +100,7 @@ test.each([
   [Buffer.from("\u202etxt\u009b"), "%E2%80%AEtxt%C2%9B"],
   [Buffer.from([0x61, 0xff, 0x9b]), "a%FF%9B"],
   [Buffer.from(".Git"), "%2EGit"],
+  [Buffer.from("HEAD"), "%48EAD"],
   [Buffer.from(".g\u200cit"), ".g%E2%80%8Cit"],
 ])("gives the name in case %# a printable local name", (name, local) => {
   expect(toLocalName(name)).toBe(local);

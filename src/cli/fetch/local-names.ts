@@ -13,6 +13,9 @@ const percentEncode = (bytes: Buffer): string => bytes.toString("hex").toUpperCa
 export function toLocalName(name: Buffer): string {
   // Git would run commands from a copied .git/config (core.fsmonitor) when a shell prompt or an editor calls it.
   if (/^\.git$/i.test(name.toString("latin1"))) return `%2E${name.subarray(1)}`;
+  // Git treats any directory with HEAD, objects and refs as a repository, and would read its config in the same way.
+  if (/^head$/i.test(name.toString("latin1")))
+    return `${percentEncode(name.subarray(0, 1))}${name.subarray(1)}`;
   const encoding = isUtf8(name) ? "utf8" : "latin1";
   return name.toString(encoding).replace(/[^ -~]/gu, (character) => {
     const isSafe = encoding === "utf8" && sanitizeLine(character) === character && !/\p{Cf}/u.test(character);
