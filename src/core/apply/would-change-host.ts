@@ -15,7 +15,7 @@ export async function wouldChangeHost(context: ProviderContext, request: ApplyRe
   try {
     const work = createStepApply(context, kind, request);
     const { operations } = await decideOperations(work, await readBeforeApply(work));
-    return operations.some((operation) => operation.do !== "wait");
+    return operations.some((operation) => operation.do !== "wait" && operation.do !== "refuse");
   } catch (error) {
     // The apply reads the host again. It may succeed, so the caller must be prepared for a change.
     if (error instanceof HostError || error instanceof InstanceFailure) return true;
