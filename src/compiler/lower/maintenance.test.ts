@@ -23,6 +23,12 @@ test.each([
   ['Unknown handler "unit"', withBlock(`watch = [«handler.unit»]\n${after}`)],
   ['Invalid reference in "watch"', withBlock(`watch = [«step.unit.revision»]\n${after}`)],
   ['Invalid reference in "watch"', withBlock(`watch = [«var.steps»]\n${after}`)],
+  [
+    'Invalid reference in "watch"',
+    inCircuit(
+      `step "a" {\n${run}\nnotify = [handler.b]\n}\nhandler "b" {\nrun_on = { address = "lb" }\n${run}\n}\nmaintenance "lb" {\nwatch = [«handler.b»]\n${after}}`,
+    ),
+  ],
   ['Empty "watch" list', withBlock(`watch = «[]»\n${after}`)],
   ['Duplicate action "lb/ready"', withBlock(`${after}before «"ready"» {\n${run}\n}`)],
   ['Duplicate maintenance "lb"', inCircuit(`${block(after)}\nmaintenance «"lb"» {\n${after}}`)],

@@ -72,6 +72,11 @@ function findMember(
     return undefined;
   }
   const member = members.find((one) => one.name === name);
+  if (root === "handler" && circuit.handlers.some((one) => one === member && one.runOn !== undefined)) {
+    const detail = `Handler ${quoted(name)} has run_on, so it does not change the host that is taken out of service. Watch the steps that notify it instead.`;
+    report(errorDiagnostic("invalid-watch", 'Invalid reference in "watch"', detail, { range: item }));
+    return undefined;
+  }
   if (member !== undefined || mayHaveSkippedMembers(circuit)) return member;
   const choices = suggestOrListChoices(
     name,
