@@ -4,13 +4,15 @@
  * In a rollout, such a handler runs in every host batch that makes a change. Its triggers are known only after the
  * last notifying step, so the earlier runs are not recorded, and the handler stays pending until the last one.
  */
+
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getPath, isElements, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
+import { stepPath } from "../../values/step-name.ts";
 import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../values/value.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
-import { now } from "../event.ts";
+import { createOutputReporter, now } from "../event.ts";
 import { getRevision, getSeenRevisions } from "../plan/idle-revisions.ts";
 import { evaluateInstanceConfig } from "../plan/plan-instance.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
@@ -147,6 +149,8 @@ async function runWithoutRecording(context: ApplyContext, instance: PlannedInsta
     : await provider.applyResource({
         ...request,
         instance: subject.address,
+        stepPath: stepPath(subject),
+        onProgress: createOutputReporter(context.events, subject),
         planned: plan.planned,
         plannedPrivate: plan.private,
         sensitive: hasUndeclaredSecrets(type, marks),

@@ -112,6 +112,7 @@ export function createRelease(
     ...(shared.length === 0 ? [] : [toOperation(desired, `link the shared paths into ${directory}`, link)]),
     ...build.map((command, i) => ({
       ...toOperation(desired, `build ${directory}`, runBuildCommand(desired, command)),
+      showsProgress: true,
       subject: build.length === 1 ? "the build command" : `build command ${i + 1} of ${build.length}`,
       advice: `The incomplete release stays in ${directory} for inspection. The next apply creates it again from the start.`,
     })),
