@@ -4,8 +4,10 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { getActionPhase } from "../revision/maintenance-change.ts";
 import { getFields } from "../revision/proposed-new-state.ts";
 import { wasSkipped } from "../revision/skipped-instances.ts";
+import { groupBy } from "../values/group-by.ts";
 import { isNull, isUnknown } from "../values/value.ts";
 import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
+import { drainsRemovedHost } from "./maintenance/actions.ts";
 import { describeHostsInMaintenance, warnPerBlock } from "./maintenance/block-warnings.ts";
 import {
   findPendingAfterActions,
@@ -46,8 +48,30 @@ export function checkMaintenance(
       (block, hosts) =>
         `This run changes steps that ${block} watches on ${hosts}, but excludes its actions. Select the steps with -step, which includes the actions, or remove the option that excludes them.`,
     ),
+    ...warnPerBlock(
+      listHostsOfActions(selectCompleteReplacements(plan.changes)),
+      "all-hosts-replaced",
+      "No host will stay in service",
+      (block, hosts) =>
+        `The "before" actions of ${block} take ${hosts} out of service before any new host is ready. To avoid an outage, add the new hosts first, and remove the old hosts in a second apply.`,
+    ),
   ];
 }
+
+/** Returns the actions that drain removed hosts, for each circuit that gains hosts and keeps none in service. */
+const selectCompleteReplacements = (changes: readonly PlannedChange[]): readonly PlannedChange[] =>
+  [
+    ...groupBy(
+      changes.filter((change) => getActionPhase(change) === "before"),
+      ({ circuit }) => circuit,
+    ).values(),
+  ].flatMap((actions) => {
+    const remaining = actions.filter(({ after }) => !isNull(after));
+    const isReplaced = remaining.length > 0 && remaining.every(({ before }) => isNull(before));
+    const hosts = new Set(remaining.map(({ host }) => host));
+    // A renamed action is also deleted and created, but on the same hosts.
+    return isReplaced ? actions.filter((one) => drainsRemovedHost(one) && !hosts.has(one.host)) : [];
+  });
 
 const toKey = ({ circuit, block, host }: HostInMaintenance): string => `${circuit} ${block} ${host}`;
 

@@ -329,6 +329,14 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     ]);
   });
 
+  test("warns if a plan replaces every host, and not if one stays", unlessEmbedded, async () => {
+    const { apply } = createProject();
+    const warning = "No host will stay in service";
+    await apply(fleet(["web1", "web2"], 1));
+    expect((await apply(fleet(["web2", "web3"], 1))).output).not.toContain(warning);
+    expect((await apply(fleet(["web1"], 1))).output).toContain(warning);
+  });
+
   test("gets past a stored command that no longer works by following the error", unlessEmbedded, async () => {
     const { logOf, configure, run } = createProject();
     await logOf(shop({ maintenance: actions('command { run = "false" }') }));

@@ -7,6 +7,7 @@ export const diagnosticCodes: readonly string[] = [
   "address-in-use",
   "address-not-in-state",
   "adoption-object-not-found",
+  "all-hosts-replaced",
   "alternatives-link-in-use",
   "ambiguous-attribute-key",
   "ambiguous-module-circuit",
