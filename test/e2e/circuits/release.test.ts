@@ -190,6 +190,15 @@ circuit "web" {
       expect(await served()).toEqual([version, version]);
       expect(await countMigrations(version)).toBe(1);
     });
+
+    test("switches no host if the module is disabled on the host that would migrate", async () => {
+      const condition = `when = host.name != "${lab.hosts[0].name}"\nsource`;
+      configure(lab.hosts, moduleCall!.replace(/source(?= += "conn3x\/\/release")/, condition));
+      const readLink = () => lab.hosts[1].must("readlink /srv/shop/current");
+      const before = await readLink();
+      expect(await failToDeploy(pack(`${prefix}-disabled`), ...args)).toContain("has not run");
+      expect(await readLink()).toBe(before);
+    });
   });
 
   test.each(allEngines)(
