@@ -99,6 +99,26 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
       },
     );
 
+    test("keeps targets with the same name in different circuits apart", getOptions(runner), async () => {
+      const apply = setUp(runner);
+      const regions = (version: number) => `
+        ${["eu", "us"].map((name) => `circuit "${name}" {\nhosts = { lb = "${name}" }\n${local}\n}`).join("\n")}
+        circuit "web" {
+          hosts = {
+            a = { address = "a", vars = { lb = "eu/lb", version = 1 } }
+            b = { address = "b", vars = { lb = "us/lb", version = ${version} } }
+          }
+          ${local}
+          ${file("member", "${host.vars.version}", "run_on = host.vars.lb\nnotify = [handler.reload]")}
+          handler "reload" {
+            run_on = host.vars.lb
+            ${logCommand("reload")}
+          }
+        }`;
+      expect(await apply(regions(1))).toEqual(["reload", "reload"]);
+      expect(await apply(regions(2))).toEqual(["reload"]);
+    });
+
     test(
       "ignores notifications while when is false, including the removal of the last step",
       getOptions(runner),
