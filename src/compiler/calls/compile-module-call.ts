@@ -2,6 +2,7 @@
  * @module Compiles a `module` block inside a `circuit` block to an ordinary OpenTofu module call. The target hosts are
  * passed to the module in an input variable.
  */
+
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, ModuleCallDeclaration } from "../declare/declaration.ts";
@@ -13,6 +14,7 @@ import {
 } from "../generated-names.ts";
 import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../hosts/ssh-block.ts";
 import { buildFirstHost, buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
+import { buildCallPath } from "../lower/removal-settings.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import { type CircuitNameScope, generatedHostVariable } from "../lower/scope.ts";
 import type { StepCompileContext } from "../lower/step-compile-context.ts";
@@ -107,6 +109,12 @@ function buildCallValue(call: ModuleCallDeclaration, circuit: CircuitDeclaration
   const notifies = call.notify.length > 0 || circuit.maintenance.length > 0;
   return build.object({
     circuit: call.circuit === undefined ? build.nullValue() : build.string(call.circuit),
+    path: build.template(
+      circuit.isCalled ? buildCallPath(build) : `${circuit.name}/`,
+      ...(call.forEach === undefined
+        ? [`${call.name}/`]
+        : [`${call.name}[`, build.path("each", "key"), "]/"]),
+    ),
     names: call.runOnce ? buildFirstHostName(circuit, build, names) : names,
     notifies:
       circuit.isCalled && !notifies ? build.path("var", callVariable, "notifies") : build.keyword(notifies),

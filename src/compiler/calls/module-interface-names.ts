@@ -15,6 +15,7 @@ import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
  * these attributes:
  *
  * - `circuit`: the name of the module's `circuit` block to run, or null if the caller does not specify it.
+ * - `path`: the circuit and the module calls that lead to the module, such as `web/kernel/`.
  * - `names`: the names of the hosts to run on, in rollout order.
  * - `notifies`: whether the caller needs {@link changesOutput} to trigger handlers or maintenance actions.
  * - `hosts`: all hosts of the outermost `circuit` block, keyed by name.

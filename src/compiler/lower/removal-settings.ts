@@ -6,11 +6,12 @@
 import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { callVariable } from "../calls/module-interface-names.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { isKnownString } from "../hosts/literal-expressions.ts";
 import { resolveExpression } from "./resolve-references.ts";
 import type { CircuitNameScope } from "./scope.ts";
-import { buildAt } from "./syntax-builder.ts";
+import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 /** Builds the `delegated` setting of a step or handler with `run_on`, which `on_host_removed` relies on. */
 export function buildDelegated(runOn: Expression, scope: CircuitNameScope): Attribute {
@@ -25,19 +26,27 @@ export function buildDelegated(runOn: Expression, scope: CircuitNameScope): Attr
   return build.attribute("delegated", build.conditional(isUnset, build.keyword(false), build.keyword(true)));
 }
 
+/** Builds the path of the call that runs the current module. It is empty if an earlier version compiled the caller. */
+export const buildCallPath = (build: SyntaxNodeBuilder): Expression =>
+  build.call("try", build.path("var", callVariable, "path"), build.string(""));
+
 /**
  * Builds the `removal_scopes` setting of a step in a circuit with `keep_on_removal`. The first step also lists every
  * step with `for_each`, so that the list remains when such a step loses its last key. See `RemovalScopes`.
  */
 export function buildRemovalScopes(step: StepDeclaration, scope: CircuitNameScope): Attribute | undefined {
-  const { keepOnRemoval, steps, name } = scope.circuit;
+  const { keepOnRemoval, steps, name, isCalled } = scope.circuit;
   const isFirst = step.name === steps[0]?.name;
   const hasObject = step.kind?.schema.attributes.on_remove !== undefined;
   if (keepOnRemoval === undefined || !(isFirst || hasObject)) return undefined;
   const build = buildAt(keepOnRemoval);
   const listed = isFirst ? steps.filter(({ forEach }) => forEach !== undefined) : [];
   const scopes = [step, ...listed].map((one) =>
-    build.template(`${name}/${one.name}/`, scope.hostName(build)),
+    build.template(
+      ...(isCalled ? [buildCallPath(build)] : []),
+      `${name}/${one.name}/`,
+      scope.hostName(build),
+    ),
   );
   return build.attribute(
     "removal_scopes",

@@ -1,0 +1,62 @@
+/** Tests `keep_on_removal` in a module that is called more than once, under every engine. The host is local. */
+import { readdirSync } from "node:fs";
+import { beforeAll, describe, expect, test } from "vitest";
+import { bundleProgram, type Program } from "../support/program.ts";
+import { applyWith } from "./apply-with.ts";
+import { findEngines, withTitles } from "./engine.ts";
+import { providerWorkspaces } from "./provider-workspaces.ts";
+
+let program: Program;
+beforeAll(async () => {
+  program = await bundleProgram();
+}, 120_000);
+const open = providerWorkspaces();
+
+const modules = {
+  "keeper/main.circuit.hcl": `variable "names" { type = set(string) }
+circuit "keeper" {
+  keep_on_removal = true
+  step "first" {
+    assert { condition = true }
+  }
+  step "files" {
+    for_each = var.names
+    file {
+      path    = "\${path.cwd}/kept-\${each.key}"
+      content = "data"
+    }
+  }
+}`,
+};
+
+type Calls = Readonly<Record<string, readonly string[]>>;
+
+const forms: Readonly<Record<string, (calls: Calls) => string>> = {
+  "separate module blocks": (calls) =>
+    Object.entries(calls)
+      .map(([call, names]) => `module "${call}" {\nsource = "./keeper"\nnames = ${JSON.stringify(names)}\n}`)
+      .join("\n"),
+  "a module with for_each": (calls) =>
+    `module "all" {\nsource = "./keeper"\nfor_each = ${JSON.stringify(calls)}\nnames = each.value\n}`,
+};
+
+describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
+  describe.each(["embedded", "plain"] as const)("%s", (runner) => {
+    test.each(Object.entries(forms))(
+      "keeps the objects of a removed call, and deletes those of a removed key, with %s",
+      runner === "embedded" ? {} : { tags: ["exhaustive"] },
+      async (_form, format) => {
+        const workspace = open(engine, modules);
+        const apply = applyWith(program, engine, workspace, runner);
+        const circuit = (calls: Calls) =>
+          `circuit "web" {\nhosts = { a = "a" }\nssh = { transport = "local" }\n${format(calls)}\n}`;
+        await apply(circuit({ one: ["a", "b"], two: ["c"] }));
+        await apply(circuit({ one: ["a"] }));
+        expect(readdirSync(workspace.directory).filter((name) => name.startsWith("kept-"))).toEqual([
+          "kept-a",
+          "kept-c",
+        ]);
+      },
+    );
+  });
+});
