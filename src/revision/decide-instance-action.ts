@@ -151,6 +151,9 @@ function decideCreate(
     externallyManaged: noIgnoredSettings,
   });
   planned.set("revision", unknownValue(planned.get("revision")!.type));
+  // If the condition turns out to be false, the final plan has no ID yet, or keeps the one of an earlier skipped instance.
+  if (kind.role === "step" && isSkippedByCondition(config) === undefined)
+    planned.set("id", unknownValue(planned.get("id")!.type));
   const decision: Decision =
     prior === undefined
       ? { ...noChangeDecision, action: "create", reasons: [{ kind: "create" }] }
