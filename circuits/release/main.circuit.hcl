@@ -108,13 +108,14 @@ circuit "release" {
       triggers = {
         build = step.files.build_id
         # This value stays unknown if the first host fails before or in the migration, which stops the other hosts too.
-        migrated = var.migrate == null || local.is_migrated ? true : step.migrate[var.release].ran == true
+        # During a rollout, is_migrated is unknown until the last host has its files, so one true element must suffice.
+        migrated = anytrue([var.migrate == null, local.is_migrated, try(step.migrate[var.release].ran == true, false)])
       }
     }
     notify = [handler.restart]
     lifecycle {
       precondition {
-        condition     = var.migrate == null || local.is_migrated || try(step.migrate[var.release].ran == true, false)
+        condition     = anytrue([var.migrate == null, local.is_migrated, try(step.migrate[var.release].ran == true, false)])
         error_message = "The migration of release ${var.release} has not run, so ${host.name} cannot switch to it. The migration runs on the circuit's first host, so enable the module there and do not exclude that host with -limit. If the module was disabled there during an earlier apply of this release, also remove its migrate step with conn3x state rm."
       }
     }
