@@ -197,7 +197,7 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["haproxy", 'services = { a = { port = 80, servers = { "b/c" = "b:80" } } }', "Service and server names"],
     ["postgresql", "major_version = 15\nport = 543", "PostgreSQL does not run as root"],
     ["postgresql", `major_version = 15\nlisten = ["a'"]`, "entry in listen must be an IP address"],
-    ["redis", 'listen = ["127.0.0.1", host.address]', "Without a password, Redis only accepts"],
+    ["redis", 'listen = ["127.0.0.1", host.name]', "Without a password, Redis only accepts"],
     ["redis", "port = 637", "Redis does not run as root"],
     ["node_exporter", `collectors = { "';id;'" = true }`, "Collector names"],
     ["node_exporter", 'labels = { host = "a" }', '"host" is reserved'],
