@@ -112,9 +112,22 @@ const listValidatedSettings = (schema: BlockSchema, at = ""): readonly string[] 
   ...Object.entries(schema.blocks).flatMap(([name, block]) => listValidatedSettings(block, `${at}${name}.`)),
 ];
 
+/** Places the invalid settings of each handler that can serve as a check into a `verify` block. */
+const listInvalidVerifications = ({ blocks }: BlockSchema) =>
+  Object.entries(blocks.verify?.blocks ?? {}).flatMap(([name, { attributes }]) => {
+    const { valid, invalid } = contracts.get(`conn3x_${name}_action`)!;
+    return invalid
+      .filter(([settings]) => Object.keys(settings).every((setting) => setting in attributes))
+      .map(([settings, path]): [PlainObject, string] => [
+        { verify: [{ [name]: [{ ...valid, ...settings }] }] },
+        `verify[0].${name}[0].${path}`,
+      ]);
+  });
+
 describe.each([...kinds.keys()])("%s", (type) => {
   const rows = [
     ...contracts.get(type)!.invalid,
+    ...listInvalidVerifications(kinds.get(type)!.schema),
     ...invalidSshBlocks.map(([ssh, path]): [PlainObject, string] => [
       { ssh: { address: "h", ...ssh } },
       path,

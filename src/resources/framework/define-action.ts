@@ -79,7 +79,9 @@ const maintenanceSetting = stringMap({
     "The `phase` (`before` or `after`), `name` and `host` of an action in a `maintenance` block. A `before` action runs when its instance is destroyed instead of when it is created.",
   check: ({ phase = "after", ...others }) => {
     if (Object.values<unknown>(others).includes(null)) return "must not contain null values";
-    return phase === "before" || phase === "after" ? undefined : 'must have the phase "before" or "after"';
+    return phase === "before" || phase === "after"
+      ? undefined
+      : 'must describe a "before" or an "after" action';
   },
 });
 
