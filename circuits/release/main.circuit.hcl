@@ -7,10 +7,10 @@ locals {
     can(regex("\\.zip($|\\?)", coalesce(var.archive.url, var.archive.source))) ? "unzip" : "",
   ])
 
-  # A host that joins later has no record of the migration, so the records of all hosts count. The filter omits the hosts
-  # that have never been applied because of -limit or a condition.
+  # A host that joins later has no record of the migration, so the records of all hosts count. A host that has never been
+  # applied because of -limit or a condition has no records.
   is_migrated = anytrue([
-    for files in conn3x_release_directory.release__files : try(contains(files.migrated, var.release), false) if files.applied != false
+    for files in conn3x_release_directory.release__files : files.applied == false ? false : try(contains(files.migrated, var.release), false)
   ])
 }
 
@@ -109,7 +109,13 @@ circuit "release" {
         build = step.files.build_id
         # This value stays unknown if the first host fails before or in the migration, which stops the other hosts too.
         # During a rollout, is_migrated is unknown until the last host has its files, so one true element must suffice.
-        migrated = anytrue([var.migrate == null, local.is_migrated, try(step.migrate[var.release].ran == true, false)])
+        # The precondition rejects a skipped migration during the plan, unless a host has a record of it.
+        migrated = anytrue([
+          var.migrate == null,
+          local.is_migrated,
+          try(step.migrate[var.release].ran == true, false),
+          try(step.migrate[var.release].skipped == true, false),
+        ])
       }
     }
     notify = [handler.restart]
