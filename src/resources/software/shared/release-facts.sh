@@ -1,6 +1,8 @@
 # Prints the state of an application's releases, for release-records.ts to parse. Needs sections.sh, report-location.sh and
 # release-records.sh.
 
+# c3x_refuse REASON
+# Reports that the releases cannot be read, and ends the query.
 c3x_refuse() { c3x_section unreadable "$1"; c3x_section cause "$c3x_cause"; exit; }
 
 # c3x_releases PATH VERSION [SHARED_PATH...]
