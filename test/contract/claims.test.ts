@@ -8,6 +8,7 @@ const withoutObject: Readonly<Record<string, string>> = {
   assert: "It only evaluates a condition.",
   custom_facts: "It only reads the host.",
   facts: "It only reads the host.",
+  package_upgrade: "It names no package, and skips those whose version another step sets.",
   reboot: "A reboot is an event and leaves no object.",
   wait_for: "It only reads the host.",
 };
@@ -21,6 +22,8 @@ const claimedById: Readonly<Record<string, string>> = {
   flatpak: "Only this kind installs applications, and an application has one ID.",
   http_request: "The URL is the only known name of the remote object.",
   package: "Each package of a list is an ID of its own, in the host's spelling.",
+  release_directory: "Only this kind writes below PATH/releases, and the ID is the path of the release.",
+  release_retention: "Only this kind deletes releases, and the ID is the path of their directory.",
   selinux: "Only this kind writes the policy store, and the ID names the boolean, port or file pattern.",
 };
 
