@@ -317,7 +317,8 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "warns about a handler that is never notified": {
     text: inCircuit(`  ${validStep("a")}\n  ${reload.replace('"reload"', '«"reload"»')}`),
     summary: 'Unused handler "reload"',
-    detail: "The handler never runs, because no step or module notifies it. Add notify = [handler.reload]",
+    detail:
+      "No step or module notifies the handler, so only -replace can run it. Add notify = [handler.reload]",
     severity: "warning",
   },
   "rejects a handler that is used as a value": {

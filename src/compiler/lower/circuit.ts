@@ -335,7 +335,7 @@ function checkNotifications(circuit: CircuitDeclaration, report: DiagnosticCallb
       warningDiagnostic(
         "unused-handler",
         `Unused handler "${handler.name}"`,
-        `The handler never runs, because no step or module notifies it. Add notify = [handler.${handler.name}] to the steps that should trigger it, or remove the handler.`,
+        `No step or module notifies the handler, so only -replace can run it. Add notify = [handler.${handler.name}] to the steps that should trigger it, or remove the handler.`,
         { range: handler.nameRange },
       ),
     );
