@@ -16,7 +16,7 @@ import {
 } from "./maintenance/hosts-in-maintenance.ts";
 import { getRevision } from "./plan/idle-revisions.ts";
 import type { Plan, PlannedChange } from "./plan.ts";
-import { getChangeResource } from "./step-address.ts";
+import { getResourceAddress } from "./step-address.ts";
 
 /** Returns the warnings that a plan reports about its `maintenance` blocks. */
 export function checkMaintenance(
@@ -91,11 +91,11 @@ function selectTriggered(
         const revision = getRevision(after);
         return !isNull(before) && !decision.isIdle && revision !== undefined && isUnknown(revision);
       })
-      .map((change) => `${getChangeResource(change)} ${change.host}`),
+      .map((change) => `${getResourceAddress(change)} ${change.host}`),
   );
   return actions.filter((action) =>
     resources
-      .get(getChangeResource(action))
+      .get(getResourceAddress(action))
       ?.notifiers.some((watched) => changed.has(`${watched} ${action.host}`)),
   );
 }

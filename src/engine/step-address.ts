@@ -16,6 +16,7 @@ import {
   splitHostKey,
   splitResourceAddress,
   withKey,
+  withoutDeposedKey,
 } from "../values/address.ts";
 import type { StepIdentity } from "../values/step-name.ts";
 
@@ -80,10 +81,17 @@ export function qualifyByModuleAddress(
 export const parseHostKey = (key: InstanceKey): StepInstanceKeyParts | undefined =>
   typeof key === "string" ? splitHostKey(key) : undefined;
 
-/** Returns the address of the resource that a planned change belongs to, without the instance key. */
-export const getChangeResource = ({
+/** Returns the module part of a resource or instance address, which may have a suffix such as `(deposed 1a2b3c4d)`. */
+export function getModuleAddress(address: string): string {
+  if (!address.startsWith("module.")) return "";
+  const parsed = parseAddress(withoutDeposedKey(address));
+  return parsed === undefined ? "" : formatModulePath(parsed);
+}
+
+/** Returns the address of the resource that an instance belongs to. */
+export const getResourceAddress = ({
   address,
   type,
   name,
 }: Readonly<Record<"address" | "type" | "name", string>>): string =>
-  resourceAddress({ module: formatModulePath(parseAddress(address) ?? { modules: [] }), type, name });
+  resourceAddress({ module: getModuleAddress(address), type, name });

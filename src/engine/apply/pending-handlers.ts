@@ -13,7 +13,7 @@ import type { ApplyOutcome, PendingHandler } from "../apply-outcome.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { listCallers } from "../evaluate/modules/module-instance.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
-import { getChangeResource } from "../step-address.ts";
+import { getResourceAddress } from "../step-address.ts";
 
 /**
  * Extends the result of an apply with the handlers that were notified but never ran because a step failed. It is used
@@ -58,8 +58,8 @@ function wasPending(
   if ((action !== "create" && action !== "replace") || getPath(handler.after, at("skipped"))?.data === true)
     return false;
   const [handlerResource, stepResource] = [
-    resources.get(getChangeResource(handler)),
-    resources.get(getChangeResource(step)),
+    resources.get(getResourceAddress(handler)),
+    resources.get(getResourceAddress(step)),
   ];
   if (handlerResource === undefined || stepResource === undefined) return false;
   const enclosingModules = [
@@ -68,12 +68,12 @@ function wasPending(
   ];
   if (!enclosingModules.includes(handlerResource.module)) return false;
   const { notifiers, allPredecessors } = handlerResource;
-  if (notifiers.includes(getChangeResource(step)) || !allPredecessors.includes(getChangeResource(step)))
+  if (notifiers.includes(getResourceAddress(step)) || !allPredecessors.includes(getResourceAddress(step)))
     return false;
   // A handler that is not in the state was notified in an earlier run, so its notifying steps count even if they are
   // unchanged now.
   return done
     .filter(({ decision }) => action === "create" || decision.action !== "none")
-    .map(getChangeResource)
+    .map(getResourceAddress)
     .some((resource) => notifiers.includes(resource) && stepResource.allPredecessors.includes(resource));
 }

@@ -9,8 +9,8 @@ import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { withoutSecrets } from "../../evaluate/redact-diagnostics.ts";
 import { withInstanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
+import { getResourceAddress } from "../../step-address.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { getResourceAddress } from "./instance-identities.ts";
 
 /** Returns the plan with its idle changes marked, and the errors that no earlier change can resolve. */
 export function applyExternalForecasts(

@@ -39,10 +39,11 @@ import { hideSensitiveFileDiffs } from "../../plan/sensitive-file-diffs.ts";
 import { previousEndpoint } from "../../plan/stored/host-address-changes.ts";
 import { instanceRemovalReason, resourceRemovalReason } from "../../plan/stored/removal-reason.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
+import { getResourceAddress } from "../../step-address.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { explainChange, noChangeDecision, type PlannedAction } from "./change-reasons.ts";
 import { type ResourcesInDependencyOrder, withDependencies } from "./dependencies.ts";
-import { getResourceAddress, type InstanceIdentityResolver, isConn3xType } from "./instance-identities.ts";
+import { type InstanceIdentityResolver, isConn3xType } from "./instance-identities.ts";
 import {
   readChecks,
   readDeferredReads,

@@ -9,7 +9,7 @@ import {
   withCauses,
 } from "../../../revision/changes-caused-by-dependencies.ts";
 import type { PlannedChange } from "../../plan.ts";
-import { getResourceAddress } from "./instance-identities.ts";
+import { getResourceAddress } from "../../step-address.ts";
 
 /** The configured resources, keyed by address and sorted so that dependencies come first. */
 export interface ResourcesInDependencyOrder {

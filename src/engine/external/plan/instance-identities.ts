@@ -6,7 +6,6 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import {
   formatCallPath,
-  formatModulePath,
   type InstanceKey,
   inModule,
   parseAddress,
@@ -20,6 +19,7 @@ import {
   type InstanceIdentity,
   qualifyResource,
 } from "../../evaluate/resources/instance-identity.ts";
+import { getModuleAddress } from "../../step-address.ts";
 
 export interface ResourceAddressParts {
   /** The full address in the engine's notation, such as `module.a.conn3x_file.web__config["web1"]`. */
@@ -55,21 +55,6 @@ export function createSubjectResolver(configuration: Configuration): InstanceIde
     };
   };
 }
-
-/** Returns the module part of a resource or instance address, which may have a suffix such as `(deposed 1a2b3c4d)`. */
-function getModuleAddress(address: string): string {
-  if (!address.startsWith("module.")) return "";
-  const parsed = parseAddress(withoutDeposedKey(address));
-  return parsed === undefined ? "" : formatModulePath(parsed);
-}
-
-/** Returns the address of the resource that an instance belongs to. */
-export const getResourceAddress = ({
-  address,
-  type,
-  name,
-}: Pick<ResourceAddressParts, "address" | "type" | "name">): string =>
-  resourceAddress({ module: getModuleAddress(address), type, name });
 
 export const isConn3xType = (type: string): boolean => type.startsWith("conn3x_");
 

@@ -13,8 +13,8 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { PlannedChange } from "../../plan.ts";
+import { getResourceAddress } from "../../step-address.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { getResourceAddress } from "./instance-identities.ts";
 
 /**
  * Returns an error for each object on a host, such as a file, that several resource instances configure in conflicting

@@ -24,11 +24,8 @@ import {
   type RunFilterOptions,
   selectsIndividualSteps,
 } from "../../select/selection-options.ts";
-import {
-  getResourceAddress,
-  type InstanceIdentityResolver,
-  parseAddressParts,
-} from "./instance-identities.ts";
+import { getResourceAddress } from "../../step-address.ts";
+import { type InstanceIdentityResolver, parseAddressParts } from "./instance-identities.ts";
 
 export interface TargetResolutionOptions {
   readonly configured: LoadedConfiguration;

@@ -11,11 +11,8 @@ import { at } from "../../../values/path.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { settingRange } from "../../evaluate/resources/setting-source-range.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
-import {
-  getResourceAddress,
-  type InstanceIdentityResolver,
-  parseAddressParts,
-} from "../plan/instance-identities.ts";
+import { getResourceAddress } from "../../step-address.ts";
+import { type InstanceIdentityResolver, parseAddressParts } from "../plan/instance-identities.ts";
 import type { ExtraDiagnosticFieldsLookup } from "../provider/diagnostic-codes.ts";
 import { normaliseEngineMessage } from "./stderr-parser.ts";
 

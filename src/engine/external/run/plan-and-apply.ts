@@ -17,8 +17,9 @@ import { withMaintenanceReasons } from "../../maintenance/hosts-in-maintenance.t
 import { checkSkippedReplacements, withRequestedRun } from "../../plan/requested-handlers.ts";
 import type { Plan, SelectedStepAndHostCounts } from "../../plan.ts";
 import type { RunFilterOptions } from "../../select/selection-options.ts";
+import { getResourceAddress } from "../../step-address.ts";
 import { buildPlan } from "../plan/build-plan.ts";
-import { createSubjectResolver, getResourceAddress, isConn3xType } from "../plan/instance-identities.ts";
+import { createSubjectResolver, isConn3xType } from "../plan/instance-identities.ts";
 import { selectPlanFields } from "../plan/plan-metadata.ts";
 import type { EngineCommandRunner, StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { parseJsonOutput } from "../program/engine-process.ts";

@@ -23,7 +23,7 @@ import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
 import { findPriorityHosts, isPlannedAsSkipped } from "../../maintenance/rollout-priority.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import { getResourceAddress } from "../plan/instance-identities.ts";
+import { getResourceAddress } from "../../step-address.ts";
 import { beginsMaintenance } from "./begin-maintenance.ts";
 import { selectBatchHandlers } from "./shared-handlers.ts";
 

@@ -3,7 +3,7 @@ import { getFields } from "../../../revision/proposed-new-state.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { getRevision, listRevisions } from "../../plan/idle-revisions.ts";
 import type { PlannedChange } from "../../plan.ts";
-import { getResourceAddress } from "../plan/instance-identities.ts";
+import { getResourceAddress } from "../../step-address.ts";
 
 /** The shared handlers of one host batch. */
 export interface BatchHandlers {

@@ -9,7 +9,7 @@ import type { ApplyOutcome } from "../../apply-outcome.ts";
 import { type Event, type EventSink, type EventSubject, now } from "../../event.ts";
 import { drainsRemovedHost } from "../../maintenance/actions.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import { getResourceAddress } from "../plan/instance-identities.ts";
+import { getResourceAddress } from "../../step-address.ts";
 import { toTargetAddresses } from "../plan/targets.ts";
 import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
