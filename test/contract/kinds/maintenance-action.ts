@@ -14,6 +14,7 @@ export const contract: KindContract = {
       editedRunsNothing: true,
       staysWhenRemoved: true,
       isNeverRead: true,
+      needsNoHost: true,
     },
   ],
   leftOut: { proof: stateOnly, drift: stateOnly, vanish: stateOnly, another: noIdentity },
