@@ -1,11 +1,12 @@
 locals {
   directory = "${var.path}/releases/${var.release}"
 
-  packages = compact([
+  # The names of packages and the version are not secret, even if a URL or the migration command is.
+  packages = nonsensitive(compact([
     var.git == null ? "" : "git",
     try(var.archive.url, null) == null && var.health_check.http == null ? "" : "curl",
     can(regex("\\.zip($|\\?)", coalesce(var.archive.url, var.archive.source))) ? "unzip" : "",
-  ])
+  ]))
 
   # A host that joins later has no record of the migration, so the records of all hosts count. A host that has never been
   # applied because of -limit or a condition has no records.
@@ -80,7 +81,7 @@ circuit "release" {
   # changes are ignored. The command checks the record again, in case the plan did not read the host.
   step "migrate" {
     run_once = true
-    for_each = toset(var.migrate == null ? [] : [var.release])
+    for_each = toset(nonsensitive(var.migrate == null) ? [] : [var.release])
     when     = !local.is_migrated
     command {
       run         = <<-EOT
