@@ -135,6 +135,13 @@ circuit "release" {
     }
     notify    = [handler.restart]
     on_remove = "keep"
+    lifecycle {
+      # The reference makes -exclude skip this step along with the migration.
+      precondition {
+        condition     = step.record.ran != false
+        error_message = "Release ${var.release} has not been recorded on ${host.name}."
+      }
+    }
   }
 
   step "service" {
@@ -181,6 +188,13 @@ circuit "release" {
       path    = var.path
       version = var.release
       keep    = var.keep
+    }
+    lifecycle {
+      # The reference makes -exclude skip this step along with the migration.
+      precondition {
+        condition     = step.record.ran != false
+        error_message = "Release ${var.release} has not been recorded on ${host.name}."
+      }
     }
   }
 }
