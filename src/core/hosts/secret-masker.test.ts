@@ -184,3 +184,10 @@ test("masks a secret in the short reason of a failed operation", () => {
   expect(masked!.shortReason).toMatch(/^could not add .* \(exit status 1\)$/);
   expect(JSON.stringify(masked)).not.toContain(secrets.become);
 });
+
+test.each(["\u001b", "␛"])("masks a secret that is split by colour codes that start with %j", (esc) => {
+  const detail = `${esc}[01;31m${esc}[Kcorrect${esc}[m${esc}[K-horse-battery`;
+  const error = { severity: "error", code: "operation-failed", summary: "Failed", detail } as const;
+  const [masked] = createSecretMasker({}).hide([error], ["correct-horse-battery"]);
+  expect(masked!.detail).toBe("(sensitive value)");
+});

@@ -41,6 +41,9 @@ export interface SecretMasker {
 /** Masks the secrets in a string. If `isCut` is true, the start of a secret at the end of the string is masked too. */
 export type OutputMask = (text: string, isCut: boolean) => string;
 
+/** Matches a terminal control sequence, including one whose escape character has been made visible. */
+const controlSequence = new RegExp(`[${String.fromCharCode(0x1b)}␛]\\[[0-9;?]*[A-Za-z]`, "g");
+
 const loginPath = at("ssh");
 
 /** The text that replaces a secret in a diagnostic. */
@@ -106,7 +109,14 @@ export function createSecretMasker(
       addLearned();
       const requestRedactor = createRedactor(mask);
       for (const text of [...own, ...findRegisteredSecrets(own)]) requestRedactor.add(text);
-      const redact = (text: string): string => globalRedactor.conceal(requestRedactor.conceal(text));
+      const conceal = (text: string): string => globalRedactor.conceal(requestRedactor.conceal(text));
+      const redact = (text: string): string => {
+        // Programs such as `grep --color` insert escape sequences into a secret.
+        const masked = conceal(text);
+        const plain = masked.replace(controlSequence, "");
+        const hidden = plain === masked ? plain : conceal(plain);
+        return hidden === plain ? masked : hidden;
+      };
       return diagnostics.map((diagnostic) => {
         const [summary, detail] = [redact(diagnostic.summary), maskLogins(redact(diagnostic.detail))];
         const isClean = summary === diagnostic.summary && detail === diagnostic.detail;
