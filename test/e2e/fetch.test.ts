@@ -1,6 +1,6 @@
 /** Tests `conn3x fetch` on a real host, with each way of logging in that could change the bytes of the response. */
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
@@ -48,6 +48,14 @@ describeLab("conn3x fetch", () => {
     );
     return conn3x(directory, "fetch", path, "-out", "out");
   }
+
+  test("follows a matching link of root, but not one of another user", async () => {
+    await lab.hosts[0]!.must(`cd /srv/data; ln -s .lines own.log
+      ln -s /etc/shadow planted.log; chown -h nobody planted.log`);
+    const { output } = await fetch("/srv/data/*.log", "become = true");
+    expect(output).toContain("ignored /srv/data/planted.log");
+    expect(readdirSync(join(directory, "out/web1/srv/data"))).toEqual(["own.log"]);
+  });
 
   test.each([
     ["sudo", "ssh2", undefined],

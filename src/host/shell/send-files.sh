@@ -1,4 +1,4 @@
-# Sends files to the controller for `conn3x fetch`. It needs no program other than cat and ls.
+# Sends files to the controller for `conn3x fetch`. It needs no program other than cat, id and ls.
 #
 # Each entry is printed as its path, followed by a marker: the random $c3x_send_token, a label and a newline. The marker
 # "file" is followed by the content, and then by the marker "end" or "failed". Markers are used instead of sizes, because
@@ -48,6 +48,20 @@ c3x_send_children() {
   done
 }
 
+# c3x_send_match PATH
+# Sends an entry that the user has asked for. A link is followed only if it belongs to root or to the current user,
+# because another user could otherwise choose which of root's files is copied.
+c3x_send_match() {
+  if [ -L "$1" ] && ! ls -ldn -- "$1" | {
+    IFS=' ' read -r _ _ c3x_send_owner _
+    [ "$c3x_send_owner" = 0 ] || [ "$c3x_send_owner" = "$(id -u)" ]
+  }; then
+    c3x_send_marker "$1" link
+  else
+    c3x_send_entry "$1"
+  fi
+}
+
 # c3x_send_files TOKEN PATTERN
 # Sends the entry whose path is PATTERN or, if there is none, every entry that matches PATTERN. The last marker is "done".
 c3x_send_files() {
@@ -55,13 +69,13 @@ c3x_send_files() {
   # On a terminal, error messages would become part of the content.
   exec 2>/dev/null
   if [ -e "$2" ]; then
-    c3x_send_entry "$2"
+    c3x_send_match "$2"
   else
     IFS=
     for c3x_send_match in $2; do
       # In some shells, .* matches the entries . and .. of every directory.
       case $c3x_send_match/ in */./* | */../*) continue ;; esac
-      c3x_send_entry "$c3x_send_match"
+      c3x_send_match "$c3x_send_match"
     done
   fi
   c3x_send_marker '' 'done'
