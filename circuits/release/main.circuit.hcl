@@ -165,6 +165,7 @@ circuit "release" {
         http    = var.health_check.http
         port    = var.health_check.port
         command = var.health_check.command
+        user    = var.owner
         timeout = var.health_check.timeout
       }
     }
@@ -178,6 +179,7 @@ circuit "release" {
       http     = var.health_check.http
       port     = var.health_check.port
       command  = var.health_check.command
+      user     = var.owner
       timeout  = var.health_check.timeout
       triggers = { record = step.record.revision, current = step.current.revision }
     }

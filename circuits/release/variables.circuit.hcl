@@ -126,7 +126,7 @@ variable "service_action" {
 }
 
 variable "health_check" {
-  description = "The condition that a release must meet after the switch: an http URL that returns status 200, an open port, or a command that succeeds. The timeout is in seconds."
+  description = "The condition that a release must meet after the switch: an http URL that returns status 200, an open port, or a command that succeeds when the owner runs it. The timeout is in seconds."
   type = object({
     http    = optional(string)
     port    = optional(number)

@@ -16,6 +16,7 @@ export const contract: KindContract = {
     [{ port: null, http: "http://me:pw@x" }, "http"],
     [{ port: null, http: "http://x", http_status: [99] }, "http_status"],
     [{ port: null, http: "http://x", http_from: "moon" }, "http_from"],
+    [{ port: null, command: "true", user: "a b" }, "user"],
     [{ state: "x" }, "state"],
     [{ timeout: 0 }, "timeout"],
     [{ interval: 0 }, "interval"],

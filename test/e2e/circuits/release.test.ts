@@ -191,6 +191,13 @@ circuit "web" {
       expect(await countMigrations(version)).toBe(1);
     });
 
+    test("runs the health check as the owner, who can modify the release", async () => {
+      const check = 'health_check = { command = "id -un >/srv/shop/shared/log/checked-by" }';
+      configure(lab.hosts, moduleCall!.replace(/health_check .*/, check));
+      await place.apply(`-var=release=${pack(`${prefix}-owner`)}`, ...args);
+      expect(await onHosts("cat /srv/shop/shared/log/checked-by")).toEqual(["www-data", "www-data"]);
+    });
+
     test("switches no host if the module is disabled on the host that would migrate", async () => {
       const condition = `when = host.name != "${lab.hosts[0].name}"\nsource`;
       configure(lab.hosts, moduleCall!.replace(/source(?= += "conn3x\/\/release")/, condition));

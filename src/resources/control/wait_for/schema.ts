@@ -13,6 +13,7 @@ import {
   stepTriggers,
   string,
 } from "../../framework/index.ts";
+import { checkCommandUser } from "../../scripts/command/invocation.ts";
 import { defaultHttpStatuses } from "./http.ts";
 
 const secondsSetting = (standard: number, description: string) =>
@@ -56,6 +57,12 @@ export const waitConditionSettings = {
     oneOf: "what",
     description: "A shell script that the host's `/bin/sh` runs repeatedly until it exits with status 0.",
     check: (text) => (text.trim() === "" ? "must not be empty" : undefined),
+  }),
+  user: string({
+    optional: true,
+    description:
+      "The user that runs `command`. Defaults to the effective user. Set it if the command runs a file that this user can modify. The other conditions ignore it.",
+    check: checkCommandUser,
   }),
   http: string({
     optional: true,

@@ -24,6 +24,7 @@ import {
   Unknown,
   type ValidateRequest,
 } from "../../framework/index.ts";
+import { wrapForUser } from "../../scripts/command/invocation.ts";
 import { buildHttpCheckScript, noHttpClientStatus } from "./http.ts";
 import { type WaitConditionSettings, waitDefaults, waitForSettings } from "./schema.ts";
 
@@ -119,7 +120,8 @@ function describeCondition(desired: DesiredWaitForSettings, absent: boolean): st
 function buildProbe(desired: DesiredWaitForSettings): Probe {
   const { command, path, port, state } = desired;
   if (command !== null) {
-    return { type: "command", script: state === "absent" ? `! (\n${command}\n)` : command };
+    const check = state === "absent" ? `! (\n${command}\n)` : command;
+    return { type: "command", script: desired.user === null ? check : wrapForUser(desired.user, check) };
   }
   if (desired.http !== null) return buildUrlProbe(desired, desired.http);
   const test = path !== null ? buildPathTest(path) : buildPortTest(port!);

@@ -85,7 +85,7 @@ $conn3x_text
  * HOME, USER and LOGNAME are set explicitly, because `runuser` and `su` set different variables. The shell expands
  * `~name` itself.
  */
-function wrapForUser(user: string, script: string): string {
+export function wrapForUser(user: string, script: string): string {
   return `conn3x_text=${quote(script)}
 if [ "$(id -un)" = ${user} ]; then eval "$conn3x_text"
 else
@@ -97,3 +97,9 @@ else
   ${runAsUser({ user, command: readAndRun, input: raw('printf %s "$conn3x_text"') }).text}
 fi`;
 }
+
+/** Validates the name of the user for {@link wrapForUser}, which inserts it into a script without quotes. */
+export const checkCommandUser = (name: string, show: (text: string) => string): string | undefined =>
+  /^[A-Za-z_][A-Za-z0-9_.-]*\$?$/.test(name)
+    ? undefined
+    : `must be a valid user name${show(`, not "${name}"`)}`;

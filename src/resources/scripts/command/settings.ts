@@ -14,6 +14,7 @@ import {
   stringList,
   stringMap,
 } from "../../framework/index.ts";
+import { checkCommandUser } from "./invocation.ts";
 
 /** Checks that each variable has a valid POSIX name, so that a shell can export it. */
 const checkVariableNames = (
@@ -91,10 +92,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     optional: true,
     description:
       "The user to run the command as. Defaults to the effective user. Switching to another user requires root privileges, for example through `become`.",
-    check: (name, show) =>
-      /^[A-Za-z_][A-Za-z0-9_.-]*\$?$/.test(name)
-        ? undefined
-        : `must be a valid user name${show(`, not "${name}"`)}`,
+    check: checkCommandUser,
   }),
   stdin: string({
     ...flags,
