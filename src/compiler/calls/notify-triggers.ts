@@ -129,7 +129,16 @@ function buildStepChanges(
           value: value(build.path("instance")),
         });
   return {
-    revisions: mapInstances((instance) => build.attributeOf(instance, "revision"), build.string("")),
+    // An instance that has always been skipped is omitted, so that adding or removing it triggers nothing.
+    revisions: mapInstances(
+      (instance) =>
+        build.conditional(
+          build.equal(build.attributeOf(instance, "applied"), build.keyword(false)),
+          build.string(""),
+          build.attributeOf(instance, "revision"),
+        ),
+      build.string(""),
+    ),
     applied: mapInstances(
       // The `applied` attribute is null if the step has no `when` argument.
       (instance) => build.call("coalesce", build.attributeOf(instance, "applied"), build.keyword(true)),

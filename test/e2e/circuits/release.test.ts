@@ -191,6 +191,20 @@ circuit "web" {
       expect(await countMigrations(version)).toBe(1);
     });
 
+    test("does not drain the remaining host when the migrating host is removed", async () => {
+      const version = pack(`${prefix}-leaving`);
+      const actions = ["before", "after"].map(
+        (phase) => `${phase} "${phase}" {\ncommand { run = "echo \${host.name} >>/srv/${phase}" }\n}`,
+      );
+      const body = `rollout { batch = 1 }\nmaintenance "pool" {\n${actions.join("\n")}\n}\n${moduleCall}`;
+      configure(lab.hosts, body);
+      await deploy(version, args);
+      await onHosts("rm -f /srv/before");
+      configure([lab.hosts[1]], body);
+      await deploy(version, args, [lab.hosts[1]]);
+      expect(await onHosts("cat /srv/before 2>/dev/null; true")).toEqual([lab.hosts[0].name, ""]);
+    });
+
     test("runs the health check as the owner, who can modify the release", async () => {
       const check = 'health_check = { command = "id -un >/srv/shop/shared/log/checked-by" }';
       configure(lab.hosts, moduleCall!.replace(/health_check .*/, check));
