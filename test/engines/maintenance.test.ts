@@ -329,6 +329,18 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     ]);
   });
 
+  test("resumes a drained host before one whose drain has failed", unlessEmbedded, async () => {
+    const { logOf, configure, run } = createProject();
+    await logOf(fleet(["web1", "web2"], 1));
+    await logOf(fleet(["web1", "web2"], 2), "build-web2");
+    await configure(fleet(["web1", "web2"], 3));
+    writeFileSync(inRoot("fail-drain-web1"), "");
+    await run(1, "apply", "-auto-approve", "-limit", "web1");
+    rmSync(inRoot("fail-drain-web1"));
+    takeLog();
+    expect((await logOf(fleet(["web1", "web2"], 1)))[0]).toContain("web2");
+  });
+
   test("warns if a plan replaces every host, and not if one stays", unlessEmbedded, async () => {
     const { apply } = createProject();
     const warning = "No host will stay in service";

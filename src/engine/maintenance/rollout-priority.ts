@@ -1,5 +1,6 @@
 /** @module Finds the hosts that a `maintenance` block moves to the front of a rollout. */
 
+import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { drainsRemovedHost } from "./actions.ts";
@@ -22,9 +23,14 @@ export function findPriorityHosts<C extends ChangeOnHost>(
     (change) =>
       !["none", "delete"].includes(change.decision.action) && runsOnce(change) && !isPlannedAsSkipped(change),
   );
+  const pending = toHosts(findPendingAfterActions(changes));
+  // A host whose `before` action has failed may still be the last one in service, so the drained hosts precede it.
+  const undrained = new Set(toHosts(changes.filter(runsBeforeAction)));
   return {
     leaving: toHosts(changes.filter(drainsRemovedHost)),
-    resuming: hasRunOnceChange ? [] : toHosts(findPendingAfterActions(changes)),
+    resuming: hasRunOnceChange
+      ? []
+      : pending.toSorted((a, b) => Number(undrained.has(a)) - Number(undrained.has(b))),
   };
 }
 
