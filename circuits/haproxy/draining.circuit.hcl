@@ -29,7 +29,7 @@ locals {
     set_state() (
       flock 9
       # Conn3x sets the variable when the server is removed or destroyed, in which case it may be the last one.
-      [ "$1" != drain ] || [ "$${CONN3X_MAINTENANCE-}" = removal ] || ! is_up || others_are_up || fail "$server is the last server that is up."
+      [ "$1" != drain ] || [ "$${CONN3X_MAINTENANCE-}" = removal ] || ! is_up || others_are_up || fail "$server is the last server that is up. Return another server to service first: apply the previous release, or repeat the run with -limit and the name of that host."
       refusal=$(ask set server "$server" state "$1")
       [ -z "$refusal" ] || fail "$server: $refusal"
       is_saved || process >"$saved_by"
