@@ -206,6 +206,7 @@ export {
   isDesiredAbsent,
 } from "./accounts/settings.ts";
 export { runAsUser } from "./run-as-user.ts";
+export { checkCommandUser, exitNotStarted, wrapForUser } from "./script-as-user.ts";
 export { asOptional, spaceCheckThreshold } from "./requirements/check-requirement.ts";
 export { programCheckFunctions, missingProgramError } from "./missing-programs.ts";
 

@@ -4,6 +4,7 @@
 
 import {
   checkAbsolutePath,
+  checkCommandUser,
   checkHttpUrl,
   isSameSet,
   normalizeSlashes,
@@ -13,7 +14,6 @@ import {
   stepTriggers,
   string,
 } from "../../framework/index.ts";
-import { checkCommandUser } from "../../scripts/command/invocation.ts";
 import { defaultHttpStatuses } from "./http.ts";
 
 const secondsSetting = (standard: number, description: string) =>

@@ -13,6 +13,7 @@ const waitObject = (settings: PlainObject): PlainObject => ({
   port: null,
   path: null,
   command: null,
+  user: null,
   http: null,
   http_status: null,
   http_from: null,

@@ -23,8 +23,8 @@ import {
   script,
   Unknown,
   type ValidateRequest,
+  wrapForUser,
 } from "../../framework/index.ts";
-import { wrapForUser } from "../../scripts/command/invocation.ts";
 import { buildHttpCheckScript, noHttpClientStatus } from "./http.ts";
 import { type WaitConditionSettings, waitDefaults, waitForSettings } from "./schema.ts";
 

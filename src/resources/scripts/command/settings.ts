@@ -6,6 +6,7 @@
 import {
   bool,
   checkAbsolutePath,
+  checkCommandUser,
   normalizeSlashes,
   number,
   numberList,
@@ -14,7 +15,6 @@ import {
   stringList,
   stringMap,
 } from "../../framework/index.ts";
-import { checkCommandUser } from "./invocation.ts";
 
 /** Checks that each variable has a valid POSIX name, so that a shell can export it. */
 const checkVariableNames = (
