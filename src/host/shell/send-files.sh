@@ -52,6 +52,7 @@ c3x_send_children() {
 # Sends an entry that the user has asked for. A link is followed only if it belongs to root or to the current user,
 # because another user could otherwise choose which of root's files is copied.
 c3x_send_match() {
+  # shellcheck disable=SC2012 # Only the owner is read, which precedes the name.
   if [ -L "$1" ] && ! ls -ldn -- "$1" | {
     IFS=' ' read -r _ _ c3x_send_owner _
     [ "$c3x_send_owner" = 0 ] || [ "$c3x_send_owner" = "$(id -u)" ]
