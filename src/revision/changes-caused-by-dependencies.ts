@@ -1,5 +1,8 @@
 /** @module Annotates a planned change with the addresses of the dependencies that caused it (rule X4). */
+
 import { compareText } from "../values/set-order.ts";
+import type { Value } from "../values/value.ts";
+import { getMaintenancePhase } from "./maintenance-action.ts";
 import type { Decision, Reason } from "./plan-decision.ts";
 
 /** A resource instance that another resource depends on, and the change that is planned for it. */
@@ -29,6 +32,21 @@ const dependencyReasonKinds: ReadonlySet<Reason["kind"]> = new Set([
 /** Checks whether an instance is updated or replaced, which may cause its dependants to change. */
 export const isChanging = ({ decision: { action } }: Pick<ReferencedInstance, "decision">): boolean =>
   action === "update" || action === "replace";
+
+/**
+ * Checks whether a referenced instance can cause a change. A module reports the revisions of its handlers in the same
+ * output as those of its steps, but they trigger only maintenance actions.
+ *
+ * @param dependent the role and the planned object of the instance that refers to `cause`
+ */
+export const mayCause = (
+  cause: { readonly address: string; readonly role?: string | undefined },
+  dependent: { readonly role: string | undefined; readonly planned: Value },
+): boolean =>
+  cause.role !== "handler" ||
+  dependent.role !== "handler" ||
+  !cause.address.startsWith("module.") ||
+  getMaintenancePhase(dependent.planned) !== undefined;
 
 /**
  * Adds the addresses of the dependencies that caused a planned change to its reasons. Returns `decision` unchanged if

@@ -3,7 +3,7 @@
  * X4).
  */
 
-import { isChanging, withCauses } from "../../revision/changes-caused-by-dependencies.ts";
+import { isChanging, mayCause, withCauses } from "../../revision/changes-caused-by-dependencies.ts";
 import type { DependencyChange } from "../../revision/plan-decision.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { compareText } from "../../values/set-order.ts";
@@ -55,11 +55,14 @@ export function withReasons(
   const all = indexByResource(others);
   const changing = indexByResource(others.filter(isChanging));
   return instances.map((instance) => {
+    const dependent = { role: instance.subject.role, planned: instance.planned };
     const among = (index: PlannedInstancesByResource) => () =>
-      findReferencedInstances(instance, index).map(({ subject, decision }) => ({
-        address: subject.address,
-        decision,
-      }));
+      findReferencedInstances(instance, index)
+        .filter(({ subject }) => mayCause(subject, dependent))
+        .map(({ subject, decision }) => ({
+          address: subject.address,
+          decision,
+        }));
     const referred = { all: among(all), changing: among(changing) };
     const decision = withCauses(instance.decision, instance.subject.role === "handler", referred);
     return decision === instance.decision ? instance : { ...instance, decision };

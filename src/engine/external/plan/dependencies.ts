@@ -6,6 +6,7 @@
 import {
   type InstanceReferences,
   isChanging,
+  mayCause,
   withCauses,
 } from "../../../revision/changes-caused-by-dependencies.ts";
 import type { PlannedChange } from "../../plan.ts";
@@ -38,7 +39,9 @@ export function withDependencies(
   return changes.map((change) => {
     const findReferences = (index: ChangesByResource) => () =>
       (resources.get(getResourceAddress(change))?.references ?? []).flatMap((resource) =>
-        findReferencedInstances(change, index.get(resource)),
+        findReferencedInstances(change, index.get(resource)).filter((cause) =>
+          mayCause(cause, { role: change.role, planned: change.after }),
+        ),
       );
     const referred: InstanceReferences = { all: findReferences(all), changing: findReferences(changing) };
     const decision = withCauses(change.decision, change.role === "handler", referred);
