@@ -57,7 +57,7 @@ const program = (path: string): Step => [
 
 /** Two steps for each file that a kind creates implicitly. The step that creates the file is removed first. */
 const firstUsers = { job_a: job("a"), option_a: option("a"), parameter_a: parameter("ip_forward") };
-const laterUsers = { job_b: job("b"), option_b: option("b"), parameter_b: parameter("tcp_syncookies") };
+const laterUsers = { job_b: job("b"), option_b: option("b"), parameter_b: parameter("tcp_window_scaling") };
 
 describeLab("exact removal", () => {
   const lab = labHosts(1);
