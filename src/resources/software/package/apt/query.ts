@@ -19,15 +19,20 @@ export const readOnlyFunctions = raw(readOnlyLibrary);
  */
 export const queryInstalled = (names: readonly string[]): Script =>
   lines([
-    script`dpkg --print-architecture`,
+    // The architecture of the dpkg package is the native one, so dpkg itself only runs if that package has no row.
+    script`c3x_r=$(exec dpkg-query -W -f '\${Package}\t\${Architecture}\t\${db:Status-Want}\t\${db:Status-Status}\t\${Version}\n' -- ${[...new Set(["dpkg", ...names.flatMap((name) => [name, stripArchitecture(name)])])]} 2>/dev/null)
+c3x_s=$?
+i="
+$c3x_r" f="
+dpkg	"
+case $i in *"$f"*) i=\${i#*"$f"}; echo "\${i%%	*}";; *) dpkg --print-architecture; esac`,
     // This detects partly installed packages and pending database updates. `dpkg --audit` is avoided because it checks
     // the files of every package.
     script`i=whole
 if grep -Eqs '^Status: .*(reinstreq| half-| unpacked| triggers-)' /var/lib/dpkg/status; then i=interrupted; fi
 for f in /var/lib/dpkg/updates/[0-9]*; do if [ -e "$f" ]; then i=interrupted; fi; done
 echo "$i"`,
-    script`dpkg-query -W -f '\${Package}\t\${Architecture}\t\${db:Status-Want}\t\${db:Status-Status}\t\${Version}\n' -- ${[...new Set(names.flatMap((name) => [name, stripArchitecture(name)]))]} 2>/dev/null
-echo "status $?"`,
+    script`printf '%s\n' \${c3x_r:+"$c3x_r"} "status $c3x_s"`,
     queryAutomatic(names.map(stripArchitecture)),
   ]);
 
