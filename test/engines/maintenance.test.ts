@@ -341,6 +341,56 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect((await logOf(fleet(["web1", "web2"], 1)))[0]).toContain("web2");
   });
 
+  const perRelease = (name: string, release: number, settings = "") =>
+    `step "${name}" {\n${settings}\ncommand {\nrun = "${logged(name)}"\ntriggers = { release = "${release}" }\n}\n}`;
+  const migration = (release: number) => perRelease("migrate", release, "run_once = true");
+  const hosts = ["web1", "web2", "web3"];
+  const afterBase = (baseHosts: readonly string[]) => (release: number) =>
+    circuit("base", baseHosts, perRelease("base", release)) +
+    shop({ hosts, release, more: `${rollout}\ndepends_on = [circuit.base]` });
+  const tolerant = (more: (release: number) => string) => (release: number) =>
+    shop({ hosts, release, more: `rollout {\nmax_failures = 2\n}\n${more(release)}` });
+
+  test.each([
+    { cause: "a dependency fails on another host", text: afterBase(["db1"]), failing: "base" },
+    { cause: "a dependency fails on the first host", text: afterBase(hosts), failing: "base-web1" },
+    { cause: "a run_once step fails", text: tolerant(migration), failing: "migrate" },
+    { cause: "the host of a run_once step fails", text: tolerant(migration), failing: "build-web1" },
+  ])("drains no further host after $cause", unlessEmbedded, async ({ text, failing }) => {
+    const { logOf } = createProject();
+    await logOf(text(1));
+    const log = await logOf(text(2), failing);
+    expect(log.filter((line) => /^web[23] (?!base)/.test(line))).toEqual([]);
+    const returned = (await logOf(text(1))).filter((line) => line.endsWith("ready"));
+    expect(returned).toEqual(log.includes("web1 drain") ? web1("ready") : []);
+  });
+
+  test.each([1, 2])(
+    "finishes the maintenance of a dependency first, with %i hosts",
+    unlessEmbedded,
+    async (count) => {
+      const { logOf } = createProject();
+      const some = hosts.slice(0, count);
+      const text = (release: number) =>
+        circuit(
+          "base",
+          some,
+          `${rollout}\n${perRelease("base", release)}\nmaintenance "m" {\n${actions()}\n}`,
+        ) + shop({ hosts: some, release, more: `${rollout}\ndepends_on = [circuit.base]` });
+      await logOf(text(1));
+      expect(await logOf(text(2))).toEqual([
+        ...some.flatMap((host) => on(host, ["mute", "drain", "base", "healthy", "ready"])),
+        ...some.flatMap((host) => on(host, change)),
+      ]);
+    },
+  );
+
+  test("stops the other hosts at a failed run_once step without a rollout", unlessEmbedded, async () => {
+    const { logOf } = createProject();
+    const text = circuit("shop", hosts, `${migration(1)}\n${perRelease("switch", 1)}`);
+    expect(await logOf(text, "migrate")).toEqual(web1("migrate"));
+  });
+
   test("warns if a plan replaces every host, and not if one stays", unlessEmbedded, async () => {
     const { apply } = createProject();
     const warning = "No host will stay in service";

@@ -27,6 +27,9 @@ import { recordIdleRevisions } from "./untriggered-handler.ts";
 
 export async function destroyInstance(context: ApplyContext, instance: PlannedInstance): Promise<void> {
   if (skipIfBlocked(context, instance, context.deleteDependencies.get(instance.resource) ?? [])) return;
+  // A host must not be drained, or lose an object, if an earlier failure already prevents the replacement.
+  const isReplaced = instance.decision.action === "replace";
+  if (isReplaced && skipIfBlocked(context, instance, instance.loaded!.allPredecessors)) return;
   await destroyObject(context, instance, instance.deposed);
 }
 

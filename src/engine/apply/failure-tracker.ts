@@ -1,7 +1,9 @@
 /**
  * @module Isolates failures during an apply. When a step fails, the remaining steps on that host are skipped, as are
- * instances that refer to the failed one. Other hosts continue.
+ * instances that refer to the failed one. Other hosts continue, unless they need a `run_once` step of that host.
  */
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { FailedInstanceLookup, type InstanceFailureRecord } from "./failed-instance-lookup.ts";
@@ -12,6 +14,8 @@ export class FailureTracker {
   readonly #hosts = new Map<string, InstanceFailureRecord>();
   /** The names of the hosts that have failed, keyed by the name of the `circuit` block that targets them. */
   readonly #failedHosts = new Map<string, Set<string>>();
+  /** The failed hosts and the hosts whose `after` actions were skipped, keyed like {@link #failedHosts}. */
+  readonly #unfinishedHosts = new Map<string, Set<string>>();
   readonly #closed = new Set<string>();
   /** The failures of each resource, keyed by resource address. */
   readonly #resources = new Map<string, FailedInstanceLookup>();
@@ -21,6 +25,8 @@ export class FailureTracker {
   readonly #stopped = new Map<string, string>();
   /** The resources that must not change on any host, each with the failed instance of another circuit that needs them. */
   readonly #needed = new Map<string, InstanceFailureRecord>();
+  /** The `run_once` steps that failed or were skipped, keyed by resource address. */
+  readonly #runOnceFailures = new Map<string, InstanceFailureRecord>();
   readonly #stopAll: ReadonlySet<string>;
   /** The failures of steps with `ignore_errors`, keyed by resource address and then by instance key. */
   readonly #ignored = new Map<string, Map<InstanceKey, string>>();
@@ -31,11 +37,7 @@ export class FailureTracker {
    */
   constructor(all: readonly PlannedInstance[], stopAll: ReadonlySet<string> = new Set()) {
     this.#stopAll = stopAll;
-    for (const { subject } of all) {
-      if (subject.circuit === undefined || subject.host === undefined) continue;
-      const hosts = this.#members.get(subject.circuit) ?? new Set<string>();
-      this.#members.set(subject.circuit, hosts.add(subject.host));
-    }
+    for (const instance of all) addHost(this.#members, instance);
   }
 
   /**
@@ -44,15 +46,16 @@ export class FailureTracker {
    * @param because a one-line reason that is shown for instances that are skipped as a result
    */
   recordFailure(instance: PlannedInstance, because: string): void {
-    const { circuit, host } = instance.subject;
-    if (circuit !== undefined && host !== undefined)
-      this.#failedHosts.set(circuit, (this.#failedHosts.get(circuit) ?? new Set<string>()).add(host));
+    addHost(this.#failedHosts, instance);
+    addHost(this.#unfinishedHosts, instance);
     this.recordSkip(instance, because);
   }
 
   /** Records that an instance was skipped. Its dependents are skipped too, but its host does not count as failed. */
   recordSkip(instance: PlannedInstance, because: string): void {
+    if (isAfterAction(instance)) addHost(this.#unfinishedHosts, instance);
     const failure = { instance, because };
+    if (runsForAllHosts(instance)) this.#runOnceFailures.set(instance.resource, failure);
     const host = hostKey(instance);
     if (host !== undefined && !this.#hosts.has(host)) this.#hosts.set(host, failure);
     const resource = this.#resources.get(instance.resource) ?? new FailedInstanceLookup();
@@ -90,9 +93,12 @@ export class FailureTracker {
     if (!this.#stopped.has(circuit)) this.#stopped.set(circuit, because);
   }
 
-  /** Returns the number of hosts on which a step of the given `circuit` block has failed. */
+  /**
+   * Returns the number of hosts that count towards the `max_failures` of a circuit. A host whose `after` actions were
+   * skipped counts even if none of its own steps failed, because it may be out of service.
+   */
   countFailedHosts(circuit: string): number {
-    return this.#failedHosts.get(circuit)?.size ?? 0;
+    return this.#unfinishedHosts.get(circuit)?.size ?? 0;
   }
 
   /** Checks whether a step of the given `circuit` block has failed on a host. */
@@ -143,8 +149,8 @@ export class FailureTracker {
 
   /**
    * Finds a failed dependency that blocks an instance. If the dependency failed on one of the hosts that this step runs
-   * on, only that host is blocked. If it failed elsewhere, such as on a separate database server, the step is blocked
-   * on all hosts.
+   * on, only that host is blocked. If it failed elsewhere, such as on a separate database server, or if it
+   * runs once for all hosts, the step is blocked on all hosts.
    */
   #before({ subject }: PlannedInstance, after: Iterable<string>): InstanceFailureRecord | undefined {
     const { circuit, host } = subject;
@@ -152,12 +158,33 @@ export class FailureTracker {
     const countsAll = hosts === undefined || host === undefined || this.#stopAll.has(circuit!);
     for (const resource of after) {
       const failures = this.#resources.get(resource);
-      const failure = countsAll ? failures?.first : (failures?.onHost(host) ?? failures?.findOutside(hosts));
+      const failure = countsAll
+        ? failures?.first
+        : (failures?.onHost(host) ?? failures?.findOutside(hosts) ?? this.#runOnceFailures.get(resource));
       if (failure !== undefined) return failure;
     }
     return undefined;
   }
 }
+
+function addHost(
+  hostsByCircuit: Map<string, Set<string>>,
+  { subject: { circuit, host } }: PlannedInstance,
+): void {
+  if (circuit !== undefined && host !== undefined)
+    hostsByCircuit.set(circuit, (hostsByCircuit.get(circuit) ?? new Set<string>()).add(host));
+}
+
+function isAfterAction({ loaded }: PlannedInstance): boolean {
+  const origin = loaded?.resource.origin;
+  return (origin?.maintenance ?? origin?.procedure?.phase) === "after";
+}
+
+/** Checks whether an instance is a `run_once` step that the plan was going to apply. */
+const runsForAllHosts = ({ loaded, decision, planned }: PlannedInstance): boolean =>
+  loaded?.resource.origin?.runOnce === true &&
+  decision.action !== "delete" &&
+  !wasSkipped(getFields(planned));
 
 function hostKey({ subject }: PlannedInstance): string | undefined {
   return subject.circuit === undefined || subject.host === undefined

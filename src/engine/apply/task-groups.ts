@@ -3,6 +3,7 @@
  * follow, ordered by step, by host batch or by host. Deposed objects are deleted last.
  */
 
+import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
@@ -45,7 +46,7 @@ const gateName = (circuit: string, batch: number): string => `open ${circuit} ${
 
 /**
  * The name of the scheduler barrier that is reached when all deletions have finished. It does not cover rollouts with
- * several batches of hosts, where each batch runs its own deletions.
+ * several batches of hosts or with `before` actions, where each batch runs its own deletions.
  */
 const allDeletedBarrier = "ended";
 
@@ -63,17 +64,19 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
   const drainsFirst = (resource: string) =>
     byResource.get(resource)!.map(toActionChange).some(drainsRemovedHost);
   const draining = new Set([...byResource.keys()].filter(drainsFirst));
+  const circuitOf = (resource: string) => byResource.get(resource)![0]!.subject.circuit;
+  const losingHosts = new Set([...draining].map(circuitOf));
+  const prerequisites = findDrainPrerequisites(work);
+  const deletesPerBatch = (circuit: string | undefined) =>
+    (getCircuitFleet(work, circuit)?.batches ?? 1) > 1 || prerequisites.has(circuit);
   for (const [resource, before] of dependents) {
     const instances = byResource.get(resource)!;
-    const { circuit } = instances[0]!.subject;
+    const circuit = circuitOf(resource);
     const fleet = getCircuitFleet(work, circuit);
-    const inBatches = fleet !== undefined && fleet.batches > 1;
-    const isSameCircuit = (other: string) => byResource.get(other)![0]!.subject.circuit === circuit;
+    const inBatches = fleet !== undefined && deletesPerBatch(circuit);
+    const isSameCircuit = (other: string) => circuitOf(other) === circuit;
     const waitsFor = before.filter(
-      (other) =>
-        isSameCircuit(other) ||
-        draining.has(other) ||
-        (getCircuitFleet(work, byResource.get(other)![0]!.subject.circuit)?.batches ?? 1) === 1,
+      (other) => isSameCircuit(other) || draining.has(other) || !deletesPerBatch(circuitOf(other)),
     );
     const batches = groupBy(instances, (instance) => (inBatches ? getPartition(instance, fleet).batch : 0));
     for (let batch = 0; batch < (inBatches ? fleet.batches : 1); batch++) {
@@ -83,13 +86,39 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
       );
       const gate = inBatches && batch > 0 ? [gateName(fleet.circuit, batch)] : [];
       const after = waitsFor.map((other) => deleteGroupName(other, isSameCircuit(other) ? batch : 0));
-      groups.push({ name, after: [...after, ...gate], tasks });
+      const circuits = batch === 0 && losingHosts.has(circuit) ? [] : (prerequisites.get(circuit) ?? []);
+      groups.push({ name, after: [...after, ...gate, ...circuits], tasks });
       const join = inBatches ? deletedBarrierName(fleet.circuit, batch) : allDeletedBarrier;
       if (ended.get(join)?.push(name) === undefined) ended.set(join, [name]);
       if (inBatches && batch === 0 && draining.has(resource)) ended.get(allDeletedBarrier)!.push(name);
     }
   }
   return [...groups, ...[...ended].map(([name, after]): Group => ({ name, after, tasks: [] }))];
+}
+
+/**
+ * Returns the barriers that each rollout waits for before it drains a host for a change, keyed by circuit name. They are
+ * those of the resources that the whole circuit depends on. An earlier drain would last for as long as those resources
+ * take, and the `after` action of another circuit could end it before this circuit changes the host.
+ */
+function findDrainPrerequisites(work: TaskGraphInput): ReadonlyMap<string | undefined, readonly string[]> {
+  const { resources } = work.loaded;
+  const drains = work.others.filter((instance) => runsBeforeAction(toActionChange(instance)));
+  const prerequisites = new Map<string | undefined, readonly string[]>();
+  for (const circuit of new Set(drains.map(({ subject }) => subject.circuit))) {
+    if (getCircuitFleet(work, circuit) === undefined) continue;
+    const firstStep = [...resources.values()].find(
+      ({ resource: { origin } }) => origin?.circuit === circuit && origin?.kind !== "facts",
+    )!;
+    const barriers = firstStep.allPredecessors.flatMap((address) => {
+      const origin = resources.get(address)?.resource.origin;
+      return origin?.circuit === circuit || origin?.sharesFacts
+        ? []
+        : allAppliedBarrierName(address, getCircuitFleet(work, origin?.circuit));
+    });
+    prerequisites.set(circuit, barriers);
+  }
+  return prerequisites;
 }
 
 type InstanceTask = Exclude<ApplyTask, { readonly taskType: "start_host_batch" }>;
