@@ -11,6 +11,7 @@ import {
   type ApplyOutcome,
   type Plan,
   type PlanFile,
+  type ProcedureMaintenanceStore,
   type Project,
   planHasChanges,
   type RunAwaitingApply,
@@ -25,6 +26,7 @@ import { readConfiguration } from "./configuration/configuration.ts";
 import { selectProcedure } from "./configuration/procedures.ts";
 import { getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
 import { describeRun } from "./history/describe-run.ts";
+import { openMaintenanceStore } from "./history/open-maintenance-store.ts";
 import { preparePoolOptions, withSessions } from "./ssh-sessions.ts";
 import { concealVariables } from "./terminal/host-log.ts";
 import type { InterruptController } from "./terminal/interrupts.ts";
@@ -53,6 +55,8 @@ export interface PlanSettings {
   readonly procedure?: string | undefined;
   /** Whether the plan will be saved to a file. */
   readonly saves?: boolean;
+  /** The record of the hosts that procedures have left in maintenance, if there is one. */
+  readonly procedureMaintenance?: ProcedureMaintenanceStore | undefined;
   /** A callback that receives each resource's changes as soon as they are planned, if the engine supports streaming. */
   readonly onPlanned?: (part: StreamedResourceChanges) => void;
 }
@@ -98,8 +102,11 @@ async function planWithAnalyzers(
   const root = await readConfiguration(options);
   const read = planning.procedure === undefined ? root : await selectProcedure(root, planning.procedure);
   view.report(read.diagnostics);
-  const run = (settings: PlanSettings, then: typeof callback) =>
-    planWithSessions(context, toProject(options, read), settings, view, then);
+  const run = async (settings: PlanSettings, then: typeof callback) => {
+    const project = toProject(options, read);
+    const procedureMaintenance = await openMaintenanceStore(context, project, root.configuration);
+    return planWithSessions(context, project, { ...settings, procedureMaintenance }, view, then);
+  };
   const analyzing = getActiveAnalyzerOptions(options, read.configuration, planning.mode);
   if (analyzing === undefined) return hasErrors(read.diagnostics) ? 1 : run(planning, callback);
   const { withAnalyzers } = await import("./analysis/run-analyzers.ts");

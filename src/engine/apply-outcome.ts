@@ -19,8 +19,8 @@ export interface ApplyOutcome {
   readonly notDone: readonly string[];
   /** The addresses of the planned handlers that are missing from the state after the run, and so are pending. */
   readonly unrecordedHandlers?: readonly string[];
-  /** One warning for each `maintenance` block in which the run has left hosts, if any. */
-  readonly maintenanceWarnings?: readonly Diagnostic[];
+  /** The hosts whose `after` actions are pending at the end of the run, if any. */
+  readonly inMaintenance?: readonly HostInMaintenance[];
   /** The handlers that had been notified but had not yet run when a step failed on their host, if any. */
   readonly pendingHandlers?: readonly PendingHandler[];
   /**
@@ -28,11 +28,19 @@ export interface ApplyOutcome {
    * showed no drift.
    */
   readonly confirmed?: ReadonlySet<string>;
-  /** The hosts on which a procedure started the `before` actions of a `maintenance` block and did not finish its `after` actions. */
-  readonly leftInMaintenance?: readonly string[];
   /** The output values in the state after the apply. Sensitive values are flagged as sensitive. */
   readonly outputs: ReadonlyMap<string, Value>;
   readonly diagnostics: readonly Diagnostic[];
+}
+
+/** A host on which the `after` actions of one `maintenance` block are pending. */
+export interface HostInMaintenance {
+  /** The name of the circuit or procedure. */
+  readonly circuit: string;
+  readonly isProcedure?: true;
+  /** The name of the `maintenance` block. */
+  readonly block: string;
+  readonly host: string;
 }
 
 /** Checks whether an apply completed every planned change. */

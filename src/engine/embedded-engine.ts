@@ -216,6 +216,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     operation,
     saves,
     onPlanned,
+    procedureMaintenance: request.procedureMaintenance,
     ...(saved === undefined ? { events } : { saved, events: withoutReads(events) }),
     ...(signal !== undefined && { signal }),
     cleanup: { createProvider: () => createProvider({ sessions }), signal: forceSignal },

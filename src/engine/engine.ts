@@ -8,6 +8,7 @@ import type { SessionPool } from "../host/ssh/index.ts";
 import type { ExpressionConsole } from "./console.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
+import type { ProcedureMaintenanceStore } from "./maintenance/procedure-maintenance.ts";
 import type { Plan, StreamedResourceChanges } from "./plan.ts";
 import type { RunAwaitingApply } from "./run.ts";
 import type { SavedPlanVariables } from "./saved/ephemeral-inputs.ts";
@@ -213,6 +214,8 @@ export interface RunRequest extends DriftRequest {
   readonly operation: "OperationTypePlan" | "OperationTypeApply";
   /** Whether the plan may later be saved to a file with {@link RunAwaitingApply.save}. The default is false. */
   readonly saves?: boolean;
+  /** The record of the hosts that procedures have left in maintenance, if there is one. */
+  readonly procedureMaintenance?: ProcedureMaintenanceStore | undefined;
   /**
    * Called with each resource as soon as it is planned, for streaming output. Engines that cannot stream a plan never
    * call it.

@@ -6,34 +6,49 @@ import { getFields } from "../revision/proposed-new-state.ts";
 import { wasSkipped } from "../revision/skipped-instances.ts";
 import { groupBy } from "../values/group-by.ts";
 import { isNull, isUnknown } from "../values/value.ts";
+import type { HostInMaintenance } from "./apply-outcome.ts";
 import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
 import { drainsRemovedHost } from "./maintenance/actions.ts";
 import { describeHostsInMaintenance, warnPerBlock } from "./maintenance/block-warnings.ts";
 import {
   findPendingAfterActions,
-  type HostInMaintenance,
+  getMaintenanceKey,
   listHostsOfActions,
 } from "./maintenance/hosts-in-maintenance.ts";
+import { describeProcedureMaintenance } from "./maintenance/procedure-maintenance.ts";
 import { getRevision } from "./plan/idle-revisions.ts";
 import type { Plan, PlannedChange } from "./plan.ts";
 import { getResourceAddress } from "./step-address.ts";
 
-/** Returns the warnings that a plan reports about its `maintenance` blocks. */
+/**
+ * Returns the warnings that a plan reports about its `maintenance` blocks.
+ *
+ * @param drainedByProcedures the hosts that procedures have left in maintenance
+ */
 export function checkMaintenance(
   plan: Plan,
   loaded: Pick<LoadedConfiguration, "resources">,
+  drainedByProcedures: readonly HostInMaintenance[],
 ): readonly Diagnostic[] {
   if (plan.mode !== "normal") return [];
   const pending = listHostsOfActions(findPendingAfterActions(plan.changes));
-  const inMaintenance = new Set(pending.map(toKey));
+  const inMaintenance = new Set(pending.map(getMaintenanceKey));
   const isInService = (action: PlannedChange) =>
-    !listHostsOfActions([action]).some((one) => inMaintenance.has(toKey(one)));
+    !listHostsOfActions([action]).some((one) => inMaintenance.has(getMaintenanceKey(one)));
   const findUncovered = (actions: readonly PlannedChange[]) =>
     listHostsOfActions(
       selectTriggered(actions.filter(isActiveBeforeAction).filter(isInService), plan, loaded),
     );
   return [
     ...describeHostsInMaintenance(pending, 'This plan runs the pending "after" actions.'),
+    ...describeProcedureMaintenance(drainedByProcedures, plan),
+    ...warnPerBlock(
+      selectPostponed([...pending, ...drainedByProcedures], plan),
+      "maintenance-not-resumed-first",
+      "More hosts than one batch will be out of service",
+      (block, hosts) =>
+        `This rollout starts with a removed host or with the host of a run_once step, while ${block} still keeps ${hosts} out of service. If too few hosts would remain, first end that maintenance: use the previous configuration, and add -limit with the hosts in maintenance if this warning remains.`,
+    ),
     ...warnPerBlock(
       findUncovered(plan.changes.filter(({ before }) => isNull(before))),
       "before-action-not-in-state",
@@ -73,7 +88,18 @@ const selectCompleteReplacements = (changes: readonly PlannedChange[]): readonly
     return isReplaced ? actions.filter((one) => drainsRemovedHost(one) && !hosts.has(one.host)) : [];
   });
 
-const toKey = ({ circuit, block, host }: HostInMaintenance): string => `${circuit} ${block} ${host}`;
+/** Returns the drained hosts that a rollout reaches only after it has taken another host out of service. */
+function selectPostponed(
+  drained: readonly HostInMaintenance[],
+  { rollouts = [] }: Plan,
+): readonly HostInMaintenance[] {
+  return rollouts.flatMap(({ circuit, batches: [first = [], ...later] }) => {
+    const own = drained.filter((one) => one.circuit === circuit);
+    const names = new Set(own.map(({ host }) => host));
+    const postponed = new Set(later.flat());
+    return first.every((host) => names.has(host)) ? [] : own.filter(({ host }) => postponed.has(host));
+  });
+}
 
 const isActiveBeforeAction = (change: PlannedChange): boolean =>
   getActionPhase(change) === "before" && !wasSkipped(getFields(change.after));

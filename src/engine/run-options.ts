@@ -4,6 +4,7 @@ import type { Provider } from "../core/index.ts";
 import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
+import type { ProcedureMaintenanceStore } from "./maintenance/procedure-maintenance.ts";
 import type { Plan, StreamedResourceChanges } from "./plan.ts";
 import type { CleanupOptions } from "./procedure/apply-procedure.ts";
 import { getInputsForDisplay, getInputsToSave, mergeEphemeralInputs } from "./saved/ephemeral-inputs.ts";
@@ -52,6 +53,8 @@ export interface RunOptions extends RunFilterOptions {
   readonly signal?: AbortSignal;
   /** The means to run the `finally` steps of a procedure after {@link signal} has stopped the provider. */
   readonly cleanup?: CleanupOptions;
+  /** The record of the hosts that procedures have left in maintenance, if there is one. */
+  readonly procedureMaintenance?: ProcedureMaintenanceStore | undefined;
 }
 
 /** Overrides the options of a run with the options from a saved plan. */

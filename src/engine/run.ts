@@ -1,7 +1,7 @@
 /** @module Creates and applies plans in the embedded engine. */
 
 import { findDeclaredProviderSource } from "../compiler/index.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { resourceAddress } from "../values/address.ts";
 import { applyPlan } from "./apply/apply-plan.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
@@ -26,6 +26,7 @@ import {
 } from "./plan/stored/moved-blocks.ts";
 import type { Plan } from "./plan.ts";
 import { applyProcedure } from "./procedure/apply-procedure.ts";
+import { checkUnfinishedApplies } from "./procedure/check-unfinished-applies.ts";
 import { describeProcedurePlan } from "./procedure/describe-procedure-plan.ts";
 import { checkForDeadlock, checkForForeignResources } from "./run-blocking-checks.ts";
 import { getOptionsToSave, type RunOptions, withSavedOptions } from "./run-options.ts";
@@ -136,6 +137,7 @@ async function planUnderLock(
     (saved === undefined ? options.provider : createReplayingProvider(options.provider, saved.answers));
   const start = await prepareState({ ...options, provider }, loaded, store, problems);
   if (problems.failed) return createFailedRun(problems.all, lock);
+  const drainedByProcedures = (await options.procedureMaintenance?.read()) ?? [];
   const decided = await buildPlan(
     {
       loaded,
@@ -150,15 +152,21 @@ async function planUnderLock(
       refresh: options.refresh,
       selection: createSelection(options, loaded, start.state, mode),
       replace: new Set(options.replace),
+      drainedByProcedures,
     },
     problems,
   );
   if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
   if (decided === undefined || problems.failed) return createFailedRun(problems.all, lock);
+  const unfinished = options.configuration.procedure
+    ? await checkUnfinishedApplies(decided.others, backend)
+    : [];
+  if (hasErrors(unfinished)) return createFailedRun([...problems.all, ...unfinished], lock);
   const diagnostics = [
     ...decided.plan.diagnostics,
+    ...unfinished,
     ...runOnceWarnings(decided.plan, loaded, options),
-    ...checkMaintenance(decided.plan, loaded),
+    ...checkMaintenance(decided.plan, loaded, drainedByProcedures),
   ];
   const plan = {
     ...(saved?.fileDiffs ? restoreFileDiffs(decided.plan, saved.fileDiffs) : decided.plan),
@@ -265,7 +273,9 @@ function createPlannedRun(
       if (applied) throw new Error("A plan can be applied only once");
       applied = true;
       const applying = { loaded, decided, provider, store, events, parallelism, signal };
-      return procedure === undefined ? applyPlan(applying) : applyProcedure(applying, options.cleanup);
+      return procedure === undefined
+        ? applyPlan(applying)
+        : applyProcedure(applying, options.cleanup, options.procedureMaintenance);
     },
     close: () => lock.release(),
   };

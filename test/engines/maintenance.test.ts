@@ -385,6 +385,26 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     },
   );
 
+  test(
+    "warns if a run_once step postpones a drained host, and resumes that host next",
+    unlessEmbedded,
+    async () => {
+      const { logOf, configure, run } = createProject();
+      const text = (release: number) => shop({ hosts, release, more: `${rollout}\n${migration(release)}` });
+      const warning = "More hosts than one batch will be out of service";
+      await logOf(text(1));
+      await logOf(text(2), "build-web3");
+      expect(await run(0, "plan")).not.toContain(warning);
+      await configure(text(1));
+      const plan = await run(0, "plan");
+      expect(plan).toContain(warning);
+      expect(plan).toContain("web1, then web3, then web2");
+      await run(0, "apply", "-auto-approve", "-limit", "web3");
+      expect(takeLog().at(-1)).toBe("web3 ready");
+      expect(await run(0, "plan")).not.toContain(warning);
+    },
+  );
+
   test("stops the other hosts at a failed run_once step without a rollout", unlessEmbedded, async () => {
     const { logOf } = createProject();
     const text = circuit("shop", hosts, `${migration(1)}\n${perRelease("switch", 1)}`);

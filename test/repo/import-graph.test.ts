@@ -83,7 +83,7 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
   maintenance: [],
   plan: ["graph", "state", "evaluate", "select", "maintenance"],
   apply: ["state", "evaluate", "maintenance", "plan"],
-  procedure: ["evaluate", "plan", "apply"],
+  procedure: ["state", "evaluate", "maintenance", "plan", "apply"],
   saved: ["state", "evaluate", "select", "plan"],
 };
 

@@ -38,9 +38,9 @@ function formatSummaryLine(
     kept,
     failed: failed.map(({ address }) => address),
     not_done: notDone,
-    ...(plan.procedure !== undefined && {
-      procedure: plan.procedure,
-      in_maintenance: outcome.leftInMaintenance ?? [],
+    ...(plan.procedure !== undefined && { procedure: plan.procedure }),
+    ...(outcome.inMaintenance && {
+      in_maintenance: [...new Set(outcome.inMaintenance.map(({ host }) => host))],
     }),
     ...(plan.coverage?.skipped && { skipped_hosts: plan.coverage.skipped }),
   };

@@ -6,6 +6,7 @@ import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, sanitizeText, wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
 import {
   type ApplyOutcome,
+  describeHostsInMaintenance,
   type FailedInstance,
   type Plan,
   type PlannedChange,
@@ -56,7 +57,7 @@ export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: ApplyO
   const pending =
     renderPendingHandlerAdvice(plan, outcome, width) +
     wrapToString(
-      renderPendingHandlerNotice(plan, outcome, hosts.notStarted) + renderMaintenanceNotice(outcome),
+      renderPendingHandlerNotice(plan, outcome, hosts.notStarted) + renderMaintenanceNotice(plan, outcome),
       width,
     );
   return `${hosts.table}${table === "" ? "" : `\n${table}`}${pending}\n${summary}\n`;
@@ -85,7 +86,7 @@ export function outcomeSummary(
       : formatResultCounts(results, imported);
   const changed =
     plan.mode === "refresh-only" ? "Nothing was changed on any host." : done + ignoredText(results ?? []);
-  const counts = changed + describeSkippedHosts(plan.coverage) + describeHostsLeftInMaintenance(outcome);
+  const counts = changed + describeSkippedHosts(plan.coverage);
   const unread = describeUnreadAfterApply(plan, outcome);
   const failure = (why: string) => ({ verdict: `${verb} ${why}`, isSuccess: false, counts: counts + unread });
   if (failed.length > 0)
@@ -94,11 +95,6 @@ export function outcomeSummary(
   if (hasErrors(diagnostics)) return failure("incomplete because of errors.");
   if (unread !== "") return { ...failure("incomplete:"), counts: `${unread.trim()} ${counts}` };
   return { verdict: `${verb} complete!`, isSuccess: true, counts };
-}
-
-function describeHostsLeftInMaintenance({ leftInMaintenance: hosts = [] }: ApplyOutcome): string {
-  if (hosts.length === 0) return "";
-  return ` Still in maintenance: ${sanitizeText(formatNameList(hosts))}. Fix the problem and run the procedure again.`;
 }
 
 function resourceCounts(plan: Plan, outcome: ApplyOutcome): string {
@@ -180,8 +176,15 @@ function renderPendingHandlerNotice(
 }
 
 /** Returns a notice for each `maintenance` block that still has hosts in maintenance, or an empty string. */
-export const renderMaintenanceNotice = ({ maintenanceWarnings = [] }: ApplyOutcome): string =>
-  maintenanceWarnings.map(({ summary, detail }) => `\n${summary}. ${sanitizeText(detail)}\n`).join("");
+export function renderMaintenanceNotice({ procedure }: Plan, { inMaintenance = [] }: ApplyOutcome): string {
+  const advice =
+    procedure === undefined
+      ? "Apply a working configuration, such as the previous one, to run them."
+      : "Fix the problem and run the procedure again.";
+  return describeHostsInMaintenance(inMaintenance, advice)
+    .map(({ summary, detail }) => `\n${summary}. ${sanitizeText(detail)}\n`)
+    .join("");
+}
 
 interface FailureTableRow {
   readonly host: string;

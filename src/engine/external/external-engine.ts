@@ -161,7 +161,18 @@ function buildRunOptions(
 ): ExternalRunOptions {
   const { mode, refresh, replace, lockTimeout, events, parallelism = defaultParallelism } = request;
   const options = buildProjectOptions(program, request.project, request.connections);
-  return { ...selection, ...options, mode, refresh, replace, lockTimeout, events, parallelism };
+  const { procedureMaintenance } = request;
+  return {
+    ...selection,
+    ...options,
+    mode,
+    refresh,
+    replace,
+    lockTimeout,
+    events,
+    parallelism,
+    procedureMaintenance,
+  };
 }
 
 /**

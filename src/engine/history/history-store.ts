@@ -3,8 +3,11 @@
  * strings, so an object store can implement it. No lock is needed, because only one run writes each record.
  */
 
-/** The parts of a record. They are stored separately, so that listing and filtering read only the small ones. */
-export const recordParts = ["summary", "index", "changes"] as const;
+/**
+ * The parts of a record. They are stored separately, so that listing and filtering read only the small ones.
+ * `maintenance` is the only part of the record that `maintenance-store.ts` keeps for all runs.
+ */
+export const recordParts = ["summary", "index", "changes", "maintenance"] as const;
 
 export type RecordPart = (typeof recordParts)[number];
 

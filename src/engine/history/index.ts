@@ -2,6 +2,7 @@
 export { type ApplyDescription, type ApplyRecorder, createApplyRecorder } from "./apply-recorder.ts";
 export { findRuns, type RunRecord, readRun, type UnreadableRecord } from "./find-runs.ts";
 export { type HistoryStore, listRecordKeys } from "./history-store.ts";
+export { createMaintenanceStore } from "./maintenance-store.ts";
 export { type HistoryLocation, openHistory } from "./open-history.ts";
 export { describeStoreError } from "./record-format.ts";
 export type { ChangeGroup, RecordedChange, RunApproval, RunSummary } from "./run-record.ts";

@@ -1,6 +1,7 @@
 /** @module Encodes and decodes the parts of a record. Stored data is validated, because any user may have written it. */
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { asObject, isJsonObject, isStringArray } from "../../values/json/json-tree.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
 import { BackendError } from "../state/state-backend.ts";
 import type { RecordPart } from "./history-store.ts";
 import type { ChangeGroup, RunIndex, RunSummary } from "./run-record.ts";
@@ -10,6 +11,7 @@ export interface RecordContent {
   readonly summary: RunSummary;
   readonly index: RunIndex;
   readonly changes: readonly ChangeGroup[];
+  readonly maintenance: readonly HostInMaintenance[];
 }
 
 const formatVersion = 1;
@@ -76,6 +78,7 @@ const validators: Readonly<Record<RecordPart, Validator>> = {
     errors: isStrings,
   }),
   index: objectWith({ hosts: isStrings, steps: isStrings }),
+  maintenance: listOf(objectWith({ circuit: isString, block: isString, host: isString })),
   changes: listOf(
     objectWith({
       step: isString,

@@ -158,7 +158,8 @@ async function removeExpired(store: HistoryStore, { settings }: RunDescription, 
   if (expired.length > 0) await store.remove(expired.map(({ key }) => key));
 }
 
-function withTimeout<T>(work: Promise<T>): Promise<T> {
+/** Rejects with a `BackendError` if a request to the store exceeds its time limit. */
+export function withTimeout<T>(work: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const detail = `The history did not respond within ${saveTimeout / 1000} seconds.`;
     const timer = setTimeout(

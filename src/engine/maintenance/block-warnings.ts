@@ -3,7 +3,7 @@
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { groupBy } from "../../values/group-by.ts";
-import type { HostInMaintenance } from "./hosts-in-maintenance.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
 
 /**
  * Returns one warning for each `maintenance` block that has hosts in maintenance.
@@ -22,6 +22,9 @@ export const describeHostsInMaintenance = (
       `The "after" actions of ${block} have not succeeded on ${names}, which may be out of service. ${advice}`,
   );
 
+const formatBlock = ({ circuit, block, isProcedure }: HostInMaintenance): string =>
+  `maintenance "${block}" in ${isProcedure ? "procedure" : "circuit"} "${circuit}"`;
+
 /** Groups hosts by block. `describe` receives the formatted block and host names, and returns the detail. */
 export const warnPerBlock = (
   hosts: readonly HostInMaintenance[],
@@ -29,7 +32,6 @@ export const warnPerBlock = (
   summary: string,
   describe: (block: string, hosts: string) => string,
 ): readonly Diagnostic[] =>
-  [...groupBy(hosts, ({ circuit, block }) => `maintenance "${block}" in circuit "${circuit}"`)].map(
-    ([block, own]) =>
-      warningDiagnostic(code, summary, describe(block, formatNameList(own.map(({ host }) => host)))),
+  [...groupBy(hosts, formatBlock)].map(([block, own]) =>
+    warningDiagnostic(code, summary, describe(block, formatNameList(own.map(({ host }) => host)))),
   );

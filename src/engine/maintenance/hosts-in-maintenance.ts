@@ -7,19 +7,13 @@ import { maintenanceRecordType } from "../../compiler/index.ts";
 import { type ActionChange, getActionPhase } from "../../revision/maintenance-change.ts";
 import { getPath, isElements } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
+import type { StepIdentity } from "../../values/step-name.ts";
 import { isNull } from "../../values/value.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { PlannedChange } from "../plan.ts";
 
-/** A host on which the `after` actions of one `maintenance` block are pending. */
-export interface HostInMaintenance {
-  readonly circuit: string;
-  /** The name of the `maintenance` block. */
-  readonly block: string;
-  readonly host: string;
-}
-
 /** Identifies a step, handler or action on one host. */
-type MemberOnHost = Pick<PlannedChange, "circuit" | "member" | "host">;
+type MemberOnHost = Pick<StepIdentity, "circuit" | "member" | "host">;
 
 /** The parts of a planned change that show whether its host is in maintenance. */
 export type ChangeOnHost = ActionChange & MemberOnHost;
@@ -37,14 +31,20 @@ export function createHasRunPredicate(changes: readonly ChangeOnHost[]): (action
       .flatMap(({ circuit, host, before }) => {
         const names = getPath(before, at("actions"))?.data ?? null;
         return isElements(names)
-          ? names.map(({ data }) => toKey({ circuit, host, member: String(data) }))
+          ? names.map(({ data }) => getMemberKey({ circuit, host, member: String(data) }))
           : [];
       }),
   );
-  return (action) => keys.size > 0 && keys.has(toKey(action));
+  return (action) => keys.size > 0 && keys.has(getMemberKey(action));
 }
 
-const toKey = ({ circuit, member, host }: MemberOnHost): string => `${circuit} ${member} ${host}`;
+/** Returns a string that identifies a `maintenance` block on a host. */
+export const getMaintenanceKey = ({ circuit, block, host }: HostInMaintenance): string =>
+  getMemberKey({ circuit, member: block, host });
+
+/** Returns a string that identifies a step, handler or action on a host. */
+export const getMemberKey = ({ circuit, member, host }: MemberOnHost): string =>
+  `${circuit} ${member} ${host}`;
 
 /** Returns the `after` actions that an earlier run left pending. */
 export function findPendingAfterActions(changes: readonly ChangeOnHost[]): readonly ChangeOnHost[] {
@@ -60,7 +60,7 @@ export function listHostsOfActions(actions: readonly MemberOnHost[]): readonly H
   for (const { circuit, member, host } of actions) {
     if (circuit === undefined || member === undefined || host === undefined) continue;
     const block = member.split("/")[0]!;
-    found.set(toKey({ circuit, member: block, host }), { circuit, block, host });
+    found.set(getMemberKey({ circuit, member: block, host }), { circuit, block, host });
   }
   return [...found.values()];
 }

@@ -4,11 +4,10 @@ import { getActionPhase, runsBeforeAction } from "../../revision/maintenance-cha
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { Plan } from "../plan.ts";
 import { drainsRemovedHost } from "./actions.ts";
-import { describeHostsInMaintenance } from "./block-warnings.ts";
 import { createHasRunPredicate, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
 /**
- * Sets `maintenanceWarnings`. A `before` action that has run no longer counts as not applied, although its new instance is
+ * Sets `inMaintenance`. A `before` action that has run no longer counts as not applied, although its new instance is
  * only created at the end of the maintenance.
  */
 export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan): ApplyOutcome {
@@ -30,9 +29,5 @@ export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan)
   );
   // The `after` actions follow the creation of these instances, so the apply still counts as incomplete.
   const notDone = outcome.notDone.filter((address) => !ran.has(address));
-  const maintenanceWarnings = describeHostsInMaintenance(
-    inMaintenance,
-    "Apply a working configuration, such as the previous one, to run them.",
-  );
-  return { ...outcome, notDone, ...(maintenanceWarnings.length > 0 && { maintenanceWarnings }) };
+  return { ...outcome, notDone, ...(inMaintenance.length > 0 && { inMaintenance }) };
 }

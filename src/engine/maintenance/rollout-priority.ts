@@ -3,6 +3,7 @@
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
 import { drainsRemovedHost } from "./actions.ts";
 import { type ChangeOnHost, findPendingAfterActions } from "./hosts-in-maintenance.ts";
 
@@ -13,24 +14,30 @@ import { type ChangeOnHost, findPendingAfterActions } from "./hosts-in-maintenan
  * @param changes the planned changes of one circuit
  * @param runsOnce checks whether a change belongs to a `run_once` step. Later steps on every host rely on such a step,
  *   so its host must stay first, unless the step is skipped.
+ * @param drainedByProcedures the hosts that procedures have left in maintenance
  */
 export function findPriorityHosts<C extends ChangeOnHost>(
   changes: readonly C[],
   runsOnce: (change: C) => boolean,
+  drainedByProcedures: readonly HostInMaintenance[],
 ): Readonly<Record<"leaving" | "resuming", readonly string[]>> {
   const toHosts = (some: readonly ChangeOnHost[]) => some.flatMap(({ host }) => host ?? []);
-  const hasRunOnceChange = changes.some(
+  const runOnceChanges = changes.filter(
     (change) =>
       !["none", "delete"].includes(change.decision.action) && runsOnce(change) && !isPlannedAsSkipped(change),
   );
   const pending = toHosts(findPendingAfterActions(changes));
   // A host whose `before` action has failed may still be the last one in service, so the drained hosts precede it.
   const undrained = new Set(toHosts(changes.filter(runsBeforeAction)));
+  const changing = new Set(toHosts(changes.filter(({ decision }) => decision.action !== "none")));
+  const resuming = [
+    ...pending.filter((host) => !undrained.has(host)),
+    ...drainedByProcedures.map(({ host }) => host).filter((host) => changing.has(host)),
+    ...pending.filter((host) => undrained.has(host)),
+  ];
   return {
     leaving: toHosts(changes.filter(drainsRemovedHost)),
-    resuming: hasRunOnceChange
-      ? []
-      : pending.toSorted((a, b) => Number(undrained.has(a)) - Number(undrained.has(b))),
+    resuming: resuming.length === 0 ? [] : [...toHosts(runOnceChanges), ...resuming],
   };
 }
 

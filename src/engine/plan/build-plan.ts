@@ -84,7 +84,7 @@ export async function buildPlan(
   const listed = loaded.configuration.procedure ? [] : await withDeliveredFiles(staying, options.provider);
   problems.reportAll([...findConflicts(listed), ...findDuplicateHosts(staying)]);
   const outputs = planOutputsForMode(planning, problems);
-  const hostSchedules = buildHostSchedules(loaded, [...staying, ...deletes], planning.scopes, problems);
+  const hostSchedules = buildHostSchedules(planning, [...staying, ...deletes], problems);
   if (problems.failed) return undefined;
   const done = assemblePlan(planning, deletes, outputs, hostSchedules, problems);
   problems.reportAll(checkMissedNotifications(done.plan.changes, pendingRemovals(planning)));

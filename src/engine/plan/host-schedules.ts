@@ -6,21 +6,19 @@ import { displayName } from "../../values/step-name.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { evaluateHostSchedule, type HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
-import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
-import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { findPriorityHosts } from "../maintenance/rollout-priority.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { instanceLocation } from "./instance-diagnostics.ts";
 import { type PlannedInstance, toActionChange } from "./planned-instance.ts";
+import type { PlannerWorkingState } from "./planning-state.ts";
 
 /**
  * Computes the host batches, ordering and failure policy for each `circuit` block, keyed by name. Blocks that leave
  * `rollout`, `order` and `on_failure` at their defaults are omitted.
  */
 export function buildHostSchedules(
-  loaded: LoadedConfiguration,
+  { loaded, scopes, drainedByProcedures }: PlannerWorkingState,
   instances: readonly PlannedInstance[],
-  scopes: ScopeFactory,
   problems: DiagnosticCollector,
 ): ReadonlyMap<string, HostRolloutSchedule> {
   const hostSchedules = new Map<string, HostRolloutSchedule>();
@@ -37,10 +35,12 @@ export function buildHostSchedules(
     }
     const scope = scopes.scope({}, undefined, module);
     const priority =
-      circuit.drainsHosts &&
+      (circuit.drainsHosts ||
+        own.some((one) => one.loaded?.resource.origin?.procedure?.phase === "before")) &&
       findPriorityHosts(
         own.map((one) => ({ ...one.subject, ...toActionChange(one), origin: one.loaded?.resource.origin })),
         ({ origin }) => origin?.runOnce === true,
+        drainedByProcedures,
       );
     const found = {
       planned: [...hosts],

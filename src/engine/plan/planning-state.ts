@@ -2,6 +2,7 @@
 
 import type { Provider } from "../../core/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
@@ -43,6 +44,8 @@ export interface PlanningOptions {
   readonly selection: InstanceSelection;
   /** The values of `-replace`. Step names are converted to instance addresses before any resource is planned. */
   readonly replace: ReadonlySet<string>;
+  /** The hosts that procedures have left in maintenance. A rollout starts with them. */
+  readonly drainedByProcedures: readonly HostInMaintenance[];
   readonly events: EventSink;
   readonly onPlanned?: ((part: StreamedResourceChanges) => void) | undefined;
 }

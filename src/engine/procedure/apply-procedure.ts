@@ -20,10 +20,13 @@ import { type ApplyTimePlan, computeFinalPlan } from "../apply/apply-time-plan.t
 import { FailureTracker } from "../apply/failure-tracker.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { getInventory } from "../evaluate/hosts/inventory.ts";
 import { configureProvider } from "../evaluate/resources/provider-config.ts";
+import type { ProcedureMaintenanceStore } from "../maintenance/procedure-maintenance.ts";
 import { failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { getRevision } from "../plan/idle-revisions.ts";
 import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
+import { MaintenanceTracker } from "./maintenance-tracker.ts";
 import { findMaintenanceWindows, getPhase, type MaintenanceWindow } from "./maintenance-windows.ts";
 
 /** The means to run the `finally` steps after the first Ctrl-C has stopped the provider of the run. */
@@ -37,12 +40,20 @@ export interface CleanupOptions {
  * Applies the plan of a procedure. Host errors are reported in the outcome and never reject the promise.
  *
  * @param cleanup the provider for the `finally` steps of an interrupted run. Without it, an interrupt skips them.
+ * @param store the record of the hosts in maintenance. Without it, the outcome lists only the hosts that this run drained.
  */
 export async function applyProcedure(
   options: ApplyOptions,
   cleanup: CleanupOptions | undefined,
+  store: ProcedureMaintenanceStore | undefined,
 ): Promise<ApplyOutcome> {
-  const run = new ProcedureRun(options.decided.others, cleanup);
+  const procedure = options.loaded.configuration.procedure!;
+  const maintenance = new MaintenanceTracker((await store?.read()) ?? [], store);
+  const listOwnHosts = () => maintenance.hosts.filter(({ circuit }) => circuit === procedure);
+  // No run could end the maintenance of a host that has left the procedure.
+  const hosts = getInventory(options.loaded).circuits.get(procedure);
+  for (const one of listOwnHosts()) if (hosts?.has(one.host) === false) await maintenance.end(one);
+  const run = new ProcedureRun(options.decided.others, cleanup, maintenance);
   // A step batch would apply several steps before the result of the first one is known.
   const { stepBatches: _, ...provider } = options.provider;
   const { pendingHandlers: __, ...outcome } = await applyPlan({
@@ -51,13 +62,14 @@ export async function applyProcedure(
     applyInstance: (context, instance) => run.visit(context, instance),
     hasChangedHost: (step) => run.hasChangedHost(step),
   });
-  const leftInMaintenance = run.listHostsInMaintenance();
-  return leftInMaintenance.length === 0 ? outcome : { ...outcome, leftInMaintenance };
+  const diagnostics = outcome.diagnostics.concat(maintenance.problem ?? []);
+  return { ...outcome, diagnostics, inMaintenance: listOwnHosts() };
 }
 
 /** The progress of one run of a procedure. */
 class ProcedureRun {
   readonly #cleanup: CleanupOptions | undefined;
+  readonly #maintenance: MaintenanceTracker;
   readonly #windows: ReadonlyMap<string | undefined, readonly MaintenanceWindow[]>;
   /** The windows whose `before` actions have started, each with a promise for the end of those actions. */
   readonly #entered = new Map<MaintenanceWindow, Promise<void>>();
@@ -71,7 +83,12 @@ class ProcedureRun {
   readonly #errorHandlingFailures: FailureTracker;
   #cleanupProvider: Provider | undefined;
 
-  constructor(instances: readonly PlannedInstance[], cleanup: CleanupOptions | undefined) {
+  constructor(
+    instances: readonly PlannedInstance[],
+    cleanup: CleanupOptions | undefined,
+    maintenance: MaintenanceTracker,
+  ) {
+    this.#maintenance = maintenance;
     this.#cleanup = cleanup;
     this.#windows = findMaintenanceWindows(instances);
     this.#errorHandlingFailures = new FailureTracker(instances);
@@ -90,23 +107,15 @@ class ProcedureRun {
     this.#startedHosts.add(host);
     if (isCleanup) await this.#runCleanupStep(context, instance);
     else if (await this.#prepare(context, instance)) await this.#apply(context, instance);
+    const finished = this.#windows.get(host)?.find(({ after }) => after.at(-1) === instance);
+    if (finished !== undefined && this.#results.get(instance)) await this.#maintenance.end(finished.id);
   }
 
   hasChangedHost(step: PlannedInstance): boolean {
     return this.#changedSteps.has(step);
   }
 
-  /** Returns the hosts on which a `before` action has started and an `after` action has not succeeded. */
-  listHostsInMaintenance(): readonly string[] {
-    const open = [...this.#entered.keys()].filter(
-      ({ before, after }) =>
-        before.some((action) => this.#results.has(action) && !wasSkipped(getFields(action.planned))) &&
-        after.some((action) => this.#results.get(action) !== true),
-    );
-    return [...new Set(open.map(({ host }) => host))];
-  }
-
-  /** Runs the `before` actions that must precede a step or handler. Returns false for a handler that was not notified. */
+  /** Runs the `before` actions that must precede a step or handler. Returns false if the instance must not run. */
   async #prepare(context: ApplyContext, instance: PlannedInstance): Promise<boolean> {
     const isHandler = instance.subject.role === "handler";
     const windows =
@@ -120,6 +129,9 @@ class ProcedureRun {
       if ((await context.provider.wouldChangeHost?.(request)) === false) return true;
     }
     for (const window of windows) {
+      // A host must not be drained if a failure elsewhere already prevents its return to service.
+      const needed = this.#entered.has(window) ? [] : (window.after[0]!.loaded!.allPredecessors ?? []);
+      if (skipIfBlocked(context, instance, needed)) return false;
       if (!this.#entered.has(window)) this.#entered.set(window, this.#runBeforeActions(context, window));
       await this.#entered.get(window);
     }
@@ -131,7 +143,8 @@ class ProcedureRun {
     return triggers.some((revision) => this.#changedRevisions.has(revision));
   }
 
-  async #runBeforeActions(context: ApplyContext, { before }: MaintenanceWindow): Promise<void> {
+  async #runBeforeActions(context: ApplyContext, { id, before }: MaintenanceWindow): Promise<void> {
+    if (before.some(({ planned }) => !wasSkipped(getFields(planned)))) await this.#maintenance.begin(id);
     for (const action of before) await this.#apply(context, action);
   }
 

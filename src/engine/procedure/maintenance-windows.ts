@@ -1,10 +1,12 @@
 /** @module Groups the actions of a procedure's `maintenance` blocks by host, and finds the steps that each block watches. */
 import { groupBy } from "../../values/group-by.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /** One `maintenance` block on one host. */
 export interface MaintenanceWindow {
-  readonly host: string;
+  /** The procedure, the block and the host. */
+  readonly id: HostInMaintenance;
   readonly before: readonly PlannedInstance[];
   readonly after: readonly PlannedInstance[];
   /** Checks whether a change by a step or handler of the same host must be preceded by the `before` actions. */
@@ -29,10 +31,10 @@ export function findMaintenanceWindows(
   });
   const blocks = groupBy(actions, ({ host, role }) => JSON.stringify([host, role.maintenance]));
   const windows = [...blocks.values()].map((own): MaintenanceWindow => {
-    const { host, role } = own[0]!;
+    const { instance: first, host, role } = own[0]!;
     const inPhase = (phase: string) => own.flatMap((one) => (one.role.phase === phase ? one.instance : []));
     return {
-      host,
+      id: { circuit: first.subject.circuit!, isProcedure: true, block: role.maintenance, host },
       before: inPhase("before"),
       after: inPhase("after"),
       watches: (instance) =>
@@ -40,7 +42,7 @@ export function findMaintenanceWindows(
         (role.watch?.some((outer) => isWithin(instance.resource, outer)) ?? true),
     };
   });
-  return groupBy(windows, ({ host }) => host);
+  return groupBy(windows, ({ id }) => id.host);
 }
 
 /** Checks whether a resource has the address `outer`, or belongs to that module. */

@@ -17,6 +17,11 @@ export type ReadStateWithoutLockResult =
  */
 export async function peekState(location: StateLocation): Promise<ReadStateWithoutLockResult> {
   const backend = toBackend(location);
+  return readStateWithJournal(backend).finally(() => backend.close());
+}
+
+/** Reads the state like {@link peekState}, but leaves the backend open, because it may hold the caller's lock. */
+export async function readStateWithJournal(backend: StateBackend): Promise<ReadStateWithoutLockResult> {
   try {
     const { text, problem: emptied } = await backend.read();
     if (emptied !== undefined) return { problem: emptied };
@@ -35,8 +40,6 @@ export async function peekState(location: StateLocation): Promise<ReadStateWitho
     return {
       problem: diagnosticFromBackendError(error, "state-read-failed", "Failed to read state", backend.name),
     };
-  } finally {
-    await backend.close();
   }
 }
 

@@ -8,7 +8,7 @@ import { loadConfiguration, parseJson, toNativeSyntax } from "../../compiler/ind
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { createApplyRecorder } from "../../engine/history/index.ts";
+import { createApplyRecorder, createMaintenanceStore } from "../../engine/history/index.ts";
 import {
   type ApplyOutcome,
   type EventSink,
@@ -127,6 +127,7 @@ async function openRun(
   const { mode = "normal", refresh = true, signal } = options;
   const sessions = createSessionPool();
   const project = { configuration, variables, variableOptions: [], statePath: undefined };
+  const history = { project, engine: embeddedEngine, settings: readHistorySettings(directory) };
   const recorder = createApplyRecorder();
   const run = await closeOnError(sessions, () =>
     embeddedEngine.startRun({
@@ -141,6 +142,7 @@ async function openRun(
       mode,
       refresh,
       onPlanned,
+      procedureMaintenance: createMaintenanceStore(history, configuration),
       replace: options.replace ?? [],
       lockTimeout: options.lockTimeout ?? 0,
       parallelism: options.parallelism,
@@ -156,7 +158,6 @@ async function openRun(
     return left;
   };
   const diagnostics = [...configuration.diagnostics, ...run.diagnostics, ...(run.plan?.diagnostics ?? [])];
-  const history = { project, engine: embeddedEngine, settings: readHistorySettings(directory) };
   const apply = () =>
     recorder.apply(run, { ...history, id: sessions.attribution.id, command: [], approval: "api" }, signal);
   return { plan: run.plan, diagnostics, apply, close };

@@ -234,11 +234,81 @@ describe("maintenance", () => {
     write("1", "f-b");
     write(procedure(...members()));
     const { status, text } = await run();
-    expect([readLog(), /Still in maintenance: (\w+)/.exec(text)?.[1], status], text).toEqual([
+    expect([readLog(), /procedure "p" have not succeeded on (\w+)/.exec(text)?.[1], status], text).toEqual([
       log,
       stillInMaintenance,
       stillInMaintenance === undefined ? 0 : 1,
     ]);
+  });
+
+  test("drains no further host after a run_once step has failed", async () => {
+    const once = logs("step", "once", { ...failsOnA, args: "run_once = true" });
+    write(procedure(maintenance(), logs("step", "s"), once).replace("batch = 1", "max_failures = 1"));
+    expect([(await run()).status, readLog()]).toEqual([1, "a:drain_m a:s a:once"]);
+  });
+
+  describe("after an earlier run has left a host drained", () => {
+    const notice = 'procedure "p" have not succeeded on b,';
+    const deployment = (release: number, more = "true") =>
+      procedure(
+        maintenance(),
+        logs("step", "deploy", { more, settings: `triggers = { release = "${release}" }` }),
+      ).replace('procedure "p"', 'circuit "web"');
+    const patching = (more = "true") => procedure(maintenance(), logs("step", "s", { more }));
+    const failsOnB = "test ${host.name} != b";
+    const apply = () => conn3x("apply -auto-approve");
+    beforeEach(async () => {
+      write(deployment(1));
+      await apply();
+    });
+
+    test.each(["fails", "is killed"])("reports and resumes the host if a procedure %s", async (fault) => {
+      write(deployment(1) + patching(`${failsOnB} || { sleep 1; false; }`));
+      const watch = (stdout: string) =>
+        stdout.includes("/ s on b: Running") ? ("SIGKILL" as const) : undefined;
+      await run(fault === "fails" ? {} : { watch });
+      for (const command of ["plan", "drift", "drift -json"])
+        expect((await conn3x(command)).text.replaceAll("\\", "")).toContain(notice);
+      write(deployment(2) + patching());
+      expect((await conn3x("plan")).text).toContain("Rollout order for web: b, then a.");
+      expect((await conn3x("procedure p -auto-approve -limit a")).text).toContain(notice);
+      write("", "log");
+      expect([(await run()).status, readLog()]).toEqual([
+        0,
+        "b:drain_m b:s b:ready_m a:drain_m a:s a:ready_m",
+      ]);
+      expect((await conn3x("plan")).text).not.toContain(notice);
+    });
+
+    test.each<[string, () => unknown]>([
+      ["the block is removed", () => write(deployment(1) + procedure(logs("step", "s")))],
+      ["the record is damaged", () => write("[", "terraform.tfstate.history/procedures.maintenance.json")],
+      [
+        "the procedure runs without it",
+        () => {
+          write(deployment(1) + patching().replace(', b = "b.test"', ""));
+          return run();
+        },
+      ],
+    ])("stops reporting the host once %s", async (_, change) => {
+      write(deployment(1) + patching(failsOnB));
+      expect((await run()).text).toContain(notice);
+      await change();
+      expect(await conn3x("plan")).toMatchObject({ status: 0, text: expect.not.stringContaining(notice) });
+    });
+
+    test("does not return the host to service while its apply is unfinished", async () => {
+      write(deployment(2, failsOnB) + patching());
+      await apply();
+      write("", "log");
+      const refused = await run();
+      expect([refused.status, readLog()]).toEqual([1, ""]);
+      await conn3x(`procedure p -auto-approve -limit ${/-limit '(.*?)'/.exec(refused.text)![1]}`);
+      expect(readLog()).toBe("a:drain_m a:s a:ready_m");
+      write(deployment(2) + patching());
+      await apply();
+      expect(await run()).toMatchObject({ status: 0 });
+    });
   });
 });
 

@@ -52,7 +52,7 @@ export interface RolloutHostLists {
   readonly changing: readonly string[];
   /** The changing hosts that leave the circuit and are drained. They form a batch of their own, which comes first. */
   readonly leaving?: readonly string[];
-  /** The changing hosts that are already in maintenance. They precede the hosts in `rollout.first`. */
+  /** The changing hosts that precede those in `rollout.first`, because some hosts are already in maintenance. */
   readonly resuming?: readonly string[];
   readonly inventory: Inventory;
 }
@@ -100,8 +100,11 @@ export function evaluateHostSchedule(
   const staying = hosts.changing.filter((host) => !leaving.has(host));
   const batchOf = assignBatches(
     [
-      ...[...leaving].sort(compareText),
-      ...new Set([...(hosts.resuming ?? []), ...sortInRolloutOrder(staying, first, inventory)]),
+      ...new Set([
+        ...[...leaving].sort(compareText),
+        ...(hosts.resuming ?? []),
+        ...sortInRolloutOrder(staying, first, inventory),
+      ]),
     ],
     leaving.size === 0 ? sizes : [leaving.size, ...sizes],
   );

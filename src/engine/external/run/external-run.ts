@@ -114,9 +114,17 @@ async function planInSession(
   if (plan === undefined) return createRunWithoutPlan([...diagnostics, ...refusals], session);
   const { loaded, scope } = known;
   const inventory = selection.inventory ?? (await loadEngineInventory(engine, loaded, options));
-  const { stages, problems, ...rollouts } = splitIntoStages(taken, { configured: loaded, scope, inventory });
+  const drainedByProcedures = (await options.procedureMaintenance?.read()) ?? [];
+  const { stages, problems, ...rollouts } = splitIntoStages(taken, {
+    configured: loaded,
+    scope,
+    inventory,
+    drainedByProcedures,
+  });
   if (hasErrors(problems)) return createRunWithoutPlan([...diagnostics, ...problems], session);
-  const run = createSinglePassRun(session, options, file, { ...plan, ...rollouts }, loaded);
+  const maintenance = checkMaintenance({ ...plan, ...rollouts }, loaded, drainedByProcedures);
+  const shown = { ...plan, ...rollouts, diagnostics: [...plan.diagnostics, ...maintenance] };
+  const run = createSinglePassRun(session, options, file, shown, loaded);
   return {
     ...run,
     ...(stages.length > 1 && { apply: () => applyRollout(session, options, loaded, plan, stages) }),
@@ -162,11 +170,7 @@ async function checkAndNarrowPlan(
   return {
     plan: {
       ...plan,
-      diagnostics: [
-        ...plan.diagnostics,
-        ...runOnceWarnings(plan, loaded, options),
-        ...checkMaintenance(plan, loaded),
-      ],
+      diagnostics: [...plan.diagnostics, ...runOnceWarnings(plan, loaded, options)],
     },
     taken: { ...whole, changes: whole.changes.slice(0, fullPlan.changes.length) },
   };

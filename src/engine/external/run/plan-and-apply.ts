@@ -14,6 +14,7 @@ import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";
 import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
 import { withMaintenanceReasons } from "../../maintenance/hosts-in-maintenance.ts";
+import type { ProcedureMaintenanceStore } from "../../maintenance/procedure-maintenance.ts";
 import { checkSkippedReplacements, withRequestedRun } from "../../plan/requested-handlers.ts";
 import type { Plan, SelectedStepAndHostCounts } from "../../plan.ts";
 import type { RunFilterOptions } from "../../select/selection-options.ts";
@@ -325,4 +326,6 @@ export interface ExternalRunOptions
   /** The addresses of the instances to replace even if they are up to date. */
   readonly replace?: readonly string[];
   readonly events: EventSink;
+  /** The record of the hosts that procedures have left in maintenance, if there is one. */
+  readonly procedureMaintenance?: ProcedureMaintenanceStore | undefined;
 }

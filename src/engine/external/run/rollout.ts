@@ -15,6 +15,7 @@ import { at } from "../../../values/path.ts";
 import { pinnedAttributes } from "../../../values/schema/attribute-flags.ts";
 import { displayName } from "../../../values/step-name.ts";
 import { valuesEqual } from "../../../values/value-equality.ts";
+import type { HostInMaintenance } from "../../apply-outcome.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/host-schedule.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
@@ -52,6 +53,8 @@ export interface RolloutStage {
 export interface RolloutConfiguration {
   readonly configured: Pick<LoadedConfiguration, "circuits" | "resources">;
   readonly inventory: Inventory;
+  /** The hosts that procedures have left in maintenance. A rollout starts with them. */
+  readonly drainedByProcedures?: readonly HostInMaintenance[];
   /** Creates the scope in which a module's `rollout` expressions, such as the batch size, are evaluated. */
   scope(report: DiagnosticCallback, module?: ModuleInstance): Scope;
 }
@@ -89,7 +92,11 @@ export function splitIntoStages(
       {
         planned: hosts(circuitChanges),
         changing,
-        ...findPriorityHosts(circuitChanges, runsOnce),
+        ...findPriorityHosts(
+          circuitChanges,
+          runsOnce,
+          (circuit.drainsHosts && source.drainedByProcedures) || [],
+        ),
         inventory: source.inventory,
       },
       scope,

@@ -1,0 +1,50 @@
+/** @module Stores the hosts that procedures have left in maintenance next to the records of the history. */
+import type { Configuration } from "../../compiler/index.ts";
+import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type ProcedureMaintenanceStore, selectDeclared } from "../maintenance/procedure-maintenance.ts";
+import type { HistoryStore } from "./history-store.ts";
+import { type HistoryLocation, openHistory } from "./open-history.ts";
+import { describeStoreError, formatPart, parsePart } from "./record-format.ts";
+import { withTimeout } from "./run-recording.ts";
+
+/** This is not the key of a run, so the record is not listed and does not expire. */
+const key = "procedures";
+
+/**
+ * Creates the store, or returns undefined if the history is disabled or there are no procedures.
+ *
+ * @param root the root module, which declares the procedures
+ */
+export function createMaintenanceStore(
+  location: HistoryLocation,
+  root: Configuration,
+): ProcedureMaintenanceStore | undefined {
+  if (location.settings.enabled === false || !root.procedures?.length) return undefined;
+  async function withHistory<T>(access: "read" | "write", work: (store: HistoryStore) => Promise<T>) {
+    const store = await openHistory(location, access);
+    try {
+      return await withTimeout(work(store));
+    } finally {
+      await withTimeout(store.close()).catch(() => undefined);
+    }
+  }
+  return {
+    async read() {
+      const text = await withHistory("read", (store) => store.read(key, "maintenance")).catch(
+        () => undefined,
+      );
+      const hosts = parsePart("maintenance", text ?? "") ?? [];
+      return selectDeclared(hosts, root);
+    },
+    write: (hosts) =>
+      withHistory("write", (store) => store.write(key, "maintenance", formatPart("maintenance", hosts))).then(
+        () => undefined,
+        (error: unknown) =>
+          warningDiagnostic(
+            "maintenance-write-failed",
+            "Failed to record the hosts in maintenance",
+            `${describeStoreError(error, "The history")}\n\nThe procedure was not affected, but later runs may not report correctly which hosts it has left in maintenance.`,
+          ),
+      ),
+  };
+}
