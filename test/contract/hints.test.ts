@@ -29,6 +29,8 @@ describe("looks up the user or group on the host", () => {
       ...Object.fromEntries(unset),
       ...contracts.get(kind.type)!.valid,
       ...(name.startsWith("create_") && { create: true }),
+      // Only a command runs as the user.
+      ...(kind.name === "wait_for" && { port: null, command: "true" }),
       [name]: lists.test(name) ? ["misspelt"] : "misspelt",
     };
     expect(kind.needs?.(object, new Map())).toContainEqual(

@@ -18,6 +18,7 @@ import {
   type Operation,
   type Probe,
   type Problems,
+  requireAccounts,
   runsWhenChanged,
   type Script,
   script,
@@ -48,6 +49,9 @@ export const waitForKind = defineStep({
     id: { from: ["port", "path", "command", "http"], format: ({ settings }) => describeTarget(settings) },
   },
   read: { query: emptyQuery, values: () => ({}) },
+  plan: {
+    needs: ({ planned }) => (planned.command === null ? [] : requireAccounts(planned, "user", "user")),
+  },
   apply: (request) => (runCondition.hasToRun(request) ? [buildWaitOperation(request.desired)] : []),
 });
 
