@@ -31,16 +31,23 @@ const sources = [
   { kind: "template", source: "local/text", copy: "template", error: 'The value of "content" differs' },
   { kind: "tree", source: "local", copy: "tree/text", error: "The local directory local was modified" },
   { kind: "archive", source: "a.tar", copy: "archive/text", error: "The local file a.tar was modified" },
+  {
+    kind: "release_directory",
+    source: "b.tar",
+    copy: "release_directory/releases/VERSION/text",
+    error: "The local file b.tar was modified",
+  },
 ];
 
 function writeSources(text: string): void {
   mkdirSync(join(site.directory, "local"), { recursive: true });
   writeFileSync(join(site.directory, "local/text"), text);
-  execFileSync("tar", ["-cf", "a.tar", "-C", "local", "text"], { cwd: site.directory });
+  for (const archive of ["a.tar", "b.tar"])
+    execFileSync("tar", ["-cf", archive, "-C", "local", "text"], { cwd: site.directory });
 }
 
 /** Writes one circuit for each kind, so that the failure of one step does not skip the others. */
-function writeCircuits(): void {
+function writeCircuits(version: string): void {
   const login = /^ {2}hosts = .*?(?=^ {2}step)/ms.exec(site.circuit)![0];
   const circuits = sources.map(
     ({ kind, source }) => `circuit "${kind}" {
@@ -49,6 +56,7 @@ ${login}
     ${kind} {
       path   = "${site.path(kind)}"
       source = "${source}"
+      ${kind === "release_directory" ? `version = "${version}"` : ""}
     }
   }
 }
@@ -57,10 +65,12 @@ ${login}
   site.write(circuits.join("\n"));
 }
 
+/** Reads the copy of each source. For a release, that is the copy in the newest version. */
 const readCopies = () =>
-  sources.map(({ copy }) =>
-    existsSync(site.path(copy)) ? readFileSync(site.path(copy), "utf8") : undefined,
-  );
+  sources.map(({ copy }) => {
+    const path = ["2", "1"].map((version) => site.path(copy.replace("VERSION", version))).find(existsSync);
+    return path && readFileSync(path, "utf8");
+  });
 
 test("the table covers every kind that reads local files", () => {
   const readers = [...kinds.values()].filter(({ localFiles, localTree }) => localFiles?.length || localTree);
@@ -75,7 +85,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
         tags: isDefault ? [] : ["exhaustive"],
       }, async () => {
         const { directory } = site;
-        writeCircuits();
+        writeCircuits("1");
         await compileDirectory(directory);
         const workspace = openWorkspace({ engine, directory, files: {}, provider });
         const run = async (status: number, command: string, ...args: string[]) => {
@@ -92,6 +102,9 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
         if (before !== undefined) {
           writeSources(before);
           await run(0, "apply", "-auto-approve");
+          // A complete release is never overwritten, so an update needs a new version.
+          writeCircuits("2");
+          await compileDirectory(directory);
         }
         writeSources("reviewed\n");
         await run(0, "plan", "-out=tfplan");
