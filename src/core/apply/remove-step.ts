@@ -2,8 +2,9 @@
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, mayBeClone } from "../../host/login/index.ts";
+import { script } from "../../host/shell/script.ts";
 import type { Session } from "../../host/ssh/index.ts";
-import { keptResponse } from "../../resources/framework/operation.ts";
+import { keptResponse, type Operation, type ScriptOperation } from "../../resources/framework/operation.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -15,7 +16,7 @@ import {
 } from "../claims/created-directories.ts";
 import { forgetProvenance } from "../claims/provenance.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
-import { findDeclaredChange, performGuarded } from "../guards/perform-guarded.ts";
+import { findChangeToProtect, findDeclaredChange, performGuarded } from "../guards/perform-guarded.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import {
@@ -132,7 +133,7 @@ async function removeLocked(
       found.state === "present"
         ? await withIntactFlags(context.hashes, kind, applied, found.facts, data)
         : applied;
-    return kind.remove(
+    const removal = kind.remove(
       withRemovableMembers(scope, withExplicitSettingsOnly(kind, now, data), data, request.shared),
       withDeclaredMembers(scope, prior, found),
       data.holderMade,
@@ -146,6 +147,7 @@ async function removeLocked(
       data.parents,
       keepsOwnDirectory(scope, request.prior, data),
     );
+    return data.directories?.size ? removal.map(withStableWorkKey) : removal;
   };
   const first = await decide();
   // Check again whether another step has just written this object. Reading the host may have revealed that two paths
@@ -160,17 +162,50 @@ async function removeLocked(
   if (operations.length > 0) context.changedLocks.add(lockKey(context, session, kind, prior));
   recordRemovedMembers(scope, prior);
   forgetProvenance(scope, prior);
+  const cleanup = removeUnusedDirectories(scope, request.prior, data);
+  // An automatic rollback restores files into their directories, which must therefore outlast a protected change.
+  const combined =
+    cleanup && data.directories?.size && (await findChangeToProtect(scope, prior, operations)) === undefined
+      ? appendCleanup(operations, cleanup)
+      : undefined;
   const responses = await context.restarts.track(host, undefined, () =>
-    performGuarded({ context, session, kind }, prior, operations, progress),
+    performGuarded(scope, prior, combined ?? operations, progress),
   );
   if (kind.program !== undefined)
     verifyRemoval(kind, prior, await context.facts.read(session, kind, prior, "verify"));
-  const cleanup = removeUnusedDirectories(scope, request.prior, data);
-  if (cleanup.length > 0) beginWriting(context, session);
-  await performOperations(session, cleanup, progress);
+  // Concurrent removals may have released more directories in the meantime.
+  const remaining = removeUnusedDirectories(scope, request.prior, data);
+  if (remaining && !(combined && remaining.script.text === cleanup?.script.text)) {
+    beginWriting(context, session);
+    await performOperations(session, [remaining], progress);
+  }
   return responses.some(({ stdout }) => stdout.toString() === keptResponse)
     ? incompleteRemovalWarning(kind, prior)
     : undefined;
+}
+
+/** Lets a later run recognise a script that is still running, whether or not {@link appendCleanup} has extended it. */
+const withStableWorkKey = (operation: Operation): Operation =>
+  operation.do === "script" ? { work: operation.script.text, ...operation } : operation;
+
+/**
+ * Appends the removal of directories to the last operation, or returns undefined if that operation is not a script. If a run
+ * were killed between the two, the next refresh would drop the instance together with its record of the directories.
+ */
+function appendCleanup(
+  operations: readonly Operation[],
+  cleanup: ScriptOperation,
+): readonly Operation[] | undefined {
+  const last = operations.at(-1);
+  if (last?.do !== "script") return undefined;
+  // `|| exit` would disable `set -e` inside the subshell.
+  const both = script`(
+${last.script}
+)
+c3x_status=$?
+[ "$c3x_status" = 0 ] || exit "$c3x_status"
+${cleanup.script}`;
+  return operations.with(-1, { ...last, script: both });
 }
 
 const writtenByAnotherWarning = (

@@ -9,7 +9,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
 import { walkFunctions } from "../../host/shell/walk/safe-walk.ts";
 import type { Session } from "../../host/ssh/index.ts";
-import { type Operation, quickScript } from "../../resources/framework/operation.ts";
+import { quickScript, type ScriptOperation } from "../../resources/framework/operation.ts";
 import { removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
 import type { Value } from "../../values/value.ts";
 import { canonicalId } from "../objects/object-identity.ts";
@@ -161,19 +161,20 @@ export function keepsOwnDirectory(
   );
 }
 
-/** Returns the operations that remove the directories of a removed object that no other instance needs. */
+/** Returns the operation that removes the directories of a removed object that no other instance needs, if there are any. */
 export function removeUnusedDirectories(
   scope: ProvenanceScope,
   object: Value,
   data: PrivateData,
-): readonly Operation[] {
+): ScriptOperation | undefined {
   const unused = [...inheritDirectories(scope, object, undefined, data)]
     .filter(([path, origin]) => isRemovable(scope, origin) && !getRegistry(scope).isNeeded(path))
     .map(([path]) => path)
     .sort((a, b) => b.length - a.length);
-  if (unused.length === 0) return [];
+  if (unused.length === 0) return undefined;
   const remove = script`for directory in ${unused}; do c3x_remove_directory "$directory"; done`;
-  return [
-    quickScript("remove the empty parent directories", lines([walkFunctions, raw(removeLibrary), remove])),
-  ];
+  return quickScript(
+    "remove the empty parent directories",
+    lines([walkFunctions, raw(removeLibrary), remove]),
+  );
 }
