@@ -115,3 +115,13 @@ describe("an object whose ID was changed by a killed update", () => {
     expect(existsSync(journalPath(embedded.statePath))).toBe(false);
   });
 });
+
+test("removes a created parent after a killed update has changed the object's ID", async () => {
+  const line = (text: string) =>
+    `step "port" {\nline {\npath = "${conf()}/ports"\nline = "${text}"\ncreate = true\n}\n}`;
+  await embedded.apply(line("80"));
+  await embedded.killAfter(line("81"), /web__port/);
+  expect(readFileSync(`${conf()}/ports`, "utf8")).toBe("81\n");
+  await embedded.apply(line("81"), { mode: "destroy" });
+  expect(existsSync(conf())).toBe(false);
+});

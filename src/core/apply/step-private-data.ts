@@ -109,7 +109,13 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): v
   const { schema } = kind;
   const { onBegin, plannedPrivate, prior } = request;
   if (onBegin === undefined || !("on_remove" in schema.attributes)) return;
-  const { existedBefore, holderMade = false, machine, parents } = buildPrivateData(work, before);
+  const {
+    existedBefore,
+    holderMade = false,
+    machine,
+    parents,
+    directories: recorded,
+  } = buildPrivateData(work, before);
   if (isNull(prior)) {
     // Since the plan, an earlier step may have created the managed object or the file that contains it. The sections
     // and mappings that the step creates are never part of the plan.
@@ -126,7 +132,12 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): v
   // identify the new object. Record the new ID for crash recovery.
   const { id } = work.desired;
   if (typeof id !== "string" || id === plainObject(prior).id) return;
-  const origin = { existedBefore, holderMade, ...(machine && { machine }) };
+  const origin = {
+    existedBefore,
+    holderMade,
+    ...(machine && { machine }),
+    ...(recorded && { directories: recorded }),
+  };
   onBegin(encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id }));
 }
 
