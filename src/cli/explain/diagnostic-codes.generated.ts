@@ -493,6 +493,7 @@ export const diagnosticCodes: readonly string[] = [
   "regexp-matches-every-line",
   "relative-link-target",
   "relative-mount-source",
+  "release-not-deleted",
   "release-path-not-shared",
   "release-source-changed",
   "removal-weakens-host",

@@ -52,6 +52,13 @@ describeLab("diagnostic codes of software", () => {
     settings: release("unshared", 'repository = "/srv/a.git"; shared = ["log"]'),
     detail: "/srv/unshared/releases/1/log is not a link to the shared path",
   });
+  triggers("release_retention", "release-not-deleted", {
+    setUp: `${recordRelease("mounted", "ref:1")} && mount -t tmpfs none /srv/mounted/releases/1`,
+    earlier: 'path = "/srv/mounted"; version = "2"',
+    settings: 'path = "/srv/mounted"; version = "2"',
+    detail: "failed to delete /srv/mounted/releases/1",
+    cleanUp: "umount /srv/mounted/releases/1",
+  });
 
   triggers("download", "download-blocked", {
     settings: `path = "/srv/download"; url = "${serverUrl}/a"; checksum = "sha256:${"0".repeat(64)}"`,

@@ -12,7 +12,7 @@ import {
 } from "./software-fixture.ts";
 
 describeLab("releases", () => {
-  const { lab, sh, fails, settled, converge, planned } = setUpSoftwareTests();
+  const { lab, sh, fails, settled, converge, planned, apply, again, ssh } = setUpSoftwareTests();
   beforeAll(() =>
     sh(`ln -s /usr/bin/busybox /usr/bin/wget
 ${startServerScript}
@@ -141,7 +141,35 @@ ln -s ${path}/releases/1/ current; mount --bind shared/data releases/3/mnt
 runuser -u plain -- sh -c 'cd releases/2; ln -s ${path}/shared/data out; ln -s .. up; mkdir -p a/b; chmod 0 a'`);
       expect(await fails("release_retention", { path, version: "5", keep: 2 })).toContain("mount points");
       expect(await sh(`cat ${path}/shared/data/file; umount ${path}/releases/3/mnt`)).toBe("safe");
-      expect(await list(path)).toBe("1 3 4 5");
+      expect(await list(path)).toBe("1 3 5");
+    });
+
+    test.each([
+      ["mount", "mount -t tmpfs none data", "umount */data", 1],
+      ["file of another user", ":", ":", 2],
+    ])("deploys and rolls back although a %s prevents a deletion", async (_, block, unblock, builds) => {
+      const path = `/home/plain/blocked${builds}`;
+      const login = ssh({ user: "plain", become: false });
+      const deploy = async (version: string) => {
+        const build = [`echo >>${path}/builds-${version}`];
+        await settled("release_directory", { ...archive(path, version), build, ssh: login });
+        const settings = { path, version, keep: 2, ssh: login };
+        const applied = await apply("release_retention", settings);
+        expect(await again("release_retention", settings, applied)).toBe("none");
+        return applied.diagnostics.map(({ severity }) => severity);
+      };
+      await deploy("1");
+      await sh(`cd ${path}/releases/1; mkdir -m 755 data; ${block}; echo safe >data/file`);
+      await deploy("2");
+      expect(await deploy("3")).toEqual(["warning"]);
+      expect(await deploy("2")).toEqual(["warning"]);
+      expect(await deploy("1")).not.toContain("error");
+      expect(await sh(`cd ${path}/releases; cat 1/version */data/file; wc -l <../builds-1`)).toBe(
+        `1\nsafe\n${builds}`,
+      );
+      await sh(`cd ${path}/releases; ${unblock}; chown -R plain .`);
+      expect([await deploy("4"), await deploy("5")]).toEqual([[], []]);
+      expect(await list(path)).toBe("4 5");
     });
   });
 });

@@ -95,7 +95,7 @@ export function createRelease(
     requireSharedPaths(desired, shared),
     enterRecords(path),
     ...(isCurrent ? [script`rm -f -- ${current} || exit`] : []),
-    discardRelease(desired),
+    discardRelease(desired, moveAside(version)),
   ]);
   const complete = lines([
     ...(repository === null ? [] : [script`(${runInRelease(desired, owner, raw("rm -rf .git"))}) || exit`]),
@@ -118,6 +118,15 @@ export function createRelease(
     })),
     toOperation(desired, `record ${directory} as complete`, complete),
   ];
+}
+
+/**
+ * Returns a script that frees the path of a release whose remains cannot be deleted. The remains are recorded as an
+ * incomplete release, so that `release_retention` reports them and retries the deletion.
+ */
+function moveAside(version: string): Script {
+  const name = `undeleted-${randomBytes(4).toString("hex")}`;
+  return script`touch ${[`${name}.release`, `${name}.undeleted`]} && mv ${`../${version}`} ${`../${name}`} || exit`;
 }
 
 /** Returns the operations that extract the archive in a private directory, and then move the files to the release's path. */

@@ -15,6 +15,8 @@ function listActions(settings: PlainObject, record: CompleteRelease | null): rea
     isOccupied: true,
     unlinked: [],
     unshared: [],
+    postponed: [],
+    undeleted: [],
   };
   return releaseDirectoryKind
     .operate(testObject(releaseDirectoryKind, { path: "/srv/a", version: "1", ...settings }), present(facts))

@@ -16,6 +16,8 @@ function describeHost(onHost: string, healthy: string, current: string): Release
     isOccupied: true,
     unlinked: [],
     unshared: [],
+    postponed: [],
+    undeleted: [],
   };
 }
 

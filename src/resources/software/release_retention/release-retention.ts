@@ -14,7 +14,6 @@ import {
   definiteValue,
   describeEach,
   driftList,
-  lines,
   normalizeSlashes,
   number,
   type Operation,
@@ -23,6 +22,7 @@ import {
   script,
   string,
   truncateDriftList,
+  warningAt,
   wholeNumber,
 } from "../../framework/index.ts";
 import {
@@ -58,7 +58,7 @@ type ReleaseRetentionSettings = typeof releaseRetentionSettings;
 export const releaseRetentionKind = defineStep({
   name: "release_retention",
   description:
-    "Records a release as healthy, and deletes old releases that a `release_directory` step created. Place it after the health check. The step keeps the releases that were healthy most recently, and the one that `PATH/current` leads to. Releases that never became healthy do not count towards `keep`. They stay for inspection after a rollback, and are deleted when another version becomes healthy. Links are not followed, other directories in `PATH/releases` are ignored, and a release that contains a mount point is not deleted. Removing the step does not change the host.",
+    "Records a release as healthy, and deletes old releases that a `release_directory` step created. Place it after the health check. The step keeps the releases that were healthy most recently, and the one that `PATH/current` leads to. Releases that never became healthy do not count towards `keep`. They stay for inspection after a rollback, and are deleted when another version becomes healthy. Links are not followed, other directories in `PATH/releases` are ignored, and a release that contains a mount point is not deleted. If a release cannot be deleted, the step warns and tries again when another version becomes healthy. Removing the step does not change the host.",
   example: `step "prune" {
   release_retention {
     path    = "/srv/shop"
@@ -77,6 +77,15 @@ export const releaseRetentionKind = defineStep({
     values: ({ facts, settings }) => ({
       expired: truncateDriftList(listExpired(facts, settings.version!, settings.keep)),
     }),
+    warnings: ({ facts, settings }) =>
+      facts.undeleted.map((version) =>
+        warningAt(
+          "keep",
+          "release-not-deleted",
+          "Old release was not deleted",
+          `An earlier apply failed to delete ${getReleasePath({ path: settings.path, version })}. Check it for mount points and immutable files. The deletion is tried again when another version becomes healthy.`,
+        ),
+      ),
     differences: {
       expired: ({ found }) =>
         describeEach(
@@ -114,10 +123,10 @@ function listExpired(facts: ReleaseFacts, version: string, keep: number | null):
   const healthy = withHealthy(facts, version);
   const usable = healthy.filter((one) => one === version || facts.releases.get(one));
   const kept = new Set([...usable.slice(-(keep ?? defaultKeep)), facts.current]);
-  const keepsFailed = facts.healthy.at(-1) === version;
-  return [...facts.releases.keys()].filter(
-    (one) => !kept.has(one) && (healthy.includes(one) || !keepsFailed),
-  );
+  const isRecorded = facts.healthy.at(-1) === version;
+  // A failed deletion must not count as drift, because every apply would then put the host into maintenance.
+  const isPending = (one: string) => !isRecorded || (healthy.includes(one) && !facts.postponed.includes(one));
+  return [...facts.releases.keys()].filter((one) => !kept.has(one) && isPending(one));
 }
 
 function applyRetention({
@@ -130,6 +139,7 @@ function applyRetention({
   if (isRecorded) return deletions;
   const history = withHealthy(facts, version).filter((one) => one === version || facts.releases.has(one));
   const record = script`${enterRecords(path)}
+rm -f ./*.undeleted
 printf '%s\n' ${history} >healthy.new && mv -f healthy.new healthy`;
   return [
     {
@@ -142,15 +152,21 @@ printf '%s\n' ${history} >healthy.new && mv -f healthy.new healthy`;
   ];
 }
 
-/** The link is read again immediately before the deletion, in case it was switched since the host was read. */
+/**
+ * Returns the operation that deletes a release. A failure is only a warning, because the deployed release is healthy. The
+ * link is read again immediately before the deletion, in case it was switched since the host was read.
+ */
 const deleteRelease = (release: ReleaseLocation): Operation => ({
   do: "script",
-  script: lines([
-    enterRecords(release.path),
-    script`(cd -P .. && c3x_read_current ${normalizeSlashes(release.path)} && [ "$c3x_current" != ${release.version!} ]) || exit 0`,
-    discardRelease(release),
-    script`rm -rf -- ${["staging", "upload", "release"].map((suffix) => `./${release.version}.${suffix}`)}`,
-  ]),
+  script: script`${enterRecords(release.path)}
+(cd -P .. && c3x_read_current ${normalizeSlashes(release.path)} && [ "$c3x_current" != ${release.version!} ]) || exit 0
+(
+${discardRelease(release)}
+rm -rf -- ${["staging", "upload", "release"].map((suffix) => `./${release.version}.${suffix}`)}
+) && exit
+printf '%s\n' ${`${getReleasePath(release)} stays on the host until the next deployment tries again.`} >&2
+: >${`./${release.version}.undeleted`}`,
+  warns: "Failed to delete an old release",
   purpose: `delete the old release ${getReleasePath(release)}`,
   dedicatedChannel: true,
 });

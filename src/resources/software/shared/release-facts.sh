@@ -27,6 +27,9 @@ c3x_releases() (
     name=${file#*/} name=${name%.release} record=
     if [ -d "./$name" ] && ! [ -L "./$name" ]; then read -r record <"$file"; fi
     c3x_section release "$name $record"
+    [ -f ".conn3x/$name.undeleted" ] || continue
+    c3x_section postponed "$name"
+    [ ! -d "./$name" ] || c3x_section undeleted "$name"
   done
   for name do
     # shellcheck disable=SC3013 # The -ef test works in dash, bash and BusyBox, and is part of POSIX.1-2024.

@@ -4,6 +4,7 @@
  *
  * - `VERSION.release` exists for each directory that Conn3x created. It is empty until the build has finished, and then
  *   contains the build ID and the origin of the files.
+ * - `VERSION.undeleted` exists if the deletion of a release has failed since a version last became healthy.
  * - `healthy` lists the versions that passed their health check, with the most recent one last.
  * - `migrated` lists the versions whose migration has run.
  */
@@ -21,6 +22,7 @@ import {
   normalizeSlashes,
   parseFailureCause,
   parseRecords,
+  printMountsFunction,
   type ReadResult,
   raw,
   removeWithContents,
@@ -45,6 +47,10 @@ export interface CompleteRelease {
 export interface ReleaseFacts {
   /** The releases that Conn3x created, keyed by version. The value is null if the release is incomplete or was deleted. */
   readonly releases: ReadonlyMap<string, CompleteRelease | null>;
+  /** The versions whose deletion failed, and is postponed until another version becomes healthy. */
+  readonly postponed: readonly string[];
+  /** The postponed versions whose directory still exists. */
+  readonly undeleted: readonly string[];
   /** The version that the `current` link leads to, or an empty string. */
   readonly current: string;
   /** The versions that passed their health check, with the most recent one last. */
@@ -99,12 +105,19 @@ export const enterRecords = (path: string): Script =>
 
 /**
  * Returns a script that deletes a release's directory, and leaves an empty record. The record is emptied first, so that
- * a partly deleted release is never reused. The script must run in the records directory.
+ * a partly deleted release is never reused. A release that contains a mount point stays intact and keeps its record. The
+ * script must run in the records directory.
+ *
+ * @param onFailure the commands to run if some files could not be deleted
  */
 export const discardRelease = (
   release: ReleaseLocation,
-): Script => script`: >${`./${release.version}.release`} || exit
-(${removeWithContents(getReleasePath(release))}) || exit`;
+  onFailure: Script = raw("exit"),
+): Script => script`${printMountsFunction}
+m=$(c3x_print_mounts "\${PWD%/*}"/${release.version!} 2>/dev/null)
+[ -z "$m" ] || { printf '%s\n' 'The release was not deleted because of these mount points:' "$m" 'Unmount them first.' >&2; exit 1; }
+: >${`./${release.version}.release`} || exit
+(${removeWithContents(getReleasePath(release))}) || { ${onFailure}; }`;
 
 type ReleaseQueryKey = readonly [path: string, version: string, ...sharedPaths: string[]];
 
@@ -140,6 +153,8 @@ function parseReleaseFacts(record: Sections): ReadResult<ReleaseFacts> {
   });
   const facts = {
     releases: new Map(releases),
+    postponed: record.all("postponed"),
+    undeleted: record.all("undeleted").filter(isVersion),
     current: record.get("current") ?? "",
     healthy: record.lines("healthy").filter(isVersion),
     migrated: record.lines("migrated").filter(isVersion),
