@@ -445,6 +445,7 @@ export const diagnosticCodes: readonly string[] = [
   "package-lists-outdated",
   "package-management-unavailable",
   "package-simulation-failed",
+  "package-upgrade-blocked",
   "package-upgrades-available",
   "partial-secret-comparison",
   "password-ignored",

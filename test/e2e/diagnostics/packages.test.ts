@@ -244,6 +244,12 @@ describeLab("diagnostic codes of packages", () => {
       setUp: `${packageBuildFunctions}c3x_pk x-use2 2.0 '${field}' 'Essential: yes'; c3x_index; apt-get -q update`,
       cleanUp: `${packageBuildFunctions}rm /srv/x-apt/x-use2_2*; c3x_index; apt-get -q update`,
     });
+    const blocked = { ...withNewVersion("Depends: x-missing"), detail: /upgrade x-use2.*x-missing/s };
+    triggers("package", "package-upgrade-blocked", {
+      ...blocked,
+      settings: 'name = "x-use2"; state = "latest"',
+    });
+    triggers("package_upgrade", "package-upgrade-blocked", { ...blocked, settings: "" });
     triggers("package_upgrade", "unrequested-package-removal", {
       ...withNewVersion("Conflicts: x-use3"),
       settings: "",

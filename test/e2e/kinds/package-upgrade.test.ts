@@ -177,6 +177,31 @@ systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev
     expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=1 x-phased=1 x-tool=1");
   });
 
+  const both = latest('names = ["x-app", "x-tool"]');
+  test.each([
+    ["latest, missing dependency", both, "x-missing", ""],
+    ["latest, held dependency", both, "x-lib (>= 3)", ""],
+    ["all packages", upgrade(), "x-lib (>= 3)", ""],
+    ["security", upgrade("security_only = true"), "x-missing", ""],
+    [
+      "security, other candidates",
+      upgrade("security_only = true"),
+      "x-missing",
+      "c3x_pk x-app 5; c3x_pk x-tool 5 'Depends: x-missing'; publish main",
+    ],
+  ])("names a blocked package and upgrades the others (%s)", exhaustive, async (_, steps, needs, more) => {
+    await must(
+      `${functions}apt-mark hold x-lib; c3x_pk x-app 4 'Depends: ${needs}'; c3x_pk x-tool 4; publish main-security; ${more}`,
+    );
+    write(steps);
+    const listBlocked = (output: string) => output.match(/(?<=cannot upgrade )x-\w+/g);
+    expect(listBlocked(await apply())).toEqual(["x-app"]);
+    expect(await installed()).toBe("x-app=1 x-lib=1 x-tool=4");
+    expect(listBlocked(await plan(0))).toEqual(["x-app"]);
+    await must("dpkg -i /srv/main/x-tool_1_all.deb");
+    expect(listBlocked(await plan(2))).toEqual(["x-app"]);
+  });
+
   test("removes a package only if the plan lists it and the step allows it", exhaustive, async () => {
     await publish(
       "c3x_pk x-app 3 'Depends: x-lib' 'Conflicts: x-tool' 'Replaces: x-tool' 'Priority: required'",

@@ -20,6 +20,8 @@ build() {
 package x-lib 'Provides: x-virtual' | build 2.0
 { package y-safe; package y-tool; package y-kept; } | build 1.0
 { package y-safe; package y-tool 'Requires: y-extra'; package y-kept; package y-extra; } | build 2.0
+{ package z-bad; package z-good; } | build 1.0
+{ package z-bad 'Requires: z-missing'; package z-good; } | build 2.0
 printf '%s' '<updates><update from="x" status="stable" type="security" version="1"><id>X-1</id><title>x</title><pkglist><collection>
 <package name="y-safe" epoch="0" version="2.0" release="1" arch="noarch"><filename>y-safe-2.0-1.noarch.rpm</filename></package>
 </collection></pkglist></update></updates>' >/tmp/updateinfo.xml
@@ -36,6 +38,8 @@ package() {
 package x-lib 2.0-1 provides PROVIDES x-virtual; package x-app 1.0-1 depend DEPENDS x-lib; package x-rival 1.0-1 conflict CONFLICTS x-app
 for name in y-safe y-tool y-kept; do package $name 1.0-1 provides PROVIDES y; mv /srv/pacman/$name.pkg.tar.gz /srv/pacman/old-$name.pkg.tar.gz; rm -r $name-1.0-1; done
 for name in y-safe y-kept y-extra; do package $name 2.0-1 provides PROVIDES y; done; package y-tool 2.0-1 depend DEPENDS y-extra
+for name in z-bad z-good; do package $name 1.0-1 provides PROVIDES z; mv /srv/pacman/$name.pkg.tar.gz /srv; rm -r $name-1.0-1; done
+package z-bad 2.0-1 depend DEPENDS z-missing; package z-good 2.0-1 provides PROVIDES z
 tar -czf /srv/pacman/vendor.db *
 printf '[options]\nSigLevel = Never\n[vendor]\nServer = file:///srv/pacman\n' >/etc/pacman.conf
 package base 1-1 provides PROVIDES system; pacman -U --noconfirm /srv/pacman/base.pkg.tar.gz`;
@@ -156,6 +160,16 @@ ${pacmanRepository}`),
       expect(await sh(automatic)).toBe("y-extra");
       await settled("package", { name: "y-kept", state: "latest" });
       expect(await versions()).toContain("y-kept 2.0-1");
+    });
+
+    test("names a blocked package and upgrades the others", async () => {
+      await sh(manager === "pacman" ? "pacman -U --noconfirm /srv/z-*" : "rpm -i /srv/rpm/noarch/z-*-1.0-*");
+      const settings = { names: ["z-bad", "z-good"], state: "latest" };
+      const whole = { zypper: /^$/, dnf: /cannot upgrade z-bad/, pacman: /could not be simulated/ }[manager]!;
+      expect(await planned("package_upgrade", {})).toMatch(whole);
+      expect(await planned("package", settings)).toContain("cannot upgrade z-bad");
+      await made("package", settings);
+      expect(await sh(`${list.replace("x-", "z-")} | sort | paste -sd,`)).toBe("z-bad 1.0-1,z-good 2.0-1");
     });
   });
 });

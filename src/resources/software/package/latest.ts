@@ -30,6 +30,7 @@ import {
   findUpgradeLockout,
   isUpgradePlanned,
   planUpgrade,
+  warnAboutBlocked,
   warnAboutSources,
 } from "./upgrade/upgrade-plan.ts";
 import { parseUpgrade, queryUpgrade, upgradeQueryTimeout } from "./upgrade/upgrade-query.ts";
@@ -121,9 +122,9 @@ export function checkLatest({
   return [
     ...findForbiddenRemovals(all, allowed),
     ...findUpgradeLockout(all, context),
-    // The refresh has already reported these warnings for an existing step.
+    // The refresh has already reported the other warnings for an existing step.
     ...(prior?.state === "latest" || findRequiredChange(planned, facts)
-      ? []
+      ? warnAboutBlocked(facts.upgrade)
       : warnAboutLatest(planned, facts)),
   ];
 }
@@ -140,6 +141,7 @@ export function warnAboutLatest(
   ];
   return [
     ...warnAboutSources(upgrade),
+    ...warnAboutBlocked(upgrade),
     ...(held.length === 0
       ? []
       : warn(
@@ -147,7 +149,7 @@ export function warnAboutLatest(
           "Package is held",
           `Conn3x does not upgrade held packages: ${held.join(", ")}. Set hold = false to release the hold.`,
         )),
-    ...(upgrade?.failure === undefined
+    ...(upgrade?.failure === undefined || upgrade.blocked
       ? []
       : warn(
           "package-simulation-failed",

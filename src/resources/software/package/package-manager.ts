@@ -196,7 +196,8 @@ export interface PackageUpgradeScripts {
   /**
    * Returns a script that prints the upgrade in the format of {@link PackageTransactionScripts.simulate}, including the
    * old versions. It prints `no-security-source` if it detects that the host has no repository for security updates.
-   * The script can call `c3x_is_excluded NAME`.
+   * It prints `blocked NAME REASON` for a package that it leaves out. The script can call `c3x_is_excluded NAME` and the
+   * functions in skip-blocked.sh. If the scope has names, the script must read them from `$@`, which may be a subset.
    */
   readonly simulate: (scope: UpgradeScope) => Script;
   /**

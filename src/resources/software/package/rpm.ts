@@ -12,6 +12,9 @@ import {
 /** Converts a name with an architecture to RPM's syntax, so that `glibc:i686` becomes `glibc.i686`. */
 export const toRpmName = (name: string): string => name.replace(":", ".");
 
+/** A script that applies {@link toRpmName} to the positional parameters. */
+export const convertRpmArguments: Script = script`for p do shift; set -- "$@" "$(printf %s "$p" | tr : .)"; done`;
+
 /**
  * Returns a script that queries all packages with one rpm process. For a package that is not installed, rpm prints a
  * message without tabs.

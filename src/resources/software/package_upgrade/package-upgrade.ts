@@ -40,6 +40,7 @@ import {
   findUpgradeLockout,
   isUpgradePlanned,
   planUpgrade,
+  warnAboutBlocked,
   warnAboutSources,
 } from "../package/upgrade/upgrade-plan.ts";
 import { listPendingChanges } from "../package/upgrade/upgrade-query.ts";
@@ -80,7 +81,7 @@ step "reboot" {
       pending_changes: withRepair(facts, listPendingChanges(settings, facts.upgrade)),
       reboot_required: facts.needsReboot,
     }),
-    warnings: ({ facts }) => warnAboutSources(facts.upgrade),
+    warnings: ({ facts }) => [...warnAboutSources(facts.upgrade), ...warnAboutBlocked(facts.upgrade)],
     differences: { pending_changes: ({ found }) => describePendingChanges(found.pending_changes) },
     onFailure: (request) => (request.phase === "delete" ? [] : reportReadFailure("upgrade")(request)),
   },
@@ -165,6 +166,7 @@ function checkUpgrade({
     ...findForbiddenChanges(planned, changes),
     ...findUpgradeLockout(changes, context),
     ...warnAboutSources(facts.upgrade),
+    ...warnAboutBlocked(facts.upgrade),
   ];
 }
 

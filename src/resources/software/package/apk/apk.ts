@@ -64,7 +64,7 @@ done`,
 c3x_apk update`,
     simulate: (scope) =>
       "names" in scope
-        ? simulate(script`upgrade ${scope.names}`)
+        ? simulate(raw('upgrade "$@"'))
         : script`set --
 for p in $(apk info 2>/dev/null); do ! c3x_is_excluded "$p" || set -- "$@" "$p"; done
 [ $# = 0 ] || set -- --ignore "$@"

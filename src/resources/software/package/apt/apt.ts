@@ -142,7 +142,7 @@ const upgrades: PackageUpgradeScripts = {
   fetchTemporaryLists: raw("c3x_fetch_temporary_lists"),
   simulate: (scope) =>
     "names" in scope
-      ? script`c3x_simulate_apt${scope.overridesHold ? ignoreHolds : raw("")} install -- ${scope.names}`
+      ? script`c3x_simulate_apt${scope.overridesHold ? ignoreHolds : raw("")} install -- "$@"`
       : script`c3x_simulate_upgrade ${scope.securityOnly ? "security" : "all"}`,
   markAutomatic: (names) => script`c3x_try apt-mark auto -- ${names}`,
 };

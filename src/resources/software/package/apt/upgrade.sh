@@ -1,4 +1,4 @@
-# Lists the upgrades of apt, and writes only to the directory $c3x_tmp. Needs apt.sh and c3x_is_excluded.
+# Lists the upgrades of apt, and writes only to the directory $c3x_tmp. Needs apt.sh, skip-blocked.sh and c3x_is_excluded.
 # shellcheck disable=SC2154 # The script that includes this file sets c3x_tmp, and c3x_try sets c3x_out.
 
 # c3x_isolate_apt
@@ -70,22 +70,44 @@ $1 == "***" { done = 1 }
 eligible && !done && priority > 0 && $0 in security { print name "=" version; done = 1 }' "$c3x_tmp/security" -
 }
 
+# c3x_list_kept_back
+# Prints the packages that the simulation in $c3x_out has kept back, except for the held and excluded ones.
+c3x_list_kept_back() {
+  c3x_kept=$(printf '%s\n' "$c3x_out" | awk '/^[^ ]/ { on = /have been kept back:$/; next } on { for (i = 1; i <= NF; i++) print $i }')
+  [ -n "$c3x_kept" ] || return 0
+  # BusyBox grep treats an empty pattern file as a match of every line.
+  { echo -; c3x_read_only apt-mark showhold; } >"$c3x_tmp/held"
+  printf '%s\n' "$c3x_kept" | grep -vxFf "$c3x_tmp/held"
+}
+
+# c3x_simulate_versions NAME=VERSION...
+# Simulates the command with exact versions that the apply runs.
+c3x_simulate_versions() { c3x_simulate_apt --allow-downgrades install -- "$@"; }
+
 # c3x_simulate_upgrade all|security
-# Prints the changes of an upgrade. They come from a simulation of the command with exact versions that the apply runs.
-# Phased updates are left to apt, but a phased version must not hide a security update.
+# Prints the changes of an upgrade, and the packages that cannot be upgraded. Phased updates are left to apt, but a phased
+# or broken version must not hide a security update.
+# shellcheck disable=SC2086 # Names and versions contain no spaces or wildcards.
 c3x_simulate_upgrade() {
   c3x_hold_excluded || return
   if [ "$1" = all ]; then
-    c3x_list=$(c3x_simulate_apt dist-upgrade) || return
-    c3x_list=$(printf '%s\n' "$c3x_list" | awk -F '\t' '$1 == "change" || $1 == "install" { print $2 "=" $NF }')
+    c3x_simulate_apt dist-upgrade >"$c3x_tmp/list" || return
+    c3x_list=$(awk -F '\t' '$1 == "change" || $1 == "install" { print $2 "=" $NF }' "$c3x_tmp/list")
+    # apt also keeps back phased updates, but it can install those by name.
+    for c3x_name in $(c3x_list_kept_back); do
+      c3x_check_upgrade "$c3x_name" c3x_simulate_apt --no-remove install -- "$c3x_name"
+    done
   else
     c3x_list_security_sources >"$c3x_tmp/security"
     [ -s "$c3x_tmp/security" ] || { echo no-security-source; return 0; }
-    c3x_list=$(c3x_simulate_apt -o APT::Get::Always-Include-Phased-Updates=true dist-upgrade) || return
-    c3x_list=$(printf '%s\n' "$c3x_list" | awk -F '\t' '$1 == "change" { print $2 }')
-    # shellcheck disable=SC2086 # The names contain no spaces or wildcards.
+    c3x_simulate_apt -o APT::Get::Always-Include-Phased-Updates=true dist-upgrade >"$c3x_tmp/list" || return
+    c3x_list=$(awk -F '\t' '$1 == "change" { print $2 }' "$c3x_tmp/list")
     [ -z "$c3x_list" ] || c3x_list=$(c3x_list_security_versions $c3x_list)
+    c3x_kept=$(c3x_list_kept_back)
+    for c3x_name in ${c3x_kept:+$(c3x_list_security_versions $c3x_kept)}; do
+      c3x_check_upgrade "${c3x_name%%=*}" c3x_simulate_apt --no-remove install -- "$c3x_name" && c3x_list="$c3x_list $c3x_name"
+    done
   fi
-  # shellcheck disable=SC2086 # The same applies to versions.
-  [ -z "$c3x_list" ] || c3x_simulate_apt --allow-downgrades install -- $c3x_list
+  # If no package remains, each one has been reported as blocked.
+  [ -z "$c3x_list" ] || c3x_skip_blocked c3x_simulate_versions $c3x_list || [ -z "$c3x_upgradable" ]
 }

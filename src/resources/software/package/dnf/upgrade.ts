@@ -1,7 +1,7 @@
 /** @module Lists the upgrades of dnf and yum. See "Upgrade Command" in dnf(8). */
 import { raw, script } from "../../../framework/index.ts";
 import type { PackageUpgradeScripts } from "../package-manager.ts";
-import { toRpmName } from "../rpm.ts";
+import { convertRpmArguments, toRpmName } from "../rpm.ts";
 
 /** A filter that adds the old version to each `change` line, because the transaction table omits it. */
 const addOldVersions = script`while IFS='	' read -r c3x_does c3x_name c3x_a c3x_b; do
@@ -21,20 +21,18 @@ ${program}() { command ${program} --setopt=logdir="$c3x_tmp" \${c3x_cache:+--set
 cp -pR /var/cache/${program} "$c3x_cache" 2>/dev/null
 c3x_dry_run() { c3x_try ${program} --assumeno --setopt=exit_on_lock=1 --setopt=metadata_expire=-1 "$@"; }
 c3x_dnf clean expire-cache && c3x_dnf --setopt=skip_if_unavailable=0 makecache`,
-    simulate: (scope) => script`c3x_dry_run ${
+    // With best=1, the default of RHEL, one package with broken dependencies would fail the whole upgrade.
+    simulate: (scope) => script`${convertRpmArguments}
+c3x_dry_run ${tool === "dnf" ? "--setopt=best=0" : "--skip-broken"} ${
       "names" in scope
-        ? [
-            ...(scope.overridesHold ? ["--disableplugin=versionlock"] : []),
-            "upgrade",
-            ...scope.names.map(toRpmName),
-          ]
+        ? [...(scope.overridesHold ? ["--disableplugin=versionlock"] : []), "upgrade"]
         : [
             ...scope.exclude.map((pattern) => `--exclude=${toRpmName(pattern)}`),
             "upgrade",
             ...(scope.securityOnly ? ["--security"] : []),
           ]
-    } || return
-printf '%s\n' "$c3x_out" | c3x_parse_simulation | ${addOldVersions}`,
+    } "$@" || return
+printf '%s\n' "$c3x_out" | c3x_skipped=blocked c3x_parse_simulation | ${addOldVersions}`,
     markAutomatic: (names) =>
       tool === "dnf"
         ? script`case $(dnf --version 2>/dev/null) in dnf5*) set -- dependency ;; *) set -- remove ;; esac

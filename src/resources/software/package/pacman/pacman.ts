@@ -62,9 +62,9 @@ pacman() { command pacman --dbpath "$c3x_tmp" --logfile /dev/null "$@"; }
 c3x_pacman -Sy`,
     simulate: (scope) => script`c3x_dry_run ${
       "names" in scope
-        ? ["-S", "--needed", "--", ...scope.names]
+        ? ["-S", "--needed", "--"]
         : ["-Su", ...scope.exclude.flatMap((pattern) => ["--ignore", pattern])]
-    } || return
+    } "$@" || return
 ${raw(installEffectsScript)}`,
     markAutomatic: (names) => script`c3x_try pacman -D --asdeps -- ${names}`,
   },

@@ -83,6 +83,16 @@ export const findUpgradeLockout = (
 ): readonly Diagnostic[] =>
   context === undefined ? [] : findPackageLockout(listRemovals(changes), "allow_removal", context);
 
+/** Returns a warning for each package that is left out because the package manager cannot upgrade it. */
+export const warnAboutBlocked = ({ blocked }: UpgradeFacts = {}): readonly Diagnostic[] =>
+  [...(blocked ?? [])].map(([name, reason]) =>
+    warningDiagnostic(
+      "package-upgrade-blocked",
+      "Package cannot be upgraded",
+      `The package manager cannot upgrade ${excerpt(name)}, so it keeps its version. Check whether one of its dependencies is held, excluded or missing from the repositories.\n${excerpt(reason)}`.trim(),
+    ),
+  );
+
 /** Warns if the list of available upgrades may be incomplete. */
 export function warnAboutSources({
   listFailure,

@@ -21,6 +21,7 @@ import { getListsAge } from "../package-operation.ts";
 import { tryWithLock } from "../retry-while-locked.ts";
 import type { UpgradeSettings } from "../shared-settings.ts";
 import { defineFreshnessCheck, parseEffect, toCasePatterns } from "../transaction.ts";
+import skipBlockedLibrary from "./skip-blocked.sh";
 import { formatEntries, parseEntries, type UpgradeEntry } from "./upgrade-entry.ts";
 
 /** The result of {@link queryUpgrade}. */
@@ -31,6 +32,8 @@ export interface UpgradeFacts {
   readonly failure?: string;
   /** The package manager's error message if the package lists are outdated and could not be downloaded. */
   readonly listFailure?: string;
+  /** The packages that cannot be upgraded, each with the package manager's reason. */
+  readonly blocked?: ReadonlyMap<string, string>;
   readonly lacksSecuritySource?: boolean;
   /** The state of the packages in the planned upgrade. It is only queried during an apply. */
   readonly installed?: InstalledPackageSnapshot["packages"];
@@ -71,8 +74,15 @@ function queryAvailable(
 ): Script {
   const { prepare = raw(""), fetchTemporaryLists, simulate } = manager.upgrades;
   const packages = missing.map((name) => ({ name }));
+  const upgrade =
+    "names" in scope
+      ? script`c3x_simulate_names() {
+${simulate(scope)}
+}
+c3x_skip_blocked c3x_simulate_names ${scope.names}`
+      : simulate(scope);
   const simulations = [
-    ...("names" in scope && scope.names.length === 0 ? [] : [simulate(scope)]),
+    ...("names" in scope && scope.names.length === 0 ? [] : [upgrade]),
     ...(missing.length === 0
       ? []
       : [manager.transaction({ verb: "install", packages, overridesHold: false }).simulate]),
@@ -94,6 +104,7 @@ c3x_plans=yes c3x_holds=
 ${tryWithLock({ lockTimeout: 0 }, manager.lock)}
 ${manager.functions}
 c3x_is_excluded() { case "$1" in ${toCasePatterns("exclude" in scope ? scope.exclude : [])}) ;; *) return 1 ;; esac; }
+${raw(skipBlockedLibrary)}
 ${prepare}
 ${fetch}
 ${lines(
@@ -131,8 +142,14 @@ export function parseUpgrade(manager: PackageManager, output: string): UpgradeFa
           .trim();
   };
   const [failure, listFailure] = [getMessage("failure"), getMessage("list-failure")];
+  const effects = rows.flatMap(parseEffect);
+  // A package that cannot be upgraded alone may still be upgraded as a dependency of a later one.
+  const blocked = rows
+    .filter(([word, name]) => word === "blocked" && !effects.some((effect) => effect.name === name))
+    .map(([, name = "", ...reason]) => [name, reason.join(" ").trim()] as const);
   return {
-    ...(failure === undefined ? { available: formatEntries(rows.flatMap(parseEffect)) } : { failure }),
+    ...(failure === undefined ? { available: formatEntries(effects) } : { failure }),
+    ...(blocked.length > 0 && { blocked: new Map(blocked) }),
     ...(listFailure !== undefined && { listFailure }),
     lacksSecuritySource: getMessage("no-security-source") !== undefined,
   };

@@ -11,6 +11,7 @@ import {
 } from "../package-manager.ts";
 import {
   type AvailablePackage,
+  convertRpmArguments,
   parseRpm,
   parseRpmDetails,
   queryProviders,
@@ -80,7 +81,8 @@ case "$c3x_status $c3x_out" in '106 '* | *Warning* | *Skipping* | *'Could not re
     fetchTemporaryLists: raw("c3x_fetch_temporary_lists"),
     simulate: (scope) =>
       "names" in scope
-        ? script`c3x_dry_run update --dry-run --auto-agree-with-licenses -- ${scope.names.map(toRpmName)}`
+        ? script`${convertRpmArguments}
+c3x_dry_run update --dry-run --auto-agree-with-licenses -- "$@"`
         : script`c3x_simulate_upgrade ${scope.securityOnly ? ["patch", "--category", "security"] : ["update"]}`,
     markAutomatic: (names) => script`for p in ${names.map(stripArchitecture)}; do
   grep -Fqsx -e "$p" ${autoInstalledPath} || printf '%s\n' "$p" >>${autoInstalledPath}
