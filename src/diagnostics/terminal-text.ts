@@ -50,6 +50,25 @@ export const labelInvisibleCharacters = (text: string): string =>
     (character) => `‹U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0")}›`,
   );
 
+const controlSequences = {
+  /**
+   * Matches the control sequences (CSI), command strings (OSC) and character set selections of ECMA-48 and ECMA-35. The
+   * output may end in the middle of one.
+   */
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match control characters
+  output: /\x1b(?:\[[0-?]*[ -/]*(?:[@-~]|$)|\][^\x07\x1b\r\n]*(?:\x07|\x1b\\)?|[()].|[78]|$)/g,
+  /**
+   * Matches only complete control sequences, also after {@link sanitizeText}. The text of a command string is displayed in a
+   * message, so it must remain searchable for secrets.
+   */
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match control characters
+  message: /[\x1b␛]\[[0-9;?]*[A-Za-z]/g,
+};
+
+/** Removes terminal control sequences from the raw output of a program, or from a message that quotes such output. */
+export const stripControlSequences = (text: string, source: keyof typeof controlSequences): string =>
+  text.replace(controlSequences[source], "");
+
 /** Shortens each word of more than `longest` characters by replacing its middle with an ellipsis. */
 export const shortenLongWords = (text: string, longest: number): string =>
   text.length <= longest

@@ -1,6 +1,6 @@
 /** @module Extracts the line that the progress display shows from the output of a running command. */
 import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
-import { escapeCiCommands, sanitizeLine } from "../../diagnostics/terminal-text.ts";
+import { escapeCiCommands, sanitizeLine, stripControlSequences } from "../../diagnostics/terminal-text.ts";
 import { type OutputMask, mask as placeholder } from "./secret-masker.ts";
 
 /** The maximum number of characters of a line. */
@@ -10,18 +10,11 @@ const maxLength = 120;
 const minPartialLength = 2;
 
 /**
- * Matches the control sequences (CSI), command strings (OSC) and character set selections of ECMA-48 and ECMA-35. The
- * output may end in the middle of one.
- */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match control characters
-const escapeSequences = /\x1b(?:\[[0-?]*[ -/]*(?:[@-~]|$)|\][^\x07\x1b\r\n]*(?:\x07|\x1b\\)?|[()].|[78]|$)/g;
-
-/**
  * Returns the last line of the output that is not blank, or undefined if there is none. A carriage return also ends a
  * line, as in a progress bar. The line is masked before it is shortened, and cannot control a terminal or a CI runner.
  */
 export function extractProgressLine(output: string, mask: OutputMask): string | undefined {
-  const text = output.replace(escapeSequences, "").replaceAll("\r\n", "\n");
+  const text = stripControlSequences(output, "output").replaceAll("\r\n", "\n");
   const line = maskWithEnd(text, mask, minPartialLength)
     .split(/[\r\n]/)
     .findLast((one) => one.trim() !== "")

@@ -4,6 +4,7 @@
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
+import { stripControlSequences } from "../../diagnostics/terminal-text.ts";
 import { createRedactor, type SessionPool } from "../../host/ssh/index.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getPath, isElements, isEntries } from "../../values/nested-values.ts";
@@ -40,9 +41,6 @@ export interface SecretMasker {
 
 /** Masks the secrets in a string. If `isCut` is true, the start of a secret at the end of the string is masked too. */
 export type OutputMask = (text: string, isCut: boolean) => string;
-
-/** Matches a terminal control sequence, including one whose escape character has been made visible. */
-const controlSequence = new RegExp(`[${String.fromCharCode(0x1b)}␛]\\[[0-9;?]*[A-Za-z]`, "g");
 
 const loginPath = at("ssh");
 
@@ -113,7 +111,7 @@ export function createSecretMasker(
       const redact = (text: string): string => {
         // Programs such as `grep --color` insert escape sequences into a secret.
         const masked = conceal(text);
-        const plain = masked.replace(controlSequence, "");
+        const plain = stripControlSequences(masked, "message");
         const hidden = plain === masked ? plain : conceal(plain);
         return hidden === plain ? masked : hidden;
       };
