@@ -23,7 +23,7 @@ describeLab("conn3x fetch", () => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-fetch-"));
     await lab.hosts[0]!.must(`rm -rf /srv/data; mkdir -p /srv/data/private; cd /srv/data
       head -c 3000000 /dev/urandom >random; printf 'a\\r\\nb\\n' >.lines; echo secret >private/key; chmod 700 private
-      ln -s /etc/shadow link; mkfifo fifo`);
+      ln -s /etc/shadow link; mkfifo fifo; chown plain private`);
     return () => rmSync(directory, { recursive: true });
   });
 
@@ -55,6 +55,17 @@ describeLab("conn3x fetch", () => {
     const { output } = await fetch("/srv/data/*.log", "become = true");
     expect(output).toContain("ignored /srv/data/planted.log");
     expect(readdirSync(join(directory, "out/web1/srv/data"))).toEqual(["own.log"]);
+  });
+
+  test("copies a user's directory, but does not follow that user's link to a directory", async () => {
+    await lab.hosts[0]!.must(`cd /srv/data; mkdir -p app/log; echo log >app/log/key; chmod 600 app/log/key
+      ln -s ../private app/planted; chown -h plain app app/planted; chown nobody app/log`);
+    const { output } = await fetch("/srv/data/app/*/key", "become = true");
+    expect(output).toContain("ignored /srv/data/app/planted/key: path with a symbolic link");
+    expect(readdirSync(join(directory, "out/web1/srv/data/app"), { recursive: true })).toEqual([
+      "log",
+      "log/key",
+    ]);
   });
 
   test.each([

@@ -26,6 +26,7 @@ const forTests = [
   "isSecretName",
   "clearSecretRegistry",
   "factsScript",
+  "buildFetchScript",
   "withResponseCache",
   "ProtobufError",
   "runWithTimeLimit",

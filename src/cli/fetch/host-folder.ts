@@ -29,6 +29,8 @@ const omissionReasons: Readonly<Record<FetchOmission, string>> = {
   missing: "no such file or directory",
   denied: "permission denied on the host",
   unreadable: "cannot be read on the host",
+  untrusted: "path with a symbolic link that another user controls",
+  unsafe: "replaced during the copy, or a hard link that another user could have created",
 };
 
 /** The limit for the depth of a path. Every level is checked for links again for each file. */
@@ -110,7 +112,7 @@ export class HostFolder implements FetchReceiver {
 
   omitted(path: FetchedPath, omission: FetchOmission): void {
     // An entry that disappears from a directory, such as a rotated log, is no failure. See also `checkNotEmpty`.
-    const isFailure = omission === "denied" || omission === "unreadable";
+    const isFailure = omission === "denied" || omission === "unreadable" || omission === "unsafe";
     (isFailure ? this.failed : this.ignored).push({
       path: toLocalPath(path),
       reason: omissionReasons[omission],

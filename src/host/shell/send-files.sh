@@ -1,4 +1,4 @@
-# Sends files to the controller for `conn3x fetch`. It needs no program other than cat, id and ls.
+# Sends files to the controller for `conn3x fetch`. Needs safe-walk.sh and safety-checks.sh.
 #
 # Each entry is printed as its path, followed by a marker: the random $c3x_send_token, a label and a newline. The marker
 # "file" is followed by the content, and then by the marker "end" or "failed". Markers are used instead of sizes, because
@@ -10,57 +10,92 @@ c3x_send_marker() {
   printf '%s%s-%s\n' "$1" "$c3x_send_token" "$2" || exit
 }
 
+# readlink ./NAME
+# Adapts readlink(1) to /proc for c3x_read_link. /proc/self, which /proc/mounts points into, would name the readlink process.
+# The links of a process are refused, because their text can name another file: /proc/PID/root reads "/" for a container.
+readlink() {
+  case $PWD/${1#./} in
+    /proc/self) echo "$$" ;;
+    /proc/[0-9]*) return 1 ;;
+    *) command readlink "$1" ;;
+  esac
+}
+
+# c3x_send_cd DIR
+# Like c3x_cd, but accepts a directory of one user inside that of another, such as the logs of a service in a deployment.
+c3x_send_cd() {
+  c3x_resolve "$1" || return
+  c3x_unsafe=
+  c3x_cd_physical "$c3x_reached" || [ -n "$c3x_unsafe" ]
+}
+
+# c3x_send_content PATH
+# Sends the file that is open on descriptor 5 under the name PATH.
+c3x_send_content() {
+  c3x_send_marker "$1" file
+  if cat <&5; then c3x_send_marker '' end; else c3x_send_marker '' failed; fi
+}
+
+# c3x_send_verified PATH
+# Like c3x_send_content, but returns 1 if the file was opened through a link. The stricter operation "read" would also refuse
+# every private log in a group-writable /var/log.
+c3x_send_verified() {
+  # shellcheck disable=SC2046 # Word splitting is intended: stat prints several fields.
+  c3x_is_fd_safe_to touch $(c3x_stat_fd) && c3x_send_content "$1"
+}
+
 # c3x_send_entry PATH
-# Sends a regular file or a directory with its content, and reports anything else. It follows PATH if it is a link.
+# Sends "./$c3x_name" under the name PATH if it is a regular file or a directory, and reports anything else.
 c3x_send_entry() {
-  if [ -f "$1" ] && [ -r "$1" ]; then
-    c3x_send_marker "$1" file
-    if cat -- "$1"; then c3x_send_marker '' end; else c3x_send_marker '' failed; fi
-  elif [ -d "$1" ] && [ -r "$1" ] && [ -x "$1" ]; then
-    c3x_send_marker "$1" directory
-    c3x_send_children "${1%/}"
-  elif [ -f "$1" ] || [ -d "$1" ]; then
+  set -- "$1" "./$c3x_name"
+  if [ -L "$2" ]; then
+    c3x_send_marker "$1" link
+  elif [ -f "$2" ] && [ -r "$2" ]; then
+    if [ -n "$c3x_shared" ]; then
+      c3x_with_open_file c3x_send_verified "$1" || c3x_send_marker "$1" unsafe
+    else
+      { c3x_send_content "$1"; } 5<"$2" || c3x_send_marker "$1" unreadable
+    fi
+  elif [ -d "$2" ] && [ -r "$2" ] && [ -x "$2" ]; then
+    (c3x_send_directory "$1") || c3x_send_marker "$1" unsafe
+  elif [ -f "$2" ] || [ -d "$2" ]; then
     c3x_send_marker "$1" denied
-  elif [ -e "$1" ]; then
+  elif [ -e "$2" ]; then
     c3x_send_marker "$1" special
   else
-    case $(ls -dL -- "$1" 2>&1) in
+    case $(ls -d "$2" 2>&1) in
       *': Permission denied') c3x_send_marker "$1" denied ;;
-      *': No such file or directory' | *': Not a directory') c3x_send_marker "$1" missing ;;
+      *': No such file or directory') c3x_send_marker "$1" missing ;;
       *) c3x_send_marker "$1" unreadable ;;
     esac
   fi
 }
 
-# c3x_send_children DIRECTORY
-# Sends the entries of a directory without following links. DIRECTORY is empty for the root directory.
-c3x_send_children() {
-  for c3x_send_path in "$1"/* "$1"/.[!.]* "$1"/..?*; do
+# c3x_send_directory PATH
+# Enters "./$c3x_name" and sends it with its entries under the name PATH. Returns 1 if it cannot be entered safely.
+c3x_send_directory() {
+  c3x_send_cd "$c3x_reached/$c3x_name" || return 1
+  c3x_send_marker "$1" directory
+  for c3x_name in * .[!.]* ..?*; do
     # A pattern that matches nothing stays as it is.
-    case ${c3x_send_path#"$1"/} in
-      '*' | '.[!.]*' | '..?*') [ -e "$c3x_send_path" ] || [ -L "$c3x_send_path" ] || continue ;;
+    case $c3x_name in
+      '*' | '.[!.]*' | '..?*') [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ] || continue ;;
     esac
-    if [ -L "$c3x_send_path" ]; then
-      c3x_send_marker "$c3x_send_path" link
-    else
-      c3x_send_entry "$c3x_send_path"
-    fi
+    c3x_send_entry "${1%/}/$c3x_name"
   done
 }
 
 # c3x_send_match PATH
-# Sends an entry that the user has asked for. A link is followed only if it belongs to root or to the current user,
-# because another user could otherwise choose which of root's files is copied.
+# Sends a requested entry. Only trusted links are followed, because another user could otherwise choose which file is copied.
 c3x_send_match() {
-  # shellcheck disable=SC2012 # Only the owner is read, which precedes the name.
-  if [ -L "$1" ] && ! ls -ldn -- "$1" | {
-    IFS=' ' read -r _ _ c3x_send_owner _
-    [ "$c3x_send_owner" = 0 ] || [ "$c3x_send_owner" = "$(id -u)" ]
-  }; then
-    c3x_send_marker "$1" link
-  else
-    c3x_send_entry "$1"
-  fi
+  c3x_cd_parent "$1" y c3x_send_cd
+  case $?:$c3x_cause in
+    0:*) c3x_send_entry "$1" ;;
+    2:*) c3x_send_marker "$1" missing ;;
+    *:unsafe-path) c3x_send_marker "$1" untrusted ;;
+    *:search-denied) c3x_send_marker "$1" denied ;;
+    *) c3x_send_marker "$1" unreadable ;;
+  esac
 }
 
 # c3x_send_files TOKEN PATTERN
@@ -74,6 +109,8 @@ c3x_send_files() {
   else
     IFS=
     for c3x_send_match in $2; do
+      # The pattern is expanded by now, and the checks need word splitting.
+      unset IFS
       # In some shells, .* matches the entries . and .. of every directory.
       case $c3x_send_match/ in */./* | */../*) continue ;; esac
       c3x_send_match "$c3x_send_match"

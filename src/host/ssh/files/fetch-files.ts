@@ -1,7 +1,9 @@
 /** @module Streams files from a host to the controller, in one request. */
 import { randomBytes } from "node:crypto";
-import { lines, raw, script } from "../../shell/script.ts";
+import { lines, raw, type Script, script } from "../../shell/script.ts";
 import sendFilesLibrary from "../../shell/send-files.sh";
+import { walkFunctions } from "../../shell/walk/safe-walk.ts";
+import { safetyCheckFunctions } from "../../shell/walk/safety-checks.ts";
 import { HostError } from "../host-error.ts";
 import type { Session } from "../session.ts";
 import {
@@ -14,6 +16,15 @@ export interface FetchRequest extends Omit<FetchResponseSettings, "token"> {
   /** The time limit for the whole transfer in seconds, or 0 for no limit. */
   readonly timeout: number;
 }
+
+/** Returns the script that sends the matches of `pattern`, with markers that begin with `token`. */
+export const buildFetchScript = (token: string, pattern: string): Script =>
+  lines([
+    walkFunctions,
+    safetyCheckFunctions,
+    raw(sendFilesLibrary),
+    script`c3x_send_files ${token} ${pattern}`,
+  ]);
 
 /**
  * Reads a file, a directory tree or the matches of a glob as the become user, and passes each entry to `receiver`.
@@ -31,7 +42,7 @@ export async function fetchFiles(
   const parser = createFetchResponseParser({ ...request, token }, receiver);
   const { status } = await session
     .run({
-      script: lines([raw(sendFilesLibrary), script`c3x_send_files ${token} ${pattern}`]).text,
+      script: buildFetchScript(token, pattern).text,
       isBuiltIn: true,
       timeout,
       consumeStdout: parser.push,

@@ -8,9 +8,12 @@ import { createMarkReader } from "../shell/output-marker-reader.ts";
 /** The components of an absolute path on a host. None is empty, `.` or `..`, or contains a slash or a NUL byte. */
 export type FetchedPath = readonly Buffer[];
 
-const omissions = ["link", "special", "missing", "denied", "unreadable"] as const;
+const omissions = ["link", "special", "missing", "denied", "unreadable", "untrusted", "unsafe"] as const;
 
-/** The reason why an entry was not sent. `special` is a device, FIFO or socket. */
+/**
+ * The reason why an entry was not sent. `special` is a device, FIFO or socket. `untrusted` is a path with a link that
+ * another user controls. `unsafe` is an entry that was replaced during the copy, or a hard link that a user could have planted.
+ */
 export type FetchOmission = (typeof omissions)[number];
 
 /** Receives the entries that a host sends. The methods are synchronous, so a slow disk also slows down the host. */
