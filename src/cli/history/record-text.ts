@@ -18,7 +18,7 @@ export const renderRunList = (runs: readonly RunSummary[]): string =>
       run.operation,
       run.status,
       String(run.hosts),
-      String(Object.values(run.results).reduce((sum, count) => sum + count, 0)),
+      String(Object.values({ ...run.results, skipped: 0 }).reduce((sum, count) => sum + count, 0)),
       run.git === undefined ? "-" : `${run.git.commit.slice(0, 7)}${run.git.dirty ? "-dirty" : ""}`,
     ]),
   ]);

@@ -117,7 +117,12 @@ function listChanges(
     const error = isHalfReplaced
       ? "The old object was deleted, but not replaced"
       : errors.get(change.address);
-    return { ...describeChange(change), action, result, error };
+    return {
+      ...describeChange(change),
+      action,
+      result: isHalfReplaced && !hasRun ? "failed" : result,
+      error,
+    };
   });
 }
 

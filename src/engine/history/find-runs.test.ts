@@ -42,6 +42,19 @@ test.each<[Partial<RunQuery>, readonly number[]]>([
   expect(await listRuns(location, query)).toEqual(expected);
 });
 
+test.each([
+  ["skipped", [], 1],
+  ["failed", [4], 2],
+  ["unknown", [4], 2],
+])("a change with the result %s selects the runs %j", async (result, expected, hosts) => {
+  await recordRun(location, 4, "app/unit app1", `app/restart app2 ${result}`);
+  expect(await listRuns(location, { hosts: ["app2"] })).toEqual(expected);
+  expect(await listRuns(location, { steps: ["restart"] })).toEqual(expected);
+  expect((await findRuns(await openHistory(location, "read"), anyRun)).runs[0]!.hosts).toBe(hosts);
+  await recordRun(location, 4, "app/unit app2", "app/restart app1", `app/restart app2 ${result}`);
+  expect(await listRuns(location, { hosts: ["app2"], steps: ["restart"] })).toEqual(expected);
+});
+
 test.each<[Partial<RunQuery>, readonly string[]]>([
   [{ count: 1 }, ["3 summary"]],
   [{ until: day(1) }, ["1 summary"]],

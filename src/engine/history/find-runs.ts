@@ -5,7 +5,7 @@ import { BackendError } from "../state/state-backend.ts";
 import { isEncrypted } from "./encrypted-store.ts";
 import { type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";
 import { parsePart, type RecordContent } from "./record-format.ts";
-import type { ChangeGroup, RunIndex, RunSummary } from "./run-record.ts";
+import { type ChangeGroup, mayHaveStarted, type RunIndex, type RunSummary } from "./run-record.ts";
 
 /** Selects changes with the patterns of `-limit` and `-step`. An empty list selects everything. */
 export interface ChangeFilter {
@@ -48,7 +48,7 @@ class UnreadableRecordError extends Error {
 }
 
 /**
- * Returns the newest runs that have a change which matches the query.
+ * Returns the newest runs that have a change which matches the query and was not skipped.
  * @throws BackendError or a system error if the store cannot be read
  */
 export async function findRuns(store: HistoryStore, query: RunQuery): Promise<FoundRuns> {
@@ -116,7 +116,7 @@ async function hasMatchingChange(store: HistoryStore, key: string, matcher: Chan
   return (
     hosts.length === 0 ||
     steps.length === 0 ||
-    matcher.select(await readPart(store, key, "changes")).length > 0
+    matcher.select(await readPart(store, key, "changes")).some(mayHaveStarted)
   );
 }
 

@@ -40,7 +40,7 @@ export interface RunSummary {
   readonly git?: { readonly commit: string; readonly dirty?: boolean };
   readonly approval: RunApproval;
   readonly approver?: string;
-  /** The number of hosts that have at least one change. */
+  /** The number of hosts that have at least one change that was not skipped. */
   readonly hosts: number;
   /** The number of changes with each result. */
   readonly results: Readonly<Partial<Record<ChangeResult, number>>>;
@@ -71,11 +71,14 @@ export interface RecordedChange {
 /** Changes that differ only in their host. `hosts` is empty for a resource that is not a step. */
 export type ChangeGroup = Omit<RecordedChange, "host"> & { readonly hosts: readonly string[] };
 
-/** The distinct hosts and steps of a run, which filters read instead of the changes. */
+/** The distinct hosts and steps of the changes that were not skipped, which filters read instead of the changes. */
 export interface RunIndex {
   readonly hosts: readonly string[];
   readonly steps: readonly string[];
 }
+
+/** Checks whether a change may have started. Only such changes are counted and searched in a list of runs. */
+export const mayHaveStarted = ({ result }: Pick<RecordedChange, "result">): boolean => result !== "skipped";
 
 /** Groups the changes that differ only in their host, in the order of their first occurrence. */
 export function groupChanges(changes: readonly RecordedChange[]): readonly ChangeGroup[] {

@@ -15,7 +15,13 @@ import { readGitStatus } from "./git-status.ts";
 import { formatRecordKey, type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";
 import { type HistoryLocation, openHistory } from "./open-history.ts";
 import { describeStoreError, formatPart } from "./record-format.ts";
-import { groupChanges, type RecordedChange, type RunStatus, type RunSummary } from "./run-record.ts";
+import {
+  groupChanges,
+  mayHaveStarted,
+  type RecordedChange,
+  type RunStatus,
+  type RunSummary,
+} from "./run-record.ts";
 
 /** The description of a run that is about to start. */
 export interface RunDescription
@@ -132,11 +138,12 @@ function formatRecord(
   changes: readonly RecordedChange[],
 ): readonly (readonly [RecordPart, string])[] {
   const groups = groupChanges(changes);
-  const hosts = [...new Set(changes.map(({ host }) => host))].filter((host) => host !== undefined);
+  const started = groups.filter(mayHaveStarted);
+  const hosts = [...new Set(started.flatMap((group) => group.hosts))];
   const results: Partial<Record<RecordedChange["result"], number>> = {};
   for (const { result } of changes) results[result] = (results[result] ?? 0) + 1;
   return [
-    ["index", formatPart("index", { hosts, steps: [...new Set(groups.map(({ step }) => step))] })],
+    ["index", formatPart("index", { hosts, steps: [...new Set(started.map(({ step }) => step))] })],
     ["changes", formatPart("changes", groups)],
     ["summary", formatPart("summary", { ...header, hosts: hosts.length, results })],
   ];

@@ -92,6 +92,7 @@ test("a failed run records each result and the approver, but no value and no out
     "web/restart web1 run skipped",
   ]);
   expect(run.changes[2].error).toContain("exit status 3");
+  expect((await program.run(["history"], { cwd: site.directory })).stdout).toMatch(/ failed +1 +3 /);
   expect(readHistory()).not.toContain("HUSH");
 });
 

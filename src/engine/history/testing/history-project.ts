@@ -7,7 +7,7 @@ import { loadConfiguration } from "../../../compiler/index.ts";
 import { embeddedEngine } from "../../embedded-engine.ts";
 import { findRuns, type RunQuery } from "../find-runs.ts";
 import { type HistoryLocation, openHistory } from "../open-history.ts";
-import type { RecordedChange } from "../run-record.ts";
+import type { ChangeResult, RecordedChange } from "../run-record.ts";
 import { startRecording } from "../run-recording.ts";
 
 /** Runs each test of the file in a new temporary directory. */
@@ -49,13 +49,13 @@ const runId = (number: number): string => String(number).padStart(12, "0");
 
 /**
  * Records a successful run that started at midnight UTC on the given day of January 2027, and returns its warnings.
- * @param changes strings of the form `STEP HOST`
+ * @param changes strings of the form `STEP HOST` or `STEP HOST RESULT`
  */
 export async function recordRun(location: HistoryLocation, day: number, ...changes: readonly string[]) {
   vi.setSystemTime(Date.UTC(2027, 0, day));
   const recorded = changes.map((text): RecordedChange => {
-    const [step = "", host] = text.split(" ");
-    return { step, host, action: "update", result: "succeeded" };
+    const [step = "", host, result = "succeeded"] = text.split(" ");
+    return { step, host, action: "update", result: result as ChangeResult };
   });
   const run = { ...location, id: runId(day), operation: "apply", command: [], approval: "none" } as const;
   return (await startRecording(run, () => recorded)).finish("succeeded");
