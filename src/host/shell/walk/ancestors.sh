@@ -17,6 +17,9 @@
 # $c3x_f_uid_mode  The owner's UID and $c3x_f_mode.
 # $c3x_f_details   Permission bits, UID, GID, size and link count on one line, followed by $c3x_f_names.
 if [ -d /proc/1 ]; then
+  # After cd -P, bash computes $PWD from the path instead of calling getcwd(3). $PWD would therefore not reveal a link that existed
+  # only during chdir(2). The second cd stays in the directory, and sets $PWD to the path that the kernel reports.
+  [ -z "${BASH-}" ] || cd() { command cd "$@" && { [ "$1" != -P ] || command cd -P /proc/self/cwd; } || return; }
   c3x_stat() { stat -c "$@"; }
   c3x_exec_stat() { exec stat -c "$@"; }
   c3x_f_mode=%f c3x_f_perms=%a c3x_f_links=%h c3x_f_size=%s c3x_f_names='%U
@@ -74,9 +77,9 @@ c3x_check_ancestors() {
   # Each iteration checks one directory: $1 is its UID, $2 its mode and $3 its GID. $c3x_below is the owner of the
   # subdirectory that was checked before it.
   while [ $# -gt 0 ]; do
-    c3x_level_writer=
+    c3x_writer=
     if ! c3x_is_trusted "$1"; then
-      c3x_level_writer=$1
+      c3x_writer=$1
       if [ -n "$c3x_below" ] && [ "$c3x_below" != "$1" ] && ! c3x_is_trusted "$c3x_below"; then
         c3x_unsafe="has an unsafe path, which leads from a directory of user $1 into a directory of user $c3x_below"
       fi
@@ -85,11 +88,11 @@ c3x_check_ancestors() {
     if [ $((0x$2 & 0x12)) -eq 0 ]; then :
     elif [ $((0x$2 & 0x200)) -ne 0 ] && [ -n "$c3x_below" ]; then
       [ $((0x$2 & 2)) -eq 0 ] || [ "$c3x_below" = "$1" ] || c3x_is_trusted "$c3x_below" || c3x_squatted_dir=${c3x_level%/..}
-    elif [ $((0x$2 & 2)) -eq 0 ] && [ -n "$c3x_level_writer" ] && c3x_is_own_group "$1" "$3"; then :
-    else c3x_level_writer='*'; fi
-    if [ -n "$c3x_level_writer" ]; then
+    elif [ $((0x$2 & 2)) -eq 0 ] && [ -n "$c3x_writer" ] && c3x_is_own_group "$1" "$3"; then :
+    else c3x_writer='*'; fi
+    if [ -n "$c3x_writer" ]; then
       c3x_restricted=$c3x_restricted$c3x_passed c3x_passed=
-      case $c3x_writer_uid in '' | "$c3x_level_writer") c3x_writer_uid=$c3x_level_writer ;; *) c3x_writer_uid='*' ;; esac
+      case $c3x_writer_uid in '' | "$c3x_writer") c3x_writer_uid=$c3x_writer ;; *) c3x_writer_uid='*' ;; esac
     fi
     # 8 is search access for the group, and 1 for others.
     if [ $((0x$2 & 9)) -ne 9 ]; then

@@ -25,14 +25,18 @@ c3x_read_euid() {
 
 # Cache the effective UID, because the same shell process may run this library several times.
 [ "$c3x_euid_pid" = "$$" ] || { c3x_read_euid; c3x_euid_pid=$$; }
-c3x_created=0 c3x_links_followed=0 c3x_cause=
+c3x_created=0 c3x_followed=0 c3x_cause=
+
+# c3x_deny_search
+# Sets the reason and the cause for a directory without search permission.
+c3x_deny_search() { c3x_reason='is in a directory that the user cannot access' c3x_cause=search-denied; }
 
 # c3x_cd_physical DIR
 # Changes into DIR, which must not contain symbolic links, and calls c3x_check_ancestors to find out who can modify it.
 # On failure, it returns 1 and stores the error message in $c3x_reason.
 c3x_cd_physical() {
   c3x_reason='is inaccessible: a parent directory cannot be entered or has just changed' c3x_cause=
-  if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_reason='is in a directory that the user cannot access' c3x_cause=search-denied; fi
+  if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_deny_search; fi
   cd -P -- "${1:-/}" 2>/dev/null && [ "$PWD" = "${1:-/}" ] && c3x_check_ancestors "$1" || return 1
 }
 
@@ -66,7 +70,7 @@ c3x_resolve() {
         elif [ -d "$c3x_reached/$c3x_part" ]; then
           c3x_reached=$c3x_reached/$c3x_part
         elif ! [ -x "$c3x_reached/" ]; then
-          c3x_reason='is in a directory that the user cannot access' c3x_cause=search-denied
+          c3x_deny_search
           return 1
         elif [ -e "$c3x_reached/$c3x_part" ]; then
           c3x_reason="is inaccessible: $c3x_reached/$c3x_part is not a directory"
@@ -84,8 +88,8 @@ c3x_resolve() {
 # Enters the physical path DIR and sets $c3x_link_target to the target of the symbolic link NAME.
 # Returns 1 and sets $c3x_reason if the link is not trusted, or after 40 links, which is the limit of Linux (path_resolution(7)).
 c3x_read_link() {
-  c3x_links_followed=$((c3x_links_followed + 1)) c3x_reason='has too many levels of symbolic links'
-  [ $c3x_links_followed -le 40 ] || return 1
+  c3x_followed=$((c3x_followed + 1)) c3x_reason='has too many levels of symbolic links'
+  [ $c3x_followed -le 40 ] || return 1
   c3x_cd_physical "$1" || return 1
   c3x_reason="resolves through the symbolic link $1/$2, which is not followed"
   if [ -n "$c3x_shared" ]; then c3x_reason="$c3x_reason because non-root users can change it" c3x_cause=unsafe-path; return 1; fi
@@ -148,7 +152,7 @@ c3x_remove_created() {
 #   FUNCTION  c3x_cd (the default) or c3x_cd_create.
 # The other variables and the exit status are those of c3x_cd.
 c3x_cd_parent() {
-  c3x_name=${1##*/} c3x_linked="" c3x_links_followed=0
+  c3x_name=${1##*/} c3x_linked="" c3x_followed=0
   ${3:-c3x_cd} "${1%/*}" || return
   while [ "$2" = y ] && [ -L "./$c3x_name" ]; do
     c3x_linked=y c3x_created=0

@@ -64,6 +64,15 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     expect(run(enterParent("/x", false))).toMatch(/^\/\|x\|y?$/);
   });
 
+  test.runIf(process.platform === "linux")(
+    "takes $PWD from the kernel instead of computing it from the path",
+    () => {
+      // After the renames, the path names another directory than the one that chdir(2) enters, as in a race with a link.
+      const way = script`cd -P ${directory("before")} && mv ../before ../after && mkdir ../before && cd -P .`;
+      expect(run(way)).toBe(`${root}/after||`);
+    },
+  );
+
   test("detects that other users can modify a directory or one of its ancestors", () => {
     expect(run(enterDirectory(sharedDirectory("open")))).toBe(`${root}/open||y`);
     expect(run(enterDirectory(directory("open", "in")))).toBe(`${root}/open/in||y`);
