@@ -3,9 +3,9 @@ import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { makeDirectory } from "../../platform/files/make-directory.ts";
+import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { replaceFile, temporaryNamePattern } from "../../platform/files/replace-file.ts";
 import { rm, writeFile } from "../../platform/files/write.ts";
-import { readTextIfExists } from "../state/state-file-text.ts";
 import { type HistoryStore, recordParts } from "./history-store.ts";
 
 const filePattern = `([^.]+)\\.(?:${recordParts.join("|")})\\.json`;
@@ -27,7 +27,11 @@ export function createDirectoryStore(directory: string, statePath?: string): His
   return {
     name: directory,
     list: async () => [...new Set((await listFiles()).flatMap((file) => findKey(file) ?? []))],
-    read: (key, part) => readTextIfExists(join(directory, `${key}.${part}.json`)),
+    async read(key, part) {
+      // A filter reads thousands of small files, and an asynchronous read waits for the thread pool several times.
+      const path = join(directory, `${key}.${part}.json`);
+      return existsSync(path) ? readRegularSync(path).toString("utf8") : undefined;
+    },
     async write(key, part, text) {
       if (!existsSync(directory)) {
         makeDirectory(directory);
