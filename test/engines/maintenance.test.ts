@@ -419,6 +419,29 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect((await apply(fleet(["web1"], 1))).output).toContain(warning);
   });
 
+  test("runs, renames and forgets a block by its name", unlessEmbedded, async () => {
+    const { logOf, run, configure } = createProject();
+    await logOf(shop());
+    writeFileSync(inRoot("fail-ready"), "");
+    await run(1, "apply", "-auto-approve", "-replace=shop/balancer");
+    rmSync(inRoot("fail-ready"));
+    expect(takeLog()).toEqual(web1("mute", "drain", "healthy", "ready"));
+    expect(await run(0, "apply", "-auto-approve")).toContain("the host is still in maintenance");
+    expect(takeLog()).toEqual(web1("ready"));
+    // The first destination is not configured, and the second one is also the name of a step.
+    await run(0, "state", "mv", "shop/balancer", "shop/proxy");
+    const renamed = shop().replace('"balancer"', '"unit"');
+    await configure(renamed);
+    expect(await run(1, "state", "mv", "shop/proxy", 'shop/other["a"]')).toContain("Remove the key");
+    await run(0, "state", "mv", "shop/proxy", "shop/unit");
+    expect(await logOf(renamed)).toEqual([]);
+    expect(await run(1, "state", "rm", "shop/unit")).toContain(
+      "instead: shop/maintenance.unit, shop/step.unit.",
+    );
+    await run(0, "state", "rm", "shop/maintenance.unit");
+    expect(await logOf(renamed)).toEqual(web1("healthy", "ready"));
+  });
+
   test("gets past a stored command that no longer works by following the error", unlessEmbedded, async () => {
     const { logOf, configure, run } = createProject();
     await logOf(shop({ maintenance: actions('command { run = "false" }') }));

@@ -17,6 +17,7 @@ import type { ResourceInstanceIdentity } from "./configured-instances.ts";
 import { findStoredInstances, type NameResolutionScope, type Resolution } from "./instance-resolver.ts";
 import { formatStepPath, type StepPath } from "./step-pattern.ts";
 import {
+  countPathModules,
   formatStepReference,
   getMemberPath,
   hasWildcard,
@@ -38,7 +39,8 @@ interface InstanceMove {
 }
 
 /**
- * Returns the moves that rename a step, a module or one `for_each` key. Every instance stays on its host.
+ * Returns the moves that rename a step, a module, a `maintenance` block or one `for_each` key. Every instance stays on
+ * its host.
  *
  * All moves are validated here, because an external engine performs them one at a time.
  */
@@ -125,7 +127,7 @@ function moveToStep(
   if (resource === undefined)
     return { problem: exact.length > 0 ? problem! : notConfiguredError(text, from) };
   const given = parseKey(path.at(-1)!)?.toString();
-  const hasForEach = instances?.[0]?.hasForEach ?? given !== undefined;
+  const hasForEach = instances?.[0]?.hasForEach ?? (from.role === "step" && given !== undefined);
   const own = hasForEach ? (given ?? from.ownKey) : undefined;
   if (hasForEach ? own === undefined : key !== "" && depth === old.length)
     return { problem: keyMismatchError(text, hasForEach) };
@@ -157,15 +159,20 @@ function renameInAddress(
     return undefined;
   const address = parseAddress(from.resource)!;
   const segment = path[depth - 1]!;
-  const rename = (name: string): string => resourceName(splitResourceName(name)!.circuit, segment.name);
-  const position = address.modules.length - old.length + depth;
+  const rename = (name: string, to: StepPath): string =>
+    resourceName(splitResourceName(name)!.circuit, to.map((one) => one.name).join("/"));
+  const modules = countPathModules(from);
+  const position = address.modules.length - modules + depth - 1;
   const call = address.modules[position];
   const renamed = formatAddress(
     call === undefined
-      ? { ...address, name: rename(address.name) }
+      ? { ...address, name: rename(address.name, path.slice(modules)) }
       : {
           ...address,
-          modules: address.modules.with(position, { name: rename(call.name), key: parseKey(segment) }),
+          modules: address.modules.with(position, {
+            name: rename(call.name, [segment]),
+            key: parseKey(segment),
+          }),
         },
   );
   return parseAddress(renamed) && renamed;

@@ -3,9 +3,10 @@
  * that of `-step`, but the name must start with the circuit, because a partial name could remove or replace the wrong
  * step.
  */
+import { maintenanceRecordType, splitResourceName } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
-import { withKey, withoutModuleKeys } from "../../values/address.ts";
+import { parseAddress, withKey, withoutModuleKeys } from "../../values/address.ts";
 import type { StepIdentity } from "../../values/step-name.ts";
 import { matchesGlob } from "../evaluate/hosts/host-pattern.ts";
 import { circuitNames, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
@@ -15,7 +16,7 @@ import { formatStepPath, parseStepPath, type StepPath } from "./step-pattern.ts"
 export interface StepReference {
   /** The name of the circuit, optionally with the address of its module, as in `module.a.web`. */
   readonly circuit: string;
-  /** The modules, followed by the step. If the path ends at a module, it refers to everything in that module. */
+  /** The modules, followed by the step. If the path ends at a module or `maintenance` block, it refers to its contents. */
   readonly path: StepPath;
   /** The prefix of the last segment, such as `handler` in `web/handler.reload`. It distinguishes equal names. */
   readonly qualifier: string | undefined;
@@ -47,9 +48,22 @@ export function getMemberPath({ member, ownKey }: StepIdentity): StepPath {
   return path.with(-1, { ...path.at(-1)!, key: withKey("", ownKey) });
 }
 
-/** Returns the qualifier that selects an instance: its role, or `module` if the reference ends at one of its modules. */
-const getQualifier = ({ path }: StepReference, instance: InstanceIdentity): string | undefined =>
-  getMemberPath(instance).length > path.length ? "module" : instance.role;
+/** Returns the number of modules in an instance's path. They are followed by one name, or by `BLOCK/ACTION`. */
+export function countPathModules(instance: StepIdentity): number {
+  const { member = "" } = splitResourceName(parseAddress(instance.address)?.name ?? "") ?? {};
+  return getMemberPath(instance).length - member.split("/").length;
+}
+
+const isMaintenanceRecord = ({ address }: StepIdentity): boolean =>
+  parseAddress(address)?.type === maintenanceRecordType;
+
+/** Returns the qualifier that selects an instance, which is the type of the block at which the reference ends. */
+function getQualifier({ path }: StepReference, instance: InstanceIdentity): string | undefined {
+  if (path.length <= countPathModules(instance)) return "module";
+  return path.length < getMemberPath(instance).length || isMaintenanceRecord(instance)
+    ? "maintenance"
+    : instance.role;
+}
 
 /**
  * Checks whether a step name refers to an instance.
@@ -130,11 +144,14 @@ export function stepNotFoundError(
   return errorDiagnostic("step-not-found", "Step not found", `${text} is not in ${source}. ${hint}`);
 }
 
+/** Quotes a name that contains a key, so that it can be copied to a shell. */
+const quoteIfKeyed = (name: string): string => (name.includes("[") ? `'${name}'` : name);
+
 const ambiguousNameError = (text: string, meanings: readonly string[]): Diagnostic =>
   errorDiagnostic(
     "ambiguous-step-name",
     "Ambiguous step name",
-    `${text} has more than one meaning. Use one of these names instead: ${meanings.toSorted().join(", ")}.`,
+    `${text} has more than one meaning. Use one of these names instead: ${meanings.toSorted().map(quoteIfKeyed).join(", ")}.`,
   );
 
 /** Returns the error for a name or address whose instances are all excluded by an option such as `-limit`. */
@@ -171,7 +188,8 @@ export function resolveReplacements<Instance extends InstanceIdentity>(
     const { instances = [], problem } = resolveStepName(text, stored, "the state");
     const selected = instances.filter(isSelected);
     if (selected.length === 0) problems.push(problem ?? notSelectedError(text, instances));
-    return selected.map(({ address }) => address);
+    // The record must stay in the state, so that a failed action is reported as a host in maintenance.
+    return selected.filter((one) => !isMaintenanceRecord(one)).map(({ address }) => address);
   });
   return { addresses: [...new Set(addresses)], problems };
 }
