@@ -189,7 +189,7 @@ const stateAccessCommands: readonly CommandDefinition[] = [
       {
         name: "ID",
         description:
-          "ID of the object, either as CIRCUIT/HOST:IDENTITY (such as web/web1:/etc/motd or web/web1:nginx) or as ssh://USER@ADDRESS:PORT/IDENTITY. IDENTITY is a path, or the name of a package or service",
+          "Path or name of the object, such as /etc/motd or nginx. Select the host with -limit, or include it in the ID as CIRCUIT/HOST:IDENTITY or ssh://USER@ADDRESS:PORT/IDENTITY",
         required: true,
       },
     ],

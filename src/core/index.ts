@@ -39,7 +39,7 @@ export { resolveConfiguredLogin, type ProviderSshSettings } from "./hosts/resolv
 export { findRevertedSettings } from "./plan/reverted-settings.ts";
 export { listLocalSources } from "./read/list-local-sources.ts";
 export { isUnreachable } from "./hosts/query-host.ts";
-export { parseCircuitImportId } from "./import/import-id.ts";
+export { parseCircuitImportId, parseHostlessImportId } from "./import/import-id.ts";
 export { describeImportIdentity } from "./import/import-resource.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
 export { upgradeState } from "./stored/upgrade-state.ts";

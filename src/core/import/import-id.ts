@@ -1,6 +1,6 @@
 /**
  * @module Parses import IDs, which identify a host and an object on it. The two forms are
- * `ssh://USER@ADDRESS:PORT/IDENTITY` and `CIRCUIT/HOST:IDENTITY`.
+ * `ssh://USER@ADDRESS:PORT/IDENTITY` and `CIRCUIT/HOST:IDENTITY`. `conn3x import` also accepts `IDENTITY` alone.
  */
 import type { PlainObject } from "../../values/plain-data.ts";
 
@@ -47,6 +47,14 @@ export function parseCircuitImportId(
   return {
     circuit: circuit!,
     host: host!,
-    identity: identity!.startsWith("/") ? identity! : `/${identity}`,
+    identity: withLeadingSlash(identity!),
   };
 }
+
+/** Returns the identity in an import ID that names no host. Returns undefined for any other form. */
+export const parseHostlessImportId = (id: string): string | undefined =>
+  id === "" || /^\w+:\/\//.test(id) || parseCircuitImportId(id) !== undefined
+    ? undefined
+    : withLeadingSlash(id);
+
+const withLeadingSlash = (identity: string): string => (identity.startsWith("/") ? identity : `/${identity}`);

@@ -8,14 +8,14 @@ import { getPath, isEntries } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { type BlockSchema, schemaType, showValues } from "../../values/schema/schema.ts";
-import { objectValue, type Value } from "../../values/value.ts";
+import { isNull, objectValue, type Value } from "../../values/value.ts";
 import type { ImportedInstance } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { belongsToInstance } from "../read/step-facts.ts";
 import { untrustedFailure } from "../read/untrusted-reads.ts";
 import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
 import { hashImportedSecrets } from "../stored/write-only-settings.ts";
-import { parseCircuitImportId, parseSshImportId } from "./import-id.ts";
+import { parseCircuitImportId, parseHostlessImportId, parseSshImportId } from "./import-id.ts";
 
 export interface ImportResponse {
   readonly imported: readonly ImportedInstance[];
@@ -25,9 +25,9 @@ export interface ImportResponse {
 /**
  * Reads the object that an import ID identifies, and returns it as a new instance.
  * @param id `ssh://USER@ADDRESS:PORT/IDENTITY` or `CIRCUIT/HOST:IDENTITY`, where the identity is the object's path or
- *   name
+ *   name. The identity alone is enough if `login` is set.
  * @param login the configured `ssh` block, if it is known. For a circuit ID, this is the block of the named host. For
- *   an SSH ID, it is the block of the target instance, which supplies the settings that the ID omits.
+ *   other IDs, it is the block of the target instance, which supplies the settings that the ID omits.
  */
 export async function importResource(
   context: ProviderContext,
@@ -126,6 +126,8 @@ function resolveImportTarget(
       identity: named.identity,
       ssh: login ?? loginForCircuitHost(context, named.circuit, named.host),
     };
+  const identity = parseHostlessImportId(id);
+  if (identity !== undefined && login !== undefined && !isNull(login)) return { identity, ssh: login };
   const target = parseSshImportId(id);
   if (target === undefined) {
     throw importFailure(

@@ -108,11 +108,12 @@ export function resolveImportAddress(
   const { value: isSelected, problem: limitProblem } = createHostFilter(scope, all);
   if (limitProblem !== undefined) return { problem: limitProblem };
   const { instances, problem } = isStepName(name)
-    ? resolveStepName(name, all, "the configuration")
+    ? resolveImportName(name, all)
     : { instances: all.filter(({ address, resource }) => name === address || name === resource) };
   if (problem !== undefined) return { problem };
   // The engine reports an address that is not in the configuration.
   if (instances.length === 0) return { value: name };
+  if (instances.every(isHandler)) return { problem: handlerImportError(name) };
   if (instances.some(({ hasUnknownKeys }) => hasUnknownKeys))
     return isStepName(name) ? { problem: unknownKeysError(name, instances[0]!) } : { value: name };
   const selected = instances.filter(isSelected);
@@ -122,6 +123,18 @@ export function resolveImportAddress(
   return chosen.length === 1
     ? { value: chosen[0]!.address }
     : { problem: severalImportTargetsError(name, chosen) };
+}
+
+const isHandler = ({ role }: ResourceInstanceIdentity): boolean => role === "handler";
+
+/** Resolves the name of an import target. Steps take precedence, because handlers cannot be imported. */
+function resolveImportName(name: string, all: Instances): ResolvedStepName<ResourceInstanceIdentity> {
+  const steps = resolveStepName(
+    name,
+    all.filter((one) => !isHandler(one)),
+    "the configuration",
+  );
+  return steps.problem?.code === "step-not-found" ? resolveStepName(name, all, "the configuration") : steps;
 }
 
 function resolveAddress(
@@ -147,6 +160,13 @@ function createHostFilter(
   if (problem !== undefined) return { problem };
   return { value: ({ host }) => host !== undefined && isHostSelected(limit, host, inventory.groupsOf(host)) };
 }
+
+const handlerImportError = (name: string): Diagnostic =>
+  errorDiagnostic(
+    "import-not-supported",
+    "Resource type does not support import",
+    `Only steps can be imported, but ${name} refers to handlers or maintenance actions. Apply the configuration to add them to the state.`,
+  );
 
 const unknownKeysError = (name: string, { resource }: ResourceInstanceIdentity): Diagnostic =>
   errorDiagnostic(

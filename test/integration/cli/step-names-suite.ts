@@ -157,6 +157,23 @@ export function defineStepNameTests({ run, edit, addresses, ran, path }: StepNam
     expect(addresses()).toEqual(before);
   });
 
+  test("import takes the host from -limit, and prefers a step to a handler of the same name", async () => {
+    const before = addresses();
+    await run(0, "state", "rm", "web/step.config", "-limit=web2");
+    const output = await run(0, "import", "web/config", path("web2-config"), "-limit=web2");
+    expect(output).not.toContain("different host");
+    expect(addresses()).toEqual(before);
+  });
+
+  test("an import block must name the host in its ID", async () => {
+    await run(0, "state", "rm", "web/step.config", "-limit=web2");
+    edit(
+      "circuit",
+      `import {\nto = conn3x_file.web__config["web2"]\nid = "${path("web2-config")}"\n}\ncircuit`,
+    );
+    expect(await run(1, "plan")).toContain("Invalid import ID");
+  });
+
   test("state mv follows the renaming of a step and of a module", async () => {
     edit('step "pages"', 'step "documents"');
     edit('module "blog"', 'module "news"');

@@ -81,6 +81,8 @@ test.each([
   [["state", "mv", "web/reload", "shop/reload"], "which is not in the configuration"],
   [["state", "mv", "web/*", "shop/*"], "Wildcards are not allowed."],
   [["import", "web/off", "ssh://web1/etc/motd"], "Select one of the hosts web1, web2 with -limit."],
+  [["import", "web/off", "/etc/motd"], "Select one of the hosts web1, web2 with -limit."],
+  [["import", "web/reload", "x"], "Only steps can be imported"],
   [["import", "web/pages", "web/web1:/etc/motd"], `Name one of them, such as 'web/pages["a"]'.`],
   [["apply", "-auto-approve", "-replace=web/config"], "Ambiguous step name"],
   [["apply", "-auto-approve", "-replace=web/nothing"], "web/nothing is not in the state."],

@@ -4,7 +4,12 @@
  */
 
 import { type ImportBlock, parseAddress, type ResourceOrModuleAddress } from "../../../compiler/index.ts";
-import { type ImportedInstance, type Provider, parseCircuitImportId } from "../../../core/index.ts";
+import {
+  type ImportedInstance,
+  type Provider,
+  parseCircuitImportId,
+  parseHostlessImportId,
+} from "../../../core/index.ts";
 import {
   type Diagnostic,
   errorDiagnostic,
@@ -214,9 +219,11 @@ export async function importObject(
  * are used. Otherwise they come from the target instance.
  */
 export function importLogin(
-  { resource, key, id }: ImportTarget,
+  { resource, key, id, range }: ImportTarget,
   logins: SshSettingsLookup,
 ): Value | undefined {
+  // An `import` block must name the host, because an external engine sends only the ID, which several targets may share.
+  if (range !== undefined && parseHostlessImportId(id) !== undefined) return undefined;
   const own = logins.forInstance(resource, key);
   const named = parseCircuitImportId(id);
   if (named === undefined) return own;
