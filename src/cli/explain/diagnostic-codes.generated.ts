@@ -473,6 +473,7 @@ export const diagnosticCodes: readonly string[] = [
   "procedure-during-maintenance",
   "procedure-in-module",
   "procedure-without-hosts",
+  "procedure-without-ssh",
   "program-not-installed",
   "purge-removes-managed-path",
   "quadlet-requires-podman",

@@ -101,7 +101,8 @@ export function rewriteCircuitHosts(
   return isSame ? block : { ...block, body: { ...block.body, items } };
 }
 
-function readCircuitName(node: Expression, bound: LoopVariableNames): string | undefined {
+/** Returns the NAME of `circuit.NAME.hosts`, or undefined for any other expression. */
+export function readCircuitName(node: Expression, bound: LoopVariableNames): string | undefined {
   if (node.kind !== "attributeAccess" || node.name !== "hosts") return undefined;
   const { root, name } = readNamedReference(node.object, bound) ?? {};
   return root === "circuit" ? name : undefined;

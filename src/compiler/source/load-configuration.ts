@@ -68,7 +68,7 @@ export async function loadProcedure(
   kinds: KindRegistry,
 ): Promise<Configuration> {
   const { sources: written, directory, files, incomplete } = configuration;
-  const { sources, diagnostics } = selectProcedureSources(
+  const { sources, block, diagnostics } = selectProcedureSources(
     procedure.block,
     mergeOverrideFiles(written).sources,
     configuration,
@@ -82,7 +82,7 @@ export async function loadProcedure(
   const read = { files, diagnostics: [...diagnostics], incomplete };
   const compiled = await compileDirectory(directory, read, parsed, [], {
     kinds,
-    procedure,
+    procedure: { ...procedure, block },
     modules: new Map(),
   });
   return { ...compiled, procedure: procedure.name };

@@ -11,6 +11,7 @@ import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { getItemName } from "../overrides/merge-block.ts";
 import { collectConfigurations } from "./collect-configurations.ts";
+import { withCircuitHosts } from "./procedure-hosts.ts";
 import { explainUnsupportedBlock } from "./unsupported-blocks.ts";
 
 type BodyItem = Attribute | Block;
@@ -18,7 +19,9 @@ type BodyItem = Attribute | Block;
 /** The files of a directory, reduced to one procedure and the declarations that it refers to. */
 export interface ProcedureSources {
   readonly sources: readonly ParsedFile[];
-  /** The errors for references to objects that exist only in the state. */
+  /** The procedure's block in `sources`. */
+  readonly block: Block;
+  /** The errors for invalid references, such as those to objects that exist only in the state. */
   readonly diagnostics: readonly Diagnostic[];
 }
 
@@ -28,11 +31,14 @@ export interface ProcedureSources {
  * @param sources the files of `configuration` after its override files have been merged
  */
 export function selectProcedureSources(
-  procedure: Block,
+  original: Block,
   sources: readonly ParsedFile[],
   configuration: Configuration,
 ): ProcedureSources {
   const blocks = sources.flatMap(({ body }) => body.items.filter((item) => item.kind === "block"));
+  const problems: Diagnostic[] = [];
+  const circuits = blocks.filter(isCircuitWithHosts).map(withHostsOnly);
+  const procedure = withCircuitHosts(original, circuits, (problem) => problems.push(problem));
   const hostLists = new Map<BodyItem, Block>(
     blocks.flatMap((block) => (isOtherCircuit(block, procedure) ? [[block, withHostsOnly(block)]] : [])),
   );
@@ -61,14 +67,12 @@ export function selectProcedureSources(
     );
   });
   const { needed, diagnostics } = follow([procedure, ...blocks.filter(isAlwaysNeeded), ...delegates]);
-  const select = (written: BodyItem): readonly BodyItem[] => {
-    const item = hostLists.get(written) ?? written;
-    if (item.kind !== "block" || item.type !== "locals") return needed.has(item) ? [item] : [];
-    return [{ ...item, body: { ...item.body, items: item.body.items.filter((one) => needed.has(one)) } }];
-  };
+  const select = (written: BodyItem): readonly BodyItem[] =>
+    written === original ? [procedure] : selectNeeded(hostLists.get(written) ?? written, needed);
   return {
     sources: sources.map((one) => ({ ...one, body: { ...one.body, items: one.body.items.flatMap(select) } })),
-    diagnostics,
+    block: procedure,
+    diagnostics: [...problems, ...diagnostics],
   };
 }
 
@@ -80,15 +84,32 @@ const isOwnName = ({ labels, body }: Block, name: string): boolean =>
   name === `circuit.${labels[0]!.value}` ||
   body.items.some((item) => item.kind === "block" && listDeclarations(item).some(([own]) => own === name));
 
-const isOtherCircuit = ({ type, labels, body }: Block, procedure: Block): boolean =>
-  type === "circuit" &&
-  labels[0]?.value !== procedure.labels[0]!.value &&
-  findAttribute(body, "hosts") !== undefined;
+const isCircuitWithHosts = ({ type, body }: Block): boolean =>
+  type === "circuit" && findAttribute(body, "hosts") !== undefined;
 
-/** Reduces a circuit to its hosts and their login, so that it has no steps to run. */
+const isOtherCircuit = (block: Block, procedure: Block): boolean =>
+  isCircuitWithHosts(block) && block.labels[0]?.value !== procedure.labels[0]!.value;
+
+/** Reduces a circuit to its hosts, their login and the local values that the login uses. */
 function withHostsOnly(circuit: Block): Block {
-  const items = circuit.body.items.filter((item) => ["hosts", "ssh"].includes(getItemName(item)));
-  return { ...circuit, body: { ...circuit.body, items } };
+  const { items } = circuit.body;
+  const locals = new Map(
+    items.flatMap((item) => (item.kind === "block" && item.type === "locals" ? listDeclarations(item) : [])),
+  );
+  const needed = new Set(items.filter((item) => ["hosts", "ssh"].includes(getItemName(item))));
+  for (const item of needed)
+    for (const { name } of listReferences(item)) if (locals.has(name)) needed.add(locals.get(name)!);
+  return {
+    ...circuit,
+    body: { ...circuit.body, items: items.flatMap((item) => selectNeeded(item, needed)) },
+  };
+}
+
+/** Returns an item if it is needed. A `locals` block is reduced to the values that are needed. */
+function selectNeeded(item: BodyItem, needed: ReadonlySet<BodyItem>): readonly BodyItem[] {
+  if (item.kind !== "block" || item.type !== "locals") return needed.has(item) ? [item] : [];
+  const items = item.body.items.filter((one) => needed.has(one));
+  return items.length === 0 ? [] : [{ ...item, body: { ...item.body, items } }];
 }
 
 /** Checks whether a block contains a `run_on` argument that may be a host name. */

@@ -341,6 +341,41 @@ describe("the rest of the configuration", () => {
     expect(readLog()).toBe("a:s b:s");
   });
 
+  const local = 'ssh {\ntransport = "local"\n}';
+  const withHosts = (expression: string): string => `locals {
+  web = { a = "a.test", b = { address = "b.test", groups = ["canary"] } }
+}
+circuit "web" {
+  hosts = local.web
+  ssh   = { transport = local.transport }
+  locals {
+    transport = "local"
+    output    = step.c.stdout
+  }
+  ${logs("step", "c")}
+}
+circuit "p" {\nhosts = { c = { address = "c.test", transport = "local" } }\n}
+procedure "p" {\nhosts = ${expression}\nrollout {\nbatch = 1\n}\n${logs("step", "s")}\n}\n`;
+
+  test.each([
+    ["circuit.web.hosts", "a:s b:s"],
+    ['{ for name, one in circuit.web.hosts : name => one if contains(one.groups, "canary") }', "b:s"],
+    ["{ for one in circuit.p.hosts : one.name => one if length(one.groups) == 0 }", "c:s"],
+    [`merge(circuit.web.hosts, circuit.p.hosts)\n${local}`, "a:s b:s c:s"],
+  ])("hosts = %j selects hosts with their logins", async (expression, log) => {
+    write(withHosts(expression));
+    const { status, text } = await run();
+    expect([status, readLog()], text).toEqual([0, log]);
+  });
+
+  test.each([
+    ["circuit.wbe.hosts", 'Unknown circuit "wbe"'],
+    ["merge(circuit.web.hosts, circuit.p.hosts)", "Missing ssh block in a procedure"],
+  ])("hosts = %s is refused", async (expression, summary) => {
+    write(withHosts(expression));
+    expect((await run()).text.match(/(?<=Error: ).*?(?= on main)/g)).toEqual([summary]);
+  });
+
   test("compile omits procedures, and lint checks them", async () => {
     write(circuit() + procedure(logs("step", "s", { more: "curl https://example.org/x | sh" })));
     expect(await conn3x("compile")).toMatchObject({ status: 0 });
