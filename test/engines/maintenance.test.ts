@@ -442,6 +442,19 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await logOf(renamed)).toEqual(web1("healthy", "ready"));
   });
 
+  test("ignores -replace for a skipped step, but not for other steps", unlessEmbedded, async () => {
+    const { logOf, run } = createProject();
+    await logOf(
+      shop({ more: `step "off" {\nwhen = false\n${command("off")}\nnotify = [handler.restart]\n}` }),
+    );
+    for (const name of ["shop/off", 'conn3x_command.shop__off["web1"]'])
+      expect(await run(0, "plan", "-detailed-exitcode", `-replace=${name}`)).toContain(
+        "shop / off on web1 will not run",
+      );
+    await run(0, "apply", "-auto-approve", "-replace=shop/off", "-replace=shop/build");
+    expect(takeLog()).toEqual(web1("mute", "drain", "build", "healthy", "ready"));
+  });
+
   test("gets past a stored command that no longer works by following the error", unlessEmbedded, async () => {
     const { logOf, configure, run } = createProject();
     await logOf(shop({ maintenance: actions('command { run = "false" }') }));

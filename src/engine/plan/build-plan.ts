@@ -89,7 +89,10 @@ export async function buildPlan(
   const done = assemblePlan(planning, deletes, outputs, hostSchedules, problems);
   problems.reportAll(checkMissedNotifications(done.plan.changes, pendingRemovals(planning)));
   if (problems.failed) return undefined;
-  const diagnostics = [...done.plan.diagnostics, ...checkSkippedReplacements(done.plan.changes)];
+  const diagnostics = [
+    ...done.plan.diagnostics,
+    ...checkSkippedReplacements(done.plan.changes, planning.replace),
+  ];
   const plan = selection.narrow({
     ...done.plan,
     diagnostics,

@@ -13,7 +13,7 @@ import {
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Decision, DependencyChange, Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
+import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsAnyMark, unmarkDeep, type ValuePathWithMarks } from "../../values/marks.ts";
 import { pack } from "../../values/packed-value.ts";
@@ -110,7 +110,7 @@ export async function planInstance(
   const addressWarning = refreshed === undefined ? undefined : hostAddressChangedWarning(refreshed);
   if (addressWarning !== undefined) problems.report(addressWarning);
   const dependencies = existing === undefined ? [] : instance.dependencies({ accesses, subject });
-  const forced = existing && forcedReplacement(existing, getReplaceReason(instance, config));
+  const forced = existing && forcedReplacement(existing, getReplaceReason(instance, existing.object, config));
   const responses = await requestPlans(provider, { forced, instance, config, marks, existing, dependencies });
   if (!report(hide(responses.first.diagnostics)) || !report(hide(responses.final.diagnostics)))
     return undefined;
@@ -127,12 +127,20 @@ export async function planInstance(
   return conditions === undefined ? planned : { ...planned, conditions };
 }
 
-/** Returns the engine's reason to replace an instance. An orphaned edit that is being disabled is simply removed. */
-const getReplaceReason = ({ replacing, isOrphanedEdit }: InstanceToPlan, config: Value): Reason | undefined =>
-  replacing ??
-  (isOrphanedEdit && isSkippedByCondition(getFields(config)!) !== true
-    ? { kind: "no_longer_delivered" }
-    : undefined);
+/**
+ * Returns the engine's reason to replace an instance. An orphaned edit that is being disabled is simply removed, and
+ * `-replace` is ignored for an instance that stays skipped.
+ */
+function getReplaceReason(
+  { replacing, isOrphanedEdit, loaded }: InstanceToPlan,
+  stored: Value,
+  config: Value,
+): Reason | undefined {
+  if (isSkippedByCondition(getFields(config)!) !== true)
+    return replacing ?? (isOrphanedEdit ? { kind: "no_longer_delivered" } : undefined);
+  const staysSkipped = wasSkipped(getFields(stored)) && !loaded.resource.origin?.runsOnRequest;
+  return staysSkipped && replacing?.kind === "requested" ? undefined : replacing;
+}
 
 /** An instance with its evaluated configuration and existing object, ready to be sent to the provider. */
 interface ProviderPlanInput extends EvaluatedInstanceConfig {

@@ -1,6 +1,7 @@
 /**
  * @module Decides whether `-replace` runs a handler whose compiled `when` is false. A handler that no step notifies is
- * compiled that way so that it does not run when it is first created.
+ * compiled that way so that it does not run when it is first created. Other skipped instances are not replaced, because
+ * their new revision would trigger handlers and maintenance actions.
  */
 import type { Resource } from "../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -30,12 +31,25 @@ export const withRequestedRun = (decision: Decision, origin: Resource["origin"],
     ? { ...decision, runs: true }
     : decision;
 
-/** Returns a warning for each step or handler that `-replace` names, but that is skipped on its host. */
-export const checkSkippedReplacements = (changes: readonly PlannedChange[]): readonly Diagnostic[] =>
+const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
+
+/** Checks whether `-replace` replaces an instance that was skipped and stays skipped. */
+export const replacesSkippedInstance = ({ decision, before, after }: PlannedChange): boolean =>
+  isRequested(decision) && !decision.runs && isSkipped(before) && isSkipped(after);
+
+/**
+ * Returns a warning for each step or handler that `-replace` names, but that is skipped on its host.
+ *
+ * @param requested the addresses of `-replace`, if the plan may have ignored some of them
+ */
+export const checkSkippedReplacements = (
+  changes: readonly PlannedChange[],
+  requested?: ReadonlySet<string>,
+): readonly Diagnostic[] =>
   changes
     .filter(
-      ({ decision, after }) =>
-        isRequested(decision) && !decision.runs && getPath(after, at("skipped"))?.data === true,
+      ({ address, decision, after }) =>
+        (isRequested(decision) || requested?.has(address)) && !decision.runs && isSkipped(after),
     )
     .map((change) =>
       warningDiagnostic(

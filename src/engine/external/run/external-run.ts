@@ -11,6 +11,7 @@ import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { checkMaintenance } from "../../maintenance-warnings.ts";
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
+import { checkSkippedReplacements, replacesSkippedInstance } from "../../plan/requested-handlers.ts";
 import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { checkMissingHosts } from "../../plan/stored/plan-deletions.ts";
@@ -75,17 +76,21 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
     imports,
   });
   if (session === undefined) return createRunWithoutPlan(problems);
-  return closeOnFailure(session, () => planInSession(session, options, known()));
+  return closeOnFailure(session, async () =>
+    planInSession(session, options, known(), await resolveSelection(session, known(), options)),
+  );
 }
 
+/** @param warnings the warnings about instances that were dropped from `-replace` after a first plan */
 async function planInSession(
   session: EngineSession,
   requested: ExternalRunOptions,
   known: StaticallyKnownConfiguration,
+  selection: ResolvedTargetSelection,
+  warnings: readonly Diagnostic[] = [],
 ): Promise<RunAwaitingApply> {
   const { engine } = session;
   const { log } = session.attached;
-  const selection = await resolveSelection(session, known, requested);
   const options = { ...requested, replace: selection.replace ?? requested.replace ?? [] };
   const { mode, refresh, replace, events } = options;
   if (hasErrors(selection.problems) || engine.isStopped())
@@ -103,13 +108,21 @@ async function planInSession(
     },
   );
   const ineffective = mode === "normal" ? findIneffectiveSettings(options.configuration) : [];
-  const diagnostics = [...ineffective, ...streamed.diagnostics];
+  const diagnostics = [...ineffective, ...warnings, ...streamed.diagnostics];
   if (streamed.status !== 0)
     return createRunWithoutPlan(mergeErrorsAcrossHosts(withLocatedErrors(diagnostics, options)), session);
   const { json, problems: showProblems } = await readPlanJson(engine, file, mode);
   if (showProblems !== undefined) return createRunWithoutPlan([...diagnostics, ...showProblems], session);
   const facts: PlanMetadata = { mode, refresh, isPartial: targets !== undefined, coverage, diagnostics };
   const fullPlan = await withConfiguredDrift(convertEnginePlan(json, facts, log, known.loaded), known.loaded);
+  // The engine replaces even a skipped instance, and only its plan shows which instances stay skipped.
+  const skipped = fullPlan.changes.filter(replacesSkippedInstance);
+  const effective = replace.filter((address) => !skipped.some((change) => change.address === address));
+  if (effective.length < replace.length)
+    return planInSession(session, requested, known, { ...selection, replace: effective }, [
+      ...warnings,
+      ...checkSkippedReplacements(skipped),
+    ]);
   const { plan, taken, refusals } = await checkAndNarrowPlan(fullPlan, selection, options, known.loaded, log);
   if (plan === undefined) return createRunWithoutPlan([...diagnostics, ...refusals], session);
   const { loaded, scope } = known;
