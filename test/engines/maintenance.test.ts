@@ -455,6 +455,25 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(takeLog()).toEqual(web1("mute", "drain", "build", "healthy", "ready"));
   });
 
+  test.each([
+    ['on_remove = "keep"', "", 'on_remove = "keep"'],
+    ["keep_on_removal", "keep_on_removal = true", ""],
+  ])(
+    "removes an unreachable host without predicting a failure, given %s",
+    unlessEmbedded,
+    async (_, inCircuit, inStep) => {
+      const { apply, run } = createProject();
+      const body = `${inCircuit}
+      step "build" {\n${command("build")}\n}
+      step "data" {\n${inStep}\nfile {\npath = "${inRoot("data")}"\ncontent = host.facts.hostname\n}\n}`;
+      await apply(circuit("shop", ["web1"], body));
+      await server.close();
+      const { output } = await apply(circuit("shop", [], body));
+      expect(output).not.toContain("Removed host is unreachable");
+      expect(await run(0, "state", "list")).toBe("");
+    },
+  );
+
   test("gets past a stored command that no longer works by following the error", unlessEmbedded, async () => {
     const { logOf, configure, run } = createProject();
     await logOf(shop({ maintenance: actions('command { run = "false" }') }));

@@ -25,7 +25,7 @@ export function handleGoneHosts(
   const reported = new Map<string, Diagnostic>();
   const changes = plan.changes.map((change): PlannedChange => {
     const { host, unread, decision } = change;
-    if (decision.keeps !== undefined || !isChangeOnGoneHost({ host, unread, decision })) return change;
+    if (!isChangeOnGoneHost({ host, unread, decision })) return change;
     if (isListed(change)) return change;
     const stored = unmarkDeep(change.before).value;
     const forgets = forgetsGoneHosts(loaded, change) && log.wasUnreachable(change.type, stored);

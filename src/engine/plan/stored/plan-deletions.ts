@@ -124,7 +124,6 @@ function forgetIfRequested(
   const { loaded } = planning;
   const block = removed.find((one) => matchesRemovedBlock(one, instance));
   if (block !== undefined) return block.destroy ? instance : withKeptObject(instance, "forgotten");
-  if (isLeftUntouched(instance.decision)) return instance;
   if (!planning.refresh || !isOnGoneHost(instance) || isHostListed(loaded, instance.subject)) return instance;
   const forgets = instance.existing?.isHostUnreachable === true && forgetsGoneHosts(loaded, instance.subject);
   problems.report(goneHostWarning(instance.subject, forgets));
@@ -148,15 +147,17 @@ export const isOnGoneHost = ({ subject, existing, decision }: PlannedInstance): 
 
 /**
  * Checks whether a planned change deletes an object from an unreachable host that is no longer in the configuration.
+ * An object that is kept on the host does not count, because its removal needs no connection.
  */
 export const isChangeOnGoneHost = ({
   host,
   unread,
-  decision: { action, reasons },
+  decision: { action, reasons, keeps },
 }: Pick<PlannedChange, "host" | "decision"> & { readonly unread: boolean | undefined }): boolean =>
   host !== undefined &&
   unread === true &&
   action === "delete" &&
+  keeps === undefined &&
   reasons.some(({ kind }) => kind === "host_removed" || kind === "removed");
 
 /**
