@@ -474,6 +474,14 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     },
   );
 
+  test("names a failed action by its new name after state mv", unlessEmbedded, async () => {
+    const { apply, run } = createProject();
+    await apply(shop());
+    await run(0, "state", "mv", "shop/balancer/drain", "shop/balancer/leave");
+    const { output } = await apply(shop({ release: 2 }).replace('"drain"', '"leave"'), "drain");
+    expect(output).toContain("conn3x state rm shop/balancer/leave -limit web1");
+  });
+
   test("gets past a stored command that no longer works by following the error", unlessEmbedded, async () => {
     const { logOf, configure, run } = createProject();
     await logOf(shop({ maintenance: actions('command { run = "false" }') }));

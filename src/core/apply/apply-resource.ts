@@ -105,7 +105,7 @@ async function deleteAction(
     const failure = toDiagnostic(error);
     // The plan does not read the host of an action, so only the apply finds out that the host is gone.
     if (cause === "change" || !willBeForgotten(context, login, failure)) {
-      const response = failureResponse(request, withBeforeActionAdvice(failure, prior));
+      const response = failureResponse(request, withBeforeActionAdvice(failure, request));
       return prependDiagnostics(warnings, { ...response, private: encodeActionPrivate(context, prior) });
     }
   }

@@ -14,7 +14,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isPlainObject, type PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import type { PlanRequest } from "../provider.ts";
+import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { decodePrivateField, encodePrivateField } from "../stored/private-data.ts";
 
@@ -70,8 +70,8 @@ export function withCauseVariable(settings: PlainObject, cause: MaintenanceCause
 }
 
 /** Adds the ways past a failed `before` action to its error. Editing the action does not help on its own. */
-export const withBeforeActionAdvice = (error: Diagnostic, prior: Value): Diagnostic =>
+export const withBeforeActionAdvice = (error: Diagnostic, { prior, stepPath }: ApplyRequest): Diagnostic =>
   appendDetail(
     error,
-    `A "before" action uses the settings of its last apply, and the next apply tries it again. If those settings no longer work, do the action's work manually, run "conn3x state rm ${getMaintenanceField(prior, "name") ?? "ADDRESS"} -limit ${getMaintenanceField(prior, "host") ?? "HOST"}" to skip the action once, and apply again.`,
+    `A "before" action uses the settings of its last apply, and the next apply tries it again. If those settings no longer work, do the action's work manually, run "conn3x state rm ${stepPath ?? getMaintenanceField(prior, "name") ?? "ADDRESS"} -limit ${getMaintenanceField(prior, "host") ?? "HOST"}" to skip the action once, and apply again.`,
   );
