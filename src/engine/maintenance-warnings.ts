@@ -50,11 +50,11 @@ export function checkMaintenance(
         `This rollout starts with a removed host or with the host of a run_once step, while ${block} still keeps ${hosts} out of service. If too few hosts would remain, first end that maintenance: use the previous configuration, and add -limit with the hosts in maintenance if this warning remains.`,
     ),
     ...warnPerBlock(
-      findUncovered(plan.changes.filter(({ before }) => isNull(before))),
+      findUncovered(plan.changes.filter(({ before }) => isNull(before) || wasSkipped(getFields(before)))),
       "before-action-not-in-state",
       "Hosts will change without being taken out of service",
       (block, hosts) =>
-        `A "before" action of ${block} is not in the state for ${hosts}, so it will not run ahead of the changes in this plan. If the action is new, apply it first, and make the other changes in a second apply.`,
+        `A "before" action of ${block} is not in the state or was disabled for ${hosts}, so it will not run ahead of the changes in this plan. Apply the new or enabled action first, and make the other changes in a second apply.`,
     ),
     ...warnPerBlock(
       findUncovered(plan.leftOut ?? []),

@@ -281,6 +281,22 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     );
   });
 
+  test("does not drain a host in the apply that turns the condition false", unlessEmbedded, async () => {
+    const { logOf, apply } = createProject();
+    const text = (release: number, when: boolean) =>
+      shop({
+        release,
+        maintenance: `before "drain" {\nwhen = ${when}\n${command("drain")}\n}
+          after "ready" {\nwhen = ${when}\n${command("ready")}\n}
+          after "healthy" {\n${command("healthy")}\n}`,
+      });
+    await logOf(text(1, true));
+    expect(await logOf(text(2, false))).toEqual(web1("build", "restart", "healthy"));
+    const { output } = await apply(text(3, true));
+    expect(output.includes("without being taken out of service")).toBe(mode !== "plain");
+    expect(await logOf(text(4, true))).toEqual(web1("drain", "build", "restart", "ready", "healthy"));
+  });
+
   test("runs a failed command or wait again after its triggers are reverted", unlessEmbedded, async () => {
     const { logOf } = createProject();
     const wait = (release: number) =>

@@ -57,7 +57,12 @@ function lowerBlock(
   const after: Resource[] = [];
   for (const action of block.after) {
     const causes = after.length > 0 ? after.slice(-1) : before;
-    const triggers = causes.length > 0 ? causes.map((cause) => buildRevision(cause, build)) : watched;
+    // A `before` action keeps its revision while its condition is false.
+    const mayLackCause = after.length === 0 && block.before.every(({ when }) => when !== undefined);
+    const triggers = [
+      ...causes.map((cause) => buildRevision(cause, build)),
+      ...(mayLackCause ? watched : []),
+    ];
     const resource = lowerAction(action, "after", triggers, context);
     if (resource !== undefined) after.push(resource);
   }

@@ -49,9 +49,13 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
   if (diff.creating || !diff.hasChange("triggers")) return;
   const [before, after] = [diff.prior("triggers"), diff.get("triggers")];
   if (areTriggersEquivalent(before, after)) return;
-  // A skipped maintenance action is replaced too, because its new revision triggers the next action.
-  if (diff.config("when") !== false || isMaintenanceAction(diff)) diff.forceReplace("triggers");
+  const maintenance = diff.config("maintenance");
+  const phase = isPlainObject(maintenance) ? maintenance.phase : undefined;
+  // A skipped `after` action is replaced too, because its new revision triggers the next action. A skipped `before`
+  // action is not, because deleting the stored instance would run it.
+  if (diff.config("when") !== false || phase === "after") diff.forceReplace("triggers");
   else if (
+    phase === undefined &&
     needsFinalRun(
       { triggers: before, skipped: diff.prior("skipped") },
       { triggers: after, when: false, suppressed: diff.get("suppressed") },
@@ -60,8 +64,6 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
     diff.setNewComputed("revision");
   }
 }
-
-const isMaintenanceAction = (diff: ResourceDiff): boolean => diff.config("maintenance") !== null;
 
 /** Checks whether a handler must run one final time because the last step that notified it has been removed. */
 export const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>
