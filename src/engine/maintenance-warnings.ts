@@ -11,11 +11,13 @@ import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
 import { drainsRemovedHost } from "./maintenance/actions.ts";
 import { describeHostsInMaintenance, warnPerBlock } from "./maintenance/block-warnings.ts";
 import {
+  findHostsInMaintenance,
   findPendingAfterActions,
   getMaintenanceKey,
   listHostsOfActions,
 } from "./maintenance/hosts-in-maintenance.ts";
 import { describeProcedureMaintenance } from "./maintenance/procedure-maintenance.ts";
+import { isPlannedAsSkipped } from "./maintenance/rollout-priority.ts";
 import { getRevision } from "./plan/idle-revisions.ts";
 import type { Plan, PlannedChange } from "./plan.ts";
 import { getResourceAddress } from "./step-address.ts";
@@ -31,7 +33,9 @@ export function checkMaintenance(
   drainedByProcedures: readonly HostInMaintenance[],
 ): readonly Diagnostic[] {
   if (plan.mode !== "normal") return [];
-  const pending = listHostsOfActions(findPendingAfterActions(plan.changes));
+  const pendingActions = findPendingAfterActions(plan.changes);
+  const pending = listHostsOfActions(pendingActions);
+  const resumed = listHostsOfActions(pendingActions.filter((action) => !isPlannedAsSkipped(action)));
   const inMaintenance = new Set(pending.map(getMaintenanceKey));
   const isInService = (action: PlannedChange) =>
     !listHostsOfActions([action]).some((one) => inMaintenance.has(getMaintenanceKey(one)));
@@ -40,7 +44,11 @@ export function checkMaintenance(
       selectTriggered(actions.filter(isActiveBeforeAction).filter(isInService), plan, loaded),
     );
   return [
-    ...describeHostsInMaintenance(pending, 'This plan runs the pending "after" actions.'),
+    ...describeHostsInMaintenance(resumed, 'This plan runs the pending "after" actions.'),
+    ...describeHostsInMaintenance(
+      selectAbandoned(plan),
+      "This plan removes or disables those actions without running them. Restore them and apply, or return the hosts to service manually.",
+    ),
     ...describeProcedureMaintenance(drainedByProcedures, plan),
     ...warnPerBlock(
       selectPostponed([...pending, ...drainedByProcedures], plan),
@@ -87,6 +95,23 @@ const selectCompleteReplacements = (changes: readonly PlannedChange[]): readonly
     // A renamed action is also deleted and created, but on the same hosts.
     return isReplaced ? actions.filter((one) => drainsRemovedHost(one) && !hosts.has(one.host)) : [];
   });
+
+/** Returns the hosts in maintenance that stay in their circuit, although all their `after` actions are removed or disabled. */
+function selectAbandoned({ changes, isPartial }: Plan): readonly HostInMaintenance[] {
+  // A partial plan does not show which actions are missing from the state.
+  const pending = isPartial ? [] : findHostsInMaintenance(changes);
+  if (pending.length === 0) return [];
+  const staying = new Set(
+    changes.flatMap(({ circuit, host, after }) => (isNull(after) ? [] : `${circuit} ${host}`)),
+  );
+  const active = changes.filter(
+    (change) => getActionPhase(change) === "after" && !isNull(change.after) && !isPlannedAsSkipped(change),
+  );
+  const configured = new Set(listHostsOfActions(active).map(getMaintenanceKey));
+  return pending.filter(
+    (one) => staying.has(`${one.circuit} ${one.host}`) && !configured.has(getMaintenanceKey(one)),
+  );
+}
 
 /** Returns the drained hosts that a rollout reaches only after it has taken another host out of service. */
 function selectPostponed(

@@ -421,6 +421,22 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     },
   );
 
+  test("starts with a host that is added again after its removal has failed", unlessEmbedded, async () => {
+    const { logOf, apply } = createProject();
+    await logOf(fleet(["web1", "web2"], 1));
+    await logOf(fleet(["web1"], 1), "drain");
+    const { log, output } = await apply(fleet(["web1", "web2"], 2));
+    expect(log).toEqual([...on("web2", change.slice(1)), ...web1(...change)]);
+    expect(output).toContain("have not succeeded on web2");
+  });
+
+  test("warns if the block is removed while a host is drained", unlessEmbedded, async () => {
+    const { logOf, apply } = createProject();
+    await logOf(shop());
+    await logOf(shop({ release: 2 }), "build");
+    expect((await apply(shop({ maintenance: null }))).output).toContain("without running them");
+  });
+
   test("stops the other hosts at a failed run_once step without a rollout", unlessEmbedded, async () => {
     const { logOf } = createProject();
     const text = circuit("shop", hosts, `${migration(1)}\n${perRelease("switch", 1)}`);

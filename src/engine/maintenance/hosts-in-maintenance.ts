@@ -4,6 +4,7 @@
  */
 
 import { maintenanceRecordType } from "../../compiler/index.ts";
+import { getMaintenancePhase } from "../../revision/maintenance-action.ts";
 import { type ActionChange, getActionPhase } from "../../revision/maintenance-change.ts";
 import { getPath, isElements } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -15,27 +16,54 @@ import type { PlannedChange } from "../plan.ts";
 /** Identifies a step, handler or action on one host. */
 type MemberOnHost = Pick<StepIdentity, "circuit" | "member" | "host">;
 
+/** An instance with its stored object, which is null if the instance is not in the state. */
+type StoredOnHost = MemberOnHost & Pick<ActionChange, "type" | "before">;
+
 /** The parts of a planned change that show whether its host is in maintenance. */
 export type ChangeOnHost = ActionChange & MemberOnHost;
 
 /**
- * Returns a predicate that checks whether an `after` action has succeeded on its host at some time. If such an action is
- * missing from the state, it is pending rather than new.
+ * Returns a predicate that checks whether an `after` action that is missing from the state is pending rather than new.
+ * That is the case if the record of its block lists it. The removal of a host deletes the record first, so it is also
+ * the case if the state has a `before` action of the block and no record.
  *
  * @param changes the changes of a plan, which include the records of the `maintenance` blocks
  */
-export function createHasRunPredicate(changes: readonly ChangeOnHost[]): (action: MemberOnHost) => boolean {
-  const keys = new Set(
-    changes
-      .filter(({ type }) => type === maintenanceRecordType)
-      .flatMap(({ circuit, host, before }) => {
-        const names = getPath(before, at("actions"))?.data ?? null;
-        return isElements(names)
-          ? names.map(({ data }) => getMemberKey({ circuit, host, member: String(data) }))
-          : [];
-      }),
+export function createHasRunPredicate(changes: readonly StoredOnHost[]): (action: MemberOnHost) => boolean {
+  const recorded = new Set(listRecordedActions(changes).map(getMemberKey));
+  const unrecorded = new Set(listUnrecordedBlocks(changes).map(getMaintenanceKey));
+  return (action) =>
+    (recorded.size > 0 && recorded.has(getMemberKey(action))) ||
+    (unrecorded.size > 0 &&
+      listHostsOfActions([action]).some((one) => unrecorded.has(getMaintenanceKey(one))));
+}
+
+/** Returns the `after` actions that the stored records list. */
+const listRecordedActions = (changes: readonly StoredOnHost[]): readonly MemberOnHost[] =>
+  changes
+    .filter(({ type }) => type === maintenanceRecordType)
+    .flatMap(({ circuit, host, before }) => {
+      const names = getPath(before, at("actions"))?.data ?? null;
+      return isElements(names) ? names.map(({ data }) => ({ circuit, host, member: String(data) })) : [];
+    });
+
+/** Returns the blocks that have a stored `before` action on a host, but no record. */
+function listUnrecordedBlocks(changes: readonly StoredOnHost[]): readonly HostInMaintenance[] {
+  const stored = selectStoredHandlers(changes);
+  const records = new Set(stored.filter(({ type }) => type === maintenanceRecordType).map(getMemberKey));
+  return listHostsOfActions(stored.filter(({ before }) => getMaintenancePhase(before) === "before")).filter(
+    (one) => !records.has(getMaintenanceKey(one)),
   );
-  return (action) => keys.size > 0 && keys.has(getMemberKey(action));
+}
+
+const selectStoredHandlers = (changes: readonly StoredOnHost[]): readonly StoredOnHost[] =>
+  changes.filter(({ type, before }) => type.endsWith("_action") && !isNull(before));
+
+/** Returns the hosts that the state shows to be in maintenance, even if their actions are no longer configured. */
+export function findHostsInMaintenance(changes: readonly StoredOnHost[]): readonly HostInMaintenance[] {
+  const stored = new Set(selectStoredHandlers(changes).map(getMemberKey));
+  const missing = listRecordedActions(changes).filter((action) => !stored.has(getMemberKey(action)));
+  return [...listHostsOfActions(missing), ...listUnrecordedBlocks(changes)];
 }
 
 /** Returns a string that identifies a `maintenance` block on a host. */
@@ -43,8 +71,7 @@ export const getMaintenanceKey = ({ circuit, block, host }: HostInMaintenance): 
   getMemberKey({ circuit, member: block, host });
 
 /** Returns a string that identifies a step, handler or action on a host. */
-export const getMemberKey = ({ circuit, member, host }: MemberOnHost): string =>
-  `${circuit} ${member} ${host}`;
+const getMemberKey = ({ circuit, member, host }: MemberOnHost): string => `${circuit} ${member} ${host}`;
 
 /** Returns the `after` actions that an earlier run left pending. */
 export function findPendingAfterActions(changes: readonly ChangeOnHost[]): readonly ChangeOnHost[] {
@@ -70,7 +97,7 @@ export function withMaintenanceReasons(changes: readonly PlannedChange[]): reado
   const hasRun = createHasRunPredicate(changes);
   return changes.map((change) => {
     if (change.decision.action !== "create" || getActionPhase(change) === undefined) return change;
-    const kind = hasRun(change) ? "maintenance" : "create";
+    const kind = getActionPhase(change) === "after" && hasRun(change) ? "maintenance" : "create";
     return { ...change, decision: { ...change.decision, reasons: [{ kind }] } };
   });
 }

@@ -13,13 +13,14 @@ import { createHasRunPredicate, listHostsOfActions } from "./hosts-in-maintenanc
 export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan): ApplyOutcome {
   if (outcome.failed.length + outcome.notDone.length === 0) return outcome;
   const unrecorded = new Set(outcome.unrecordedHandlers);
-  const failed = new Set(outcome.failed.map(({ address }) => address));
+  const failedHosts = new Set(outcome.failed.map(({ host }) => host));
+  const skipped = new Set(outcome.notDone);
   const hasRun = createHasRunPredicate(changes);
   const inMaintenance = listHostsOfActions(
     changes.filter((change) =>
       getActionPhase(change) === "after"
         ? unrecorded.has(change.address) && hasRun(change)
-        : failed.has(change.address) && drainsRemovedHost(change),
+        : failedHosts.has(change.host) && !skipped.has(change.address) && drainsRemovedHost(change),
     ),
   );
   const ran = new Set(

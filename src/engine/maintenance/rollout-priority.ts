@@ -1,8 +1,10 @@
 /** @module Finds the hosts that a `maintenance` block moves to the front of a rollout. */
 
+import { maintenanceRecordType } from "../../compiler/index.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isNull } from "../../values/value.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import { drainsRemovedHost } from "./actions.ts";
 import { type ChangeOnHost, findPendingAfterActions } from "./hosts-in-maintenance.ts";
@@ -26,7 +28,7 @@ export function findPriorityHosts<C extends ChangeOnHost>(
     (change) =>
       !["none", "delete"].includes(change.decision.action) && runsOnce(change) && !isPlannedAsSkipped(change),
   );
-  const pending = toHosts(findPendingAfterActions(changes));
+  const pending = toHosts([...findPendingAfterActions(changes), ...selectUnfinishedRecords(changes)]);
   // A host whose `before` action has failed may still be the last one in service, so the drained hosts precede it.
   const undrained = new Set(toHosts(changes.filter(runsBeforeAction)));
   const changing = new Set(toHosts(changes.filter(({ decision }) => decision.action !== "none")));
@@ -39,6 +41,18 @@ export function findPriorityHosts<C extends ChangeOnHost>(
     leaving: toHosts(changes.filter(drainsRemovedHost)),
     resuming: resuming.length === 0 ? [] : [...toHosts(runOnceChanges), ...resuming],
   };
+}
+
+/**
+ * Returns the new records of the hosts that have some stored instances, if other hosts already have that record. The
+ * removal or the first apply of such a host has failed, so it is out of service.
+ */
+function selectUnfinishedRecords(changes: readonly ChangeOnHost[]): readonly ChangeOnHost[] {
+  const records = changes.filter(({ type }) => type === maintenanceRecordType);
+  const isStored = ({ before }: ChangeOnHost) => !isNull(before);
+  const blocks = new Set(records.filter(isStored).map(({ member }) => member));
+  const hosts = new Set(changes.filter(isStored).map(({ host }) => host));
+  return records.filter((one) => !isStored(one) && blocks.has(one.member) && hosts.has(one.host));
 }
 
 /** Checks whether the `when` condition of a change is known to be false. */

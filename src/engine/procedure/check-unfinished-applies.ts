@@ -1,16 +1,13 @@
 /** @module Keeps a procedure from returning a host to service while an apply is unfinished there. */
-import { maintenanceRecordType } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
-import { isStringArray } from "../../values/json/json-tree.ts";
-import type { HostInMaintenance } from "../apply-outcome.ts";
 import { describeHostsInMaintenance } from "../maintenance/block-warnings.ts";
-import { getMemberKey, listHostsOfActions } from "../maintenance/hosts-in-maintenance.ts";
+import { findHostsInMaintenance } from "../maintenance/hosts-in-maintenance.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { readStateWithJournal } from "../state/read-without-lock.ts";
 import type { StateFile } from "../state/state.ts";
 import type { StateBackend } from "../state/state-backend.ts";
-import { listStoredInstances } from "../state/stored-instances.ts";
+import { decodeStoredInstance, listStoredInstances } from "../state/stored-instances.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { findMaintenanceWindows } from "./maintenance-windows.ts";
 
@@ -30,7 +27,7 @@ export async function checkUnfinishedApplies(
   const { file, problem } = await readStateWithJournal(backend);
   // The procedure needs nothing else from the state, and may be the means to repair it.
   if (file === undefined) return [{ ...problem, severity: "warning" }];
-  const pending = findHostsInMaintenance(file);
+  const pending = findHostsInMaintenance(listStoredHandlers(file));
   const hosts = [...new Set(pending.map(({ host }) => host))].filter((host) => windows.has(host));
   if (hosts.length === 0) return describeHostsInMaintenance(pending, "The next successful apply runs them.");
   return [
@@ -42,17 +39,12 @@ export async function checkUnfinishedApplies(
   ];
 }
 
-/** Returns the hosts on which the record of a `maintenance` block lists an `after` action that is not in the state. */
-function findHostsInMaintenance(state: StateFile): readonly HostInMaintenance[] {
-  const handlers = listStoredInstances(state).filter(({ type }) => type.endsWith("_action"));
-  const present = new Set(handlers.map(({ address }) => getMemberKey(subjectFromAddress(address))));
-  const expected = handlers
-    .filter(({ type }) => type === maintenanceRecordType)
-    .flatMap(({ address, stored }) => {
-      const { actions } = JSON.parse(stored.attributes);
-      return isStringArray(actions)
-        ? actions.map((member) => ({ ...subjectFromAddress(address), member }))
-        : [];
+const listStoredHandlers = (state: StateFile) =>
+  listStoredInstances(state)
+    .filter(({ type }) => type.endsWith("_action"))
+    .flatMap((instance) => {
+      const before = decodeStoredInstance(instance);
+      return "severity" in before
+        ? []
+        : { ...subjectFromAddress(instance.address), type: instance.type, before };
     });
-  return listHostsOfActions(expected.filter((action) => !present.has(getMemberKey(action))));
-}
