@@ -1,7 +1,7 @@
 /** @module Warns about hosts that are in maintenance, and about changes that happen without a `before` action. */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { getActionPhase } from "../revision/maintenance-change.ts";
+import { getActionPhase, runsBeforeAction } from "../revision/maintenance-change.ts";
 import { getFields } from "../revision/proposed-new-state.ts";
 import { wasSkipped } from "../revision/skipped-instances.ts";
 import { groupBy } from "../values/group-by.ts";
@@ -55,7 +55,14 @@ export function checkMaintenance(
       "maintenance-not-resumed-first",
       "More hosts than one batch will be out of service",
       (block, hosts) =>
-        `This rollout starts with a removed host or with the host of a run_once step, while ${block} still keeps ${hosts} out of service. If too few hosts would remain, first end that maintenance: use the previous configuration, and add -limit with the hosts in maintenance if this warning remains.`,
+        `This rollout starts with a removed host or with the host of a run_once step, while ${block} still keeps ${hosts} out of service. If too few hosts would remain, end that maintenance first by applying the previous configuration or repeating the procedure. If this warning remains, select the drained hosts with -limit, and omit -engine.`,
+    ),
+    ...warnPerBlock(
+      selectOverlapping(pending, plan),
+      "maintenance-overlaps",
+      "Another circuit may return a host to service too early",
+      (block, hosts) =>
+        `This plan runs the maintenance of another circuit on ${hosts} while ${block} is unfinished there. If both use the same load balancer, finish that circuit first: select it with -step 'CIRCUIT/*', and omit -engine.`,
     ),
     ...warnPerBlock(
       findUncovered(plan.changes.filter(({ before }) => isNull(before) || wasSkipped(getFields(before)))),
@@ -113,13 +120,27 @@ function selectAbandoned({ changes, isPartial }: Plan): readonly HostInMaintenan
   );
 }
 
+/** Returns the hosts in maintenance on which the plan begins the maintenance of another circuit. */
+function selectOverlapping(
+  pending: readonly HostInMaintenance[],
+  { changes }: Plan,
+): readonly HostInMaintenance[] {
+  if (pending.length === 0) return [];
+  const drains = groupBy(changes.filter(runsBeforeAction), ({ host }) => host);
+  return pending.filter(({ circuit, host }) => drains.get(host)?.some((other) => other.circuit !== circuit));
+}
+
 /** Returns the drained hosts that a rollout reaches only after it has taken another host out of service. */
 function selectPostponed(
   drained: readonly HostInMaintenance[],
-  { rollouts = [] }: Plan,
+  { rollouts = [], changes }: Plan,
 ): readonly HostInMaintenance[] {
+  if (drained.length === 0) return [];
+  const draining = new Set(changes.filter(runsBeforeAction).map(({ circuit }) => circuit));
   return rollouts.flatMap(({ circuit, batches: [first = [], ...later] }) => {
-    const own = drained.filter((one) => one.circuit === circuit);
+    const own = drained.filter(
+      (one) => one.circuit === circuit || (one.isProcedure && draining.has(circuit)),
+    );
     const names = new Set(own.map(({ host }) => host));
     const postponed = new Set(later.flat());
     return first.every((host) => names.has(host)) ? [] : own.filter(({ host }) => postponed.has(host));

@@ -364,6 +364,9 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
   const afterBase = (baseHosts: readonly string[]) => (release: number) =>
     circuit("base", baseHosts, perRelease("base", release)) +
     shop({ hosts, release, more: `${rollout}\ndepends_on = [circuit.base]` });
+  const twoMaintenances = (some: readonly string[]) => (release: number) =>
+    circuit("base", some, `${rollout}\n${perRelease("base", release)}\nmaintenance "m" {\n${actions()}\n}`) +
+    shop({ hosts: some, release, more: `${rollout}\ndepends_on = [circuit.base]` });
   const tolerant = (more: (release: number) => string) => (release: number) =>
     shop({ hosts, release, more: `rollout {\nmax_failures = 2\n}\n${more(release)}` });
 
@@ -387,12 +390,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     async (count) => {
       const { logOf } = createProject();
       const some = hosts.slice(0, count);
-      const text = (release: number) =>
-        circuit(
-          "base",
-          some,
-          `${rollout}\n${perRelease("base", release)}\nmaintenance "m" {\n${actions()}\n}`,
-        ) + shop({ hosts: some, release, more: `${rollout}\ndepends_on = [circuit.base]` });
+      const text = twoMaintenances(some);
       await logOf(text(1));
       expect(await logOf(text(2))).toEqual([
         ...some.flatMap((host) => on(host, ["mute", "drain", "base", "healthy", "ready"])),
@@ -405,7 +403,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     "warns if a run_once step postpones a drained host, and resumes that host next",
     unlessEmbedded,
     async () => {
-      const { logOf, configure, run } = createProject();
+      const { logOf, configure, run, conn3x } = createProject();
       const text = (release: number) => shop({ hosts, release, more: `${rollout}\n${migration(release)}` });
       const warning = "More hosts than one batch will be out of service";
       await logOf(text(1));
@@ -415,7 +413,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
       const plan = await run(0, "plan");
       expect(plan).toContain(warning);
       expect(plan).toContain("web1, then web3, then web2");
-      await run(0, "apply", "-auto-approve", "-limit", "web3");
+      await conn3x("apply", "-auto-approve", "-limit", "web3");
       expect(takeLog().at(-1)).toBe("web3 ready");
       expect(await run(0, "plan")).not.toContain(warning);
     },
@@ -435,6 +433,22 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     await logOf(shop());
     await logOf(shop({ release: 2 }), "build");
     expect((await apply(shop({ maintenance: null }))).output).toContain("without running them");
+  });
+
+  test("warns if a dependency would end the maintenance of a drained host", unlessEmbedded, async () => {
+    const { logOf, configure, run, conn3x } = createProject();
+    const text = twoMaintenances(["web1", "web2"]);
+    await logOf(text(1));
+    await logOf(text(2), "build-web2");
+    await configure(text(1));
+    const plan = await run(0, "plan");
+    expect(plan).toContain("may return a host to service too early");
+    expect(plan).toContain("Rollout order for base: web2, then web1");
+    const { output } = await conn3x("apply", "-auto-approve", "-step=shop/*");
+    expect(takeLog(), output).toEqual([
+      ...on("web2", ["build", ...lostRestart, "healthy", "ready"]),
+      ...web1(...change),
+    ]);
   });
 
   test("stops the other hosts at a failed run_once step without a rollout", unlessEmbedded, async () => {

@@ -341,6 +341,7 @@ export const diagnosticCodes: readonly string[] = [
   "maintenance-not-recorded",
   "maintenance-not-resumed-first",
   "maintenance-not-selected",
+  "maintenance-overlaps",
   "maintenance-without-rollout",
   "maintenance-write-failed",
   "managed-key-removed",

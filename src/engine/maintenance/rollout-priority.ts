@@ -7,7 +7,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull } from "../../values/value.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import { drainsRemovedHost } from "./actions.ts";
-import { type ChangeOnHost, findPendingAfterActions } from "./hosts-in-maintenance.ts";
+import { type ChangeOnHost, findPendingAfterActions, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
 /**
  * Returns the hosts that leave a circuit, and those that are already in maintenance. Finishing the latter first keeps
@@ -16,12 +16,12 @@ import { type ChangeOnHost, findPendingAfterActions } from "./hosts-in-maintenan
  * @param changes the planned changes of one circuit
  * @param runsOnce checks whether a change belongs to a `run_once` step. Later steps on every host rely on such a step,
  *   so its host must stay first, unless the step is skipped.
- * @param drainedByProcedures the hosts that procedures have left in maintenance
+ * @param drainedElsewhere the hosts that procedures and other circuits have left in maintenance
  */
 export function findPriorityHosts<C extends ChangeOnHost>(
   changes: readonly C[],
   runsOnce: (change: C) => boolean,
-  drainedByProcedures: readonly HostInMaintenance[],
+  drainedElsewhere: readonly HostInMaintenance[],
 ): Readonly<Record<"leaving" | "resuming", readonly string[]>> {
   const toHosts = (some: readonly ChangeOnHost[]) => some.flatMap(({ host }) => host ?? []);
   const runOnceChanges = changes.filter(
@@ -34,7 +34,7 @@ export function findPriorityHosts<C extends ChangeOnHost>(
   const changing = new Set(toHosts(changes.filter(({ decision }) => decision.action !== "none")));
   const resuming = [
     ...pending.filter((host) => !undrained.has(host)),
-    ...drainedByProcedures.map(({ host }) => host).filter((host) => changing.has(host)),
+    ...drainedElsewhere.map(({ host }) => host).filter((host) => changing.has(host)),
     ...pending.filter((host) => undrained.has(host)),
   ];
   return {
@@ -42,6 +42,13 @@ export function findPriorityHosts<C extends ChangeOnHost>(
     resuming: resuming.length === 0 ? [] : [...toHosts(runOnceChanges), ...resuming],
   };
 }
+
+/** Returns the hosts that are in maintenance in any circuit except the named one. */
+export const findHostsDrainedByOthers = (
+  circuit: string,
+  changes: readonly ChangeOnHost[],
+): readonly HostInMaintenance[] =>
+  listHostsOfActions(findPendingAfterActions(changes.filter((change) => change.circuit !== circuit)));
 
 /**
  * Returns the new records of the hosts that have some stored instances, if other hosts already have that record. The

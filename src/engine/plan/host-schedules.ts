@@ -6,7 +6,7 @@ import { displayName } from "../../values/step-name.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { evaluateHostSchedule, type HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
-import { findPriorityHosts } from "../maintenance/rollout-priority.ts";
+import { findHostsDrainedByOthers, findPriorityHosts } from "../maintenance/rollout-priority.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { instanceLocation } from "./instance-diagnostics.ts";
 import { type PlannedInstance, toActionChange } from "./planned-instance.ts";
@@ -37,11 +37,10 @@ export function buildHostSchedules(
     const priority =
       (circuit.drainsHosts ||
         own.some((one) => one.loaded?.resource.origin?.procedure?.phase === "before")) &&
-      findPriorityHosts(
-        own.map((one) => ({ ...one.subject, ...toActionChange(one), origin: one.loaded?.resource.origin })),
-        ({ origin }) => origin?.runOnce === true,
-        drainedByProcedures,
-      );
+      findPriorityHosts(own.map(toChange), ({ origin }) => origin?.runOnce === true, [
+        ...drainedByProcedures,
+        ...findHostsDrainedByOthers(name, instances.filter(isMaintenance).map(toChange)),
+      ]);
     const found = {
       planned: [...hosts],
       changing: [...changing],
@@ -53,6 +52,15 @@ export function buildHostSchedules(
   }
   return hostSchedules;
 }
+
+const toChange = (one: PlannedInstance) => ({
+  ...one.subject,
+  ...toActionChange(one),
+  origin: one.loaded?.resource.origin,
+});
+
+const isMaintenance = ({ loaded }: PlannedInstance): boolean =>
+  loaded?.resource.origin?.maintenance !== undefined;
 
 /**
  * Returns errors for references to instances on other hosts. With `order = "host"`, hosts proceed independently, so

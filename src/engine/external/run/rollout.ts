@@ -21,7 +21,11 @@ import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/host-
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
-import { findPriorityHosts, isPlannedAsSkipped } from "../../maintenance/rollout-priority.ts";
+import {
+  findHostsDrainedByOthers,
+  findPriorityHosts,
+  isPlannedAsSkipped,
+} from "../../maintenance/rollout-priority.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
@@ -87,16 +91,15 @@ export function splitIntoStages(
     );
     const hosts = (of: readonly PlannedChange[]) => [...new Set(of.map(({ host }) => host!))];
     const changing = hosts(circuitChanges.filter(isChanging));
+    const drainedElsewhere = circuit.drainsHosts
+      ? [...(source.drainedByProcedures ?? []), ...findHostsDrainedByOthers(circuit.name, plan.changes)]
+      : [];
     const fleet = evaluateHostSchedule(
       circuit,
       {
         planned: hosts(circuitChanges),
         changing,
-        ...findPriorityHosts(
-          circuitChanges,
-          runsOnce,
-          (circuit.drainsHosts && source.drainedByProcedures) || [],
-        ),
+        ...findPriorityHosts(circuitChanges, runsOnce, drainedElsewhere),
         inventory: source.inventory,
       },
       scope,
