@@ -2,9 +2,8 @@
  * @module Isolates failures during an apply. When a step fails, the remaining steps on that host are skipped, as are
  * instances that refer to the failed one. Other hosts continue, unless they need a `run_once` step of that host.
  */
-import { getFields } from "../../revision/proposed-new-state.ts";
-import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
+import { isApplied } from "../maintenance/rollout-priority.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { FailedInstanceLookup, type InstanceFailureRecord } from "./failed-instance-lookup.ts";
 
@@ -182,9 +181,7 @@ function isAfterAction({ loaded }: PlannedInstance): boolean {
 
 /** Checks whether an instance is a `run_once` step that the plan was going to apply. */
 const runsForAllHosts = ({ loaded, decision, planned }: PlannedInstance): boolean =>
-  loaded?.resource.origin?.runOnce === true &&
-  decision.action !== "delete" &&
-  !wasSkipped(getFields(planned));
+  loaded?.resource.origin?.runOnce === true && isApplied({ decision, after: planned });
 
 function hostKey({ subject }: PlannedInstance): string | undefined {
   return subject.circuit === undefined || subject.host === undefined

@@ -24,10 +24,7 @@ export function findPriorityHosts<C extends ChangeOnHost>(
   drainedElsewhere: readonly HostInMaintenance[],
 ): Readonly<Record<"leaving" | "resuming", readonly string[]>> {
   const toHosts = (some: readonly ChangeOnHost[]) => some.flatMap(({ host }) => host ?? []);
-  const runOnceChanges = changes.filter(
-    (change) =>
-      !["none", "delete"].includes(change.decision.action) && runsOnce(change) && !isPlannedAsSkipped(change),
-  );
+  const runOnceChanges = changes.filter((change) => runsOnce(change) && isApplied(change));
   const pending = toHosts([...findPendingAfterActions(changes), ...selectUnfinishedRecords(changes)]);
   // A host whose `before` action has failed may still be the last one in service, so the drained hosts precede it.
   const undrained = new Set(toHosts(changes.filter(runsBeforeAction)));
@@ -61,6 +58,10 @@ function selectUnfinishedRecords(changes: readonly ChangeOnHost[]): readonly Cha
   const hosts = new Set(changes.filter(isStored).map(({ host }) => host));
   return records.filter((one) => !isStored(one) && blocks.has(one.member) && hosts.has(one.host));
 }
+
+/** Checks whether a change creates, updates or replaces an instance that is not skipped. */
+export const isApplied = (change: Pick<ChangeOnHost, "decision" | "after">): boolean =>
+  !["none", "delete"].includes(change.decision.action) && !isPlannedAsSkipped(change);
 
 /** Checks whether the `when` condition of a change is known to be false. */
 export const isPlannedAsSkipped = ({ after }: Pick<ChangeOnHost, "after">): boolean =>

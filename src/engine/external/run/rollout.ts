@@ -24,6 +24,7 @@ import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
 import {
   findHostsDrainedByOthers,
   findPriorityHosts,
+  isApplied,
   isPlannedAsSkipped,
 } from "../../maintenance/rollout-priority.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
@@ -48,6 +49,8 @@ export interface RolloutStage {
   readonly changes: readonly PlannedChange[];
   /** The addresses of the shared handlers that must run in this stage, even if their triggers are unchanged. */
   readonly replace?: readonly string[];
+  /** The addresses of the `run_once` instances that this stage applies. Later batches need them to succeed. */
+  readonly runOnce?: readonly string[];
   /**
    * Returns the `circuit` blocks that the given block depends on. They must succeed on every host before it can start.
    */
@@ -122,6 +125,9 @@ export function splitIntoStages(
     return Array.from({ length: fleet.batches }, (_, batch): RolloutStage => {
       const onHosts = batches.get(batch) ?? [];
       const { notified, replace } = selectBatchHandlers(shared, onHosts, batch === 0, source.configured);
+      const runOnce = onHosts
+        .filter((change) => runsOnce(change) && isApplied(change))
+        .map(({ address }) => address);
       return {
         circuit,
         batch,
@@ -129,6 +135,7 @@ export function splitIntoStages(
         pause: batch === 0 ? 0 : fleet.pause,
         changes: [...onHosts, ...notified],
         ...(replace.length > 0 && { replace }),
+        ...(runOnce.length > 0 && { runOnce }),
         after: before,
       };
     });

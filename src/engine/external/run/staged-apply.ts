@@ -85,12 +85,21 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
       const hosts = failedHosts.get(event.subject.circuit) ?? new Set();
       failedHosts.set(event.subject.circuit, hosts.add(event.subject.host));
     }
+    const unapplied =
+      done.failed && stage.runOnce?.find((one) => !settled.has(one) && !wasApplied(one, received));
+    if (unapplied) stopped.set(stage.circuit, `${unapplied} did not succeed`);
     // If this batch failed but none of its resources did, the problem is in the state or the configuration. Stop here,
     // because later batches would fail as well.
     if (done.failed && !received.slice(firstEventIndex).some(({ kind }) => kind === "apply_errored")) break;
   }
   return combineOutcomes(plan, received, results, settled, stopped.size > 0 || signal?.aborted === true);
 }
+
+const wasApplied = (address: string, events: readonly Event[]): boolean =>
+  events.some(
+    (event) =>
+      event.kind === "apply_complete" && event.action !== "delete" && event.subject.address === address,
+  );
 
 const toSubject = ({
   address,
