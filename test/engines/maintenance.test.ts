@@ -451,6 +451,16 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     ]);
   });
 
+  test("drains a single host before a dependency deletes an object", unlessEmbedded, async () => {
+    const { logOf } = createProject();
+    const maintenance = actions(`command { run = "test -e ${server.root}/library && ${logged("drain")}" }`);
+    const text = (release: number, step: string) =>
+      circuit("base", ["web1"], `${step}\n${perRelease("base", 1)}`) +
+      shop({ release, maintenance, more: `${rollout}\ndepends_on = [circuit.base]` });
+    await logOf(text(1, `step "library" {\nfile {\npath = "${server.root}/library"\ncontent = ""\n}\n}`));
+    expect(await logOf(text(2, ""))).toEqual(web1(...change));
+  });
+
   test("stops the other hosts at a failed run_once step without a rollout", unlessEmbedded, async () => {
     const { logOf } = createProject();
     const text = circuit("shop", hosts, `${migration(1)}\n${perRelease("switch", 1)}`);

@@ -67,6 +67,11 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
   const circuitOf = (resource: string) => byResource.get(resource)![0]!.subject.circuit;
   const losingHosts = new Set([...draining].map(circuitOf));
   const prerequisites = findDrainPrerequisites(work);
+  // A rollout with a single batch keeps the usual order if another circuit removes an object that it may still use.
+  for (const resource of new Set(work.deletes.map((instance) => instance.resource)))
+    for (const circuit of (dependents.get(resource) ?? []).map(circuitOf))
+      if (circuit !== circuitOf(resource) && getCircuitFleet(work, circuit)?.batches === 1)
+        prerequisites.delete(circuit);
   const deletesPerBatch = (circuit: string | undefined) =>
     (getCircuitFleet(work, circuit)?.batches ?? 1) > 1 || prerequisites.has(circuit);
   for (const [resource, before] of dependents) {
@@ -101,7 +106,7 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
  * those of the resources that the whole circuit depends on. An earlier drain would last for as long as those resources
  * take, and the `after` action of another circuit could end it before this circuit changes the host.
  */
-function findDrainPrerequisites(work: TaskGraphInput): ReadonlyMap<string | undefined, readonly string[]> {
+function findDrainPrerequisites(work: TaskGraphInput): Map<string | undefined, readonly string[]> {
   const { resources } = work.loaded;
   const drains = work.others.filter((instance) => runsBeforeAction(toActionChange(instance)));
   const prerequisites = new Map<string | undefined, readonly string[]>();
