@@ -28,16 +28,14 @@ export function createMaintenanceStore(
       await withTimeout(store.close()).catch(() => undefined);
     }
   }
+  const readAll = async (store: HistoryStore) =>
+    parsePart("maintenance", (await store.read(key, "maintenance")) ?? "") ?? [];
   return {
-    async read() {
-      const text = await withHistory("read", (store) => store.read(key, "maintenance")).catch(
-        () => undefined,
-      );
-      const hosts = parsePart("maintenance", text ?? "") ?? [];
-      return selectDeclared(hosts, root);
-    },
-    write: (hosts) =>
-      withHistory("write", (store) => store.write(key, "maintenance", formatPart("maintenance", hosts))).then(
+    read: async () => selectDeclared(await withHistory("read", readAll).catch(() => []), root),
+    update: (edit) =>
+      withHistory("write", async (store) =>
+        store.write(key, "maintenance", formatPart("maintenance", edit(await readAll(store)))),
+      ).then(
         () => undefined,
         (error: unknown) =>
           warningDiagnostic(

@@ -13,8 +13,10 @@ import { describeHostsInMaintenance } from "./block-warnings.ts";
 export interface ProcedureMaintenanceStore {
   /** Returns the hosts, or an empty list if the record is missing or unreadable. */
   read(): Promise<readonly HostInMaintenance[]>;
-  /** Replaces the hosts, and returns a warning if that fails. The caller must hold the state lock. */
-  write(hosts: readonly HostInMaintenance[]): Promise<Diagnostic | undefined>;
+  /** Edits the stored list, and returns a warning if that fails. The caller must hold the state lock. */
+  update(
+    edit: (stored: readonly HostInMaintenance[]) => readonly HostInMaintenance[],
+  ): Promise<Diagnostic | undefined>;
 }
 
 /** Omits the entries of procedures and `maintenance` blocks that are no longer declared, because no run can end them. */

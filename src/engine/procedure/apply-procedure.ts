@@ -22,6 +22,7 @@ import type { ApplyOutcome } from "../apply-outcome.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import { configureProvider } from "../evaluate/resources/provider-config.ts";
+import { describeHostsInMaintenance } from "../maintenance/block-warnings.ts";
 import type { ProcedureMaintenanceStore } from "../maintenance/procedure-maintenance.ts";
 import { failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { getRevision } from "../plan/idle-revisions.ts";
@@ -52,7 +53,8 @@ export async function applyProcedure(
   const listOwnHosts = () => maintenance.hosts.filter(({ circuit }) => circuit === procedure);
   // No run could end the maintenance of a host that has left the procedure.
   const hosts = getInventory(options.loaded).circuits.get(procedure);
-  for (const one of listOwnHosts()) if (hosts?.has(one.host) === false) await maintenance.end(one);
+  const departed = listOwnHosts().filter(({ host }) => hosts?.has(host) === false);
+  await Promise.all(departed.map((host) => maintenance.end(host)));
   const run = new ProcedureRun(options.decided.others, cleanup, maintenance);
   // A step batch would apply several steps before the result of the first one is known.
   const { stepBatches: _, ...provider } = options.provider;
@@ -62,7 +64,13 @@ export async function applyProcedure(
     applyInstance: (context, instance) => run.visit(context, instance),
     hasChangedHost: (step) => run.hasChangedHost(step),
   });
-  const diagnostics = outcome.diagnostics.concat(maintenance.problem ?? []);
+  const diagnostics = outcome.diagnostics.concat(
+    maintenance.problem ?? [],
+    describeHostsInMaintenance(
+      departed,
+      "The procedure no longer includes these hosts, so this is the last warning about them.",
+    ),
+  );
   return { ...outcome, diagnostics, inMaintenance: listOwnHosts() };
 }
 

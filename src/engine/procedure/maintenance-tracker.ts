@@ -8,6 +8,8 @@ import type { ProcedureMaintenanceStore } from "../maintenance/procedure-mainten
 export class MaintenanceTracker {
   readonly #store: ProcedureMaintenanceStore | undefined;
   readonly #hosts: Map<string, HostInMaintenance>;
+  /** The keys that have been in {@link #hosts}. Other stored entries, such as those of another branch, are preserved. */
+  readonly #known: Set<string>;
   #lastWrite: Promise<void> = Promise.resolve();
   #isWriteQueued = false;
   /** The warning of the last write, if it failed. */
@@ -16,6 +18,7 @@ export class MaintenanceTracker {
   constructor(earlier: readonly HostInMaintenance[], store: ProcedureMaintenanceStore | undefined) {
     this.#store = store;
     this.#hosts = new Map(earlier.map((host) => [getMaintenanceKey(host), host]));
+    this.#known = new Set(this.#hosts.keys());
   }
 
   get hosts(): readonly HostInMaintenance[] {
@@ -25,6 +28,7 @@ export class MaintenanceTracker {
   /** Records that a host is about to be drained. Await it before the drain, so that a kill cannot lose the host. */
   begin(host: HostInMaintenance): Promise<void> {
     this.#hosts.set(getMaintenanceKey(host), host);
+    this.#known.add(getMaintenanceKey(host));
     return this.#save();
   }
 
@@ -39,7 +43,10 @@ export class MaintenanceTracker {
       this.#isWriteQueued = true;
       this.#lastWrite = this.#lastWrite.then(async () => {
         this.#isWriteQueued = false;
-        this.problem = await this.#store?.write(this.hosts);
+        this.problem = await this.#store?.update((stored) => [
+          ...stored.filter((host) => !this.#known.has(getMaintenanceKey(host))),
+          ...this.hosts,
+        ]);
       });
     }
     return this.#lastWrite;

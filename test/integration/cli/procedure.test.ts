@@ -297,6 +297,15 @@ describe("maintenance", () => {
       expect(await conn3x("plan")).toMatchObject({ status: 0, text: expect.not.stringContaining(notice) });
     });
 
+    test("keeps the host while a configuration without its procedure is used", async () => {
+      write(patching(failsOnB));
+      await run();
+      write(patching().replace('procedure "p"', 'procedure "q"'));
+      expect(await conn3x("procedure q -auto-approve")).toMatchObject({ status: 0 });
+      write(patching().replace(', b = "b.test"', ""));
+      expect((await run()).text).toMatch(/not succeeded on b,.*last warning/);
+    });
+
     test("does not return the host to service while its apply is unfinished", async () => {
       write(deployment(2, failsOnB) + patching());
       await apply();
