@@ -36,6 +36,8 @@ export interface ApplyOptions {
   readonly signal: AbortSignal | undefined;
   /** Replaces the function that creates or updates an instance. Procedures use it to decide which steps run. */
   readonly applyInstance?: (context: ApplyContext, instance: PlannedInstance) => Promise<void>;
+  /** Runs once all hosts have finished, before the outcome is collected. */
+  readonly afterLastTask?: (context: ApplyContext) => Promise<void>;
   /** Checks whether a step of a procedure has changed its host, which the revisions of a first apply do not show. */
   readonly hasChangedHost?: (step: PlannedInstance) => boolean;
 }

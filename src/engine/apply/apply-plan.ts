@@ -75,6 +75,7 @@ export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
     watches.runAfterWatches(task, (onWatching) => runTask(context, task, onWatching)),
   );
   await watches.waitForAll();
+  await options.afterLastTask?.(context);
   const { mode, isPartial = false } = decided.plan;
   if (mode === "normal" || (mode === "destroy" && !isPartial)) storeOutputs(context);
   storeChecks(context);

@@ -37,10 +37,15 @@ export function buildHostSchedules(
     const priority =
       (circuit.drainsHosts ||
         own.some((one) => one.loaded?.resource.origin?.procedure?.phase === "before")) &&
-      findPriorityHosts(own.map(toChange), ({ origin }) => origin?.runOnce === true, [
-        ...drainedByProcedures,
-        ...findHostsDrainedByOthers(name, instances.filter(isMaintenance).map(toChange)),
-      ]);
+      findPriorityHosts(
+        own.map(toChange),
+        // No host waits for an `on_error` or `finally` step.
+        ({ origin }) => origin?.runOnce === true && origin.procedure === undefined,
+        [
+          ...drainedByProcedures,
+          ...findHostsDrainedByOthers(name, instances.filter(isMaintenance).map(toChange)),
+        ],
+      );
     const found = {
       planned: [...hosts],
       changing: [...changing],

@@ -62,6 +62,7 @@ export async function applyProcedure(
     ...options,
     provider,
     applyInstance: (context, instance) => run.visit(context, instance),
+    afterLastTask: (context) => run.finish(context),
     hasChangedHost: (step) => run.hasChangedHost(step),
   });
   const diagnostics = outcome.diagnostics.concat(
@@ -89,6 +90,8 @@ class ProcedureRun {
   readonly #changedSteps = new Set<PlannedInstance>();
   /** The failures of `on_error` steps, which are not blocked by the failure that they handle. */
   readonly #errorHandlingFailures: FailureTracker;
+  /** The `on_error` and `finally` steps with `run_once`, which wait for the last host. */
+  readonly #sharedCleanupSteps: PlannedInstance[] = [];
   #cleanupProvider: Provider | undefined;
 
   constructor(
@@ -108,8 +111,12 @@ class ProcedureRun {
     const phase = getPhase(instance);
     const isCleanup = phase === "on_error" || phase === "finally";
     const ignoresFailures = isCleanup && this.#startedHosts.has(host);
-    // The `finally` steps may refer to a step that does not run. The other hosts must not use a missing shared result.
-    if (!instance.loaded!.resource.origin?.runOnce) setEmptyResult(context, instance);
+    // The `finally` steps may refer to a step that does not run.
+    setEmptyResult(context, instance);
+    if (isCleanup && runsOnce(instance)) {
+      this.#sharedCleanupSteps.push(instance);
+      return;
+    }
     if (!ignoresFailures && skipIfBlocked(context, instance, instance.loaded!.allPredecessors)) return;
     if (phase === "before") return;
     this.#startedHosts.add(host);
@@ -117,6 +124,13 @@ class ProcedureRun {
     else if (await this.#prepare(context, instance)) await this.#apply(context, instance);
     const finished = this.#windows.get(host)?.find(({ after }) => after.at(-1) === instance);
     if (finished !== undefined && this.#results.get(instance)) await this.#maintenance.end(finished.id);
+  }
+
+  /** Runs the `on_error` and `finally` steps that have `run_once`, unless no host was started. */
+  async finish(context: ApplyContext): Promise<void> {
+    for (const step of this.#sharedCleanupSteps)
+      if (this.#startedHosts.size > 0 || !skipIfBlocked(context, step, []))
+        await this.#runCleanupStep(context, step);
   }
 
   hasChangedHost(step: PlannedInstance): boolean {
@@ -159,7 +173,10 @@ class ProcedureRun {
   async #runCleanupStep(context: ApplyContext, instance: PlannedInstance): Promise<void> {
     const { circuit, host, address } = instance.subject;
     const isFinally = getPhase(instance) === "finally";
-    if (!isFinally && !context.failureTracker.hasHostFailed(circuit!, host!)) return;
+    const hasFailed = runsOnce(instance)
+      ? context.failureTracker.countFailedHosts(circuit!) > 0
+      : context.failureTracker.hasHostFailed(circuit!, host!);
+    if (!isFinally && !hasFailed) return;
     // Each `finally` step has its own tracker, so that no failure blocks it.
     const failureTracker = isFinally ? new FailureTracker([]) : this.#errorHandlingFailures;
     await this.#apply(
@@ -216,6 +233,8 @@ class ProcedureRun {
       this.#results.set(instance, !context.failureTracker.isFailedOrSkipped(instance));
   }
 }
+
+const runsOnce = ({ loaded }: PlannedInstance): boolean => loaded!.resource.origin?.runOnce === true;
 
 const didNothing = ({ state, wasUpToDate, idle }: ApplyResponse): boolean =>
   wasUpToDate === true || idle === true || wasSkipped(getFields(state));

@@ -120,6 +120,26 @@ describe("the order of steps", () => {
       1,
     ],
     [
+      "finally sees null results for a failed run_once step",
+      () => [
+        logs("step", "s", { ...failsOnA, args: "run_once = true" }),
+        logs("finally", "end", { args: "when = step.s.stdout == null" }),
+      ],
+      "a:s a:end",
+      1,
+    ],
+    ...["true", "test ${host.name} = a"].map((more, status): [string, () => string[], string, number] => [
+      `cleanup steps with run_once wait for the last host, which ${status === 0 ? "succeeds" : "fails"}`,
+      () => [
+        logs("step", "s", { more }),
+        logs("on_error", "alert", { args: "run_once = true" }),
+        logs("finally", "unlock", { args: "run_once = true" }),
+        logs("finally", "end"),
+      ],
+      `a:s a:end b:s b:end ${status === 0 ? "" : "a:alert "}a:unlock`,
+      status,
+    ]),
+    [
       "a delegated handler runs only in the batches that make a change",
       () => [
         logs("step", "s", { args: "notify = [handler.h]", settings: 'only_if = "test ${host.name} = b"' }),
