@@ -1,7 +1,10 @@
 /** @module Stores the hosts that procedures have left in maintenance next to the records of the history. */
 import type { Configuration } from "../../compiler/index.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
 import { type ProcedureMaintenanceStore, selectDeclared } from "../maintenance/procedure-maintenance.ts";
+import { BackendError } from "../state/state-backend.ts";
+import { isEncrypted } from "./encrypted-store.ts";
 import type { HistoryStore } from "./history-store.ts";
 import { type HistoryLocation, openHistory } from "./open-history.ts";
 import { describeStoreError, formatPart, parsePart } from "./record-format.ts";
@@ -28,8 +31,6 @@ export function createMaintenanceStore(
       await withTimeout(store.close()).catch(() => undefined);
     }
   }
-  const readAll = async (store: HistoryStore) =>
-    parsePart("maintenance", (await store.read(key, "maintenance")) ?? "") ?? [];
   return {
     read: async () => selectDeclared(await withHistory("read", readAll).catch(() => []), root),
     update: (edit) =>
@@ -45,4 +46,15 @@ export function createMaintenanceStore(
           ),
       ),
   };
+}
+
+/** Reads the record. A damaged one counts as empty, but an encrypted one is an error, so that it is not replaced. */
+async function readAll(store: HistoryStore): Promise<readonly HostInMaintenance[]> {
+  const text = (await store.read(key, "maintenance")) ?? "";
+  if (!isEncrypted(text)) return parsePart("maintenance", text) ?? [];
+  throw new BackendError(
+    "history-passphrase-missing",
+    "Missing passphrase for the history",
+    `The record "${key}" in ${store.name} is encrypted with another passphrase. Set CONN3X_HISTORY_PASSPHRASE to that passphrase, or delete the record.`,
+  );
 }

@@ -326,6 +326,14 @@ describe("maintenance", () => {
       expect((await run()).text).toMatch(/not succeeded on b,.*last warning/);
     });
 
+    test("does not replace a record that it cannot decrypt", async () => {
+      const env = { CONN3X_HISTORY_PASSPHRASE: "a passphrase for the test" };
+      write(deployment(1) + patching(failsOnB));
+      await run({ env });
+      expect((await conn3x("procedure p -auto-approve -limit a")).text).toContain("another passphrase");
+      expect((await conn3x("plan", { env })).text).toContain(notice);
+    });
+
     test("does not return the host to service while its apply is unfinished", async () => {
       write(deployment(2, failsOnB) + patching());
       await apply();
