@@ -119,6 +119,8 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
   }
   for (const { instance, object } of decided.reads)
     if (object !== undefined) values.set(instance.resource, instance.key, object);
+  for (const [step, value] of decided.skippedRunOnceSteps)
+    values.set(step.loaded.resource.address, step.key, value);
   for (const instance of decided.unappliedNotifiers) setUnappliedValue(values, instance);
   const counter = new ApplyOutcomeCollector();
   const problems = new DiagnosticCollector();

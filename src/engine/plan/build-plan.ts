@@ -135,6 +135,7 @@ const emptyPlanResult = {
   others: [],
   reads: [],
   unappliedNotifiers: [],
+  skippedRunOnceSteps: new Map(),
   excludedHandlers: new Map(),
   expansions: new Map(),
   hostSchedules: new Map(),

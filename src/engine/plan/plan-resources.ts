@@ -154,7 +154,7 @@ function selectInstances(
     // Creating a handler also runs it, so its creation is deferred until a run in which a step notifies it.
     const isEarly = refreshed === undefined && missing.length > 0 && !isNotified;
     if (!selection.includes(resource.address, subject) || isEarly) {
-      if (refreshed === undefined) unapplied.add(instance);
+      if (refreshed === undefined) unapplied.add(instance, planning.scopes, values);
       continue;
     }
     const problem = unapplied.neededBy(instance, planning.loaded);

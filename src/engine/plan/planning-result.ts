@@ -9,6 +9,7 @@ import {
 } from "../../core/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { compareText } from "../../values/set-order.ts";
+import type { Value } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { type HostRolloutSchedule, toPlanRollouts } from "../evaluate/hosts/host-schedule.ts";
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
@@ -49,6 +50,8 @@ export interface PlanningResult {
   readonly reads: readonly PlannedDataSourceRead[];
   /** The steps that would notify a planned handler, but are excluded from this run and are not in the state yet. */
   readonly unappliedNotifiers: readonly InstanceToPlan[];
+  /** The values of the new `run_once` instances that this run excludes and whose `when` is false. */
+  readonly skippedRunOnceSteps: ReadonlyMap<InstanceToPlan, Value>;
   /** The handlers in the state that this run excludes, by host. */
   readonly excludedHandlers: ReadonlyMap<string | undefined, readonly PlannedInstance[]>;
   readonly expansions: ReadonlyMap<string, InstanceExpansion>;
@@ -155,6 +158,7 @@ export function assemblePlan(
     others,
     reads,
     unappliedNotifiers,
+    skippedRunOnceSteps: unapplied.skipped,
     excludedHandlers: groupBy(
       others.filter(
         ({ resource, subject }) => subject.role === "handler" && !selection.includes(resource, subject),

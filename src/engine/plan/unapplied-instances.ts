@@ -1,16 +1,20 @@
 /** @module Handles dependencies on instances that a targeted run excludes. */
 
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { isSkippedByCondition, planSkippedFields } from "../../revision/skipped-instances.ts";
 import { getPath, isElements, isEntries } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
+import { objectOfSchema } from "../../values/schema/schema.ts";
 import { displayName } from "../../values/step-name.ts";
 import { boolValue, nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import type { LoadedConfiguration, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
 import type { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
+import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { PlannedChange } from "../plan.ts";
 import { subjectFromAddress } from "../step-address.ts";
-import type { InstanceToPlan } from "./plan-instance.ts";
-import type { PlannedInstance } from "./planned-instance.ts";
+import { evaluateInstanceConfig, type InstanceToPlan } from "./plan-instance.ts";
+import { markedObject, type PlannedInstance } from "./planned-instance.ts";
 
 /**
  * Tracks the instances that are excluded from this run and have never been applied, so their attributes cannot be
@@ -20,8 +24,17 @@ export class NeverAppliedInstances {
   /** The instances, indexed by resource address and then by host. */
   readonly #instances = new Map<string, Map<string | undefined, InstanceToPlan[]>>();
 
-  add(instance: InstanceToPlan): void {
-    const { address } = instance.loaded.resource;
+  /** The `run_once` instances whose `when` is false, with their values. Other hosts do not need to wait for them. */
+  readonly skipped = new Map<InstanceToPlan, Value>();
+
+  add(instance: InstanceToPlan, scopes: ScopeFactory, values: ResourceValueStore): void {
+    const { address, origin } = instance.loaded.resource;
+    const skipped =
+      origin?.runOnce && origin.role === "step" ? evaluateIfSkipped(instance, scopes) : undefined;
+    if (skipped !== undefined) {
+      this.skipped.set(instance, skipped);
+      values.set(address, instance.key, skipped);
+    }
     const onHosts = this.#instances.get(address) ?? new Map<string | undefined, InstanceToPlan[]>();
     this.#instances.set(address, onHosts);
     const { host } = instance.subject;
@@ -37,7 +50,8 @@ export class NeverAppliedInstances {
     for (const address of loaded.uses) {
       const onHosts = this.#instances.get(address);
       const runsOnce = resources.get(address)?.resource.origin?.runOnce === true;
-      const [needed] = (runsOnce ? onHosts?.values().next().value : onHosts?.get(subject.host)) ?? [];
+      const candidates = runsOnce ? onHosts?.values().next().value : onHosts?.get(subject.host);
+      const needed = candidates?.find((one) => !this.skipped.has(one));
       if (needed === undefined) continue;
       const [user, used] = [subject.member ?? loaded.resource.address, needed.subject.member ?? address];
       const where = runsOnce ? ` It runs only once, on ${needed.subject.host}.` : "";
@@ -77,6 +91,17 @@ export class NeverAppliedInstances {
       return (subject.isShared ? [...(onHosts?.values() ?? [])].flat() : onHosts?.get(subject.host)) ?? [];
     });
   }
+}
+
+/** Returns the attributes of a new instance whose `when` is false, or undefined if the instance may have to run. */
+function evaluateIfSkipped(instance: InstanceToPlan, scopes: ScopeFactory): Value | undefined {
+  const { type } = instance.loaded;
+  const evaluated = evaluateInstanceConfig(instance, scopes, [], (problems) => !hasErrors(problems));
+  const config = evaluated && getFields(evaluated.config);
+  if (config === undefined || isSkippedByCondition(config) !== true) return undefined;
+  const fields = planSkippedFields(type.schema, config, undefined);
+  for (const name of ["id", "revision"]) fields.set(name, nullValue(fields.get(name)!.type));
+  return markedObject(type, objectOfSchema(type.schema, fields), evaluated!.marks);
 }
 
 /**

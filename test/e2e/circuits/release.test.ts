@@ -109,6 +109,13 @@ circuit "web" {
     await place.expectSettled("-var=release=1.4");
   });
 
+  test("switches only the second host to a release that has been migrated", async () => {
+    await place.apply("-var=release=1.5", `-limit=${lab.hosts[1].name}`);
+    expect(await served()).toEqual(["1.4", "1.5"]);
+    expect(await deploy("1.5")).not.toContain(`restart on ${lab.hosts[1].name}`);
+    expect(await countMigrations("1.5")).toBe(1);
+  });
+
   const engines = withTitles(findEngines()).map(
     ([title, { program }]) => [title, [`-engine=${program}`]] as const,
   );
