@@ -20,7 +20,10 @@ locals {
     status() { ask show stat -1 4 -1 | awk -F, 'NR > 1 { print $1 "/" $2, $5, $18 }'; }
     is_idle() { status | cut -d' ' -f1,2 | grep -qxF "$server 0"; }
     is_up() { status | cut -d' ' -f1,3- | grep -qxF "$server UP"; }
-    others_are_up() { status | grep -v "^$server " | grep -q "^$${server%/*}/.* UP"; }
+    gets_requests() { status | cut -d' ' -f1,3 | grep -qxF "$server UP"; }
+    other_is() { status | grep -v "^$server " | grep -q "^$${server%/*}/.* $1$"; }
+    # After a reload, every server is "UP 1/3" until its first check, even if nothing listens there.
+    others_are_checked() { other_is UP || ! other_is 'UP .*'; }
     is_saved() { grep -s . ${local.state_file} | awk '{ print $2 "/" $4 }' | grep -qxF "$server"; }
     process() { ask show info | grep ^Pid:; }
     saved_by=/run/haproxy/saved-by.$(printf %s "$server" | tr / .)
@@ -29,7 +32,7 @@ locals {
     set_state() (
       flock 9
       # Conn3x sets the variable when the server is removed or destroyed, in which case it may be the last one.
-      [ "$1" != drain ] || [ "$${CONN3X_MAINTENANCE-}" = removal ] || ! is_up || others_are_up || fail "$server is the last server that is up. Return another server to service first: apply the previous release, or repeat the run with -limit and the name of that host."
+      [ "$1" != drain ] || [ "$${CONN3X_MAINTENANCE-}" = removal ] || ! gets_requests || other_is UP || fail "$server is the last server that is up. Return another server to service first: repeat the run with -limit and the name of that host. If that host is new or the release is faulty, use the previous release."
       refusal=$(ask set server "$server" state "$1")
       [ -z "$refusal" ] || fail "$server: $refusal"
       is_saved || process >"$saved_by"
@@ -59,7 +62,7 @@ locals {
 
     case $action:$server in
       status:) ask show info >/dev/null; status ;;
-      drain:*/*) set_state drain; wait_until is_idle "still has connections."; set_state maint ;;
+      drain:*/*) (wait_until others_are_checked "" 2>/dev/null) || :; set_state drain; wait_until is_idle "still has connections."; set_state maint ;;
       ready:*/*) forget_saved; set_state ready; wait_until is_up "does not pass its health check." ;;
       *) fail "usage: haproxy-server status | drain SERVICE/SERVER [SECONDS] | ready SERVICE/SERVER [SECONDS]" ;;
     esac
