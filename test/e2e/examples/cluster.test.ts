@@ -28,6 +28,12 @@ if [ -e /run/hang-$1 ]; then rm /run/hang-$1; sleep 3; fi
 ! [ -e /run/fail-$1 ]
 `;
 
+/** Calls the hook after the unit file has been written, and before systemd has loaded it. */
+const hookedSystemctl = `#!/bin/sh
+case "$*" in *daemon-reload*) hook unit || exit ;; esac
+exec /bin/systemctl "$@"
+`;
+
 async function fetchPage(url: string): Promise<string> {
   const response = await fetch(url, {
     headers: { connection: "close" },
@@ -159,6 +165,10 @@ describeLab("a cluster behind HAProxy", { timeout: 3_000_000 }, () => {
         const project = createProject("cluster");
         for (const host of lab.hosts)
           await host.must("cat >/usr/local/bin/hook; chmod 755 /usr/local/bin/hook", hook);
+        await web(2).must(
+          "cat >/usr/local/bin/systemctl; chmod 755 /usr/local/bin/systemctl",
+          hookedSystemctl,
+        );
         project.write(
           "main.circuit.hcl",
           project
@@ -166,22 +176,28 @@ describeLab("a cluster behind HAProxy", { timeout: 3_000_000 }, () => {
             .replace(/run = "(haproxy-server (\w+) .*)"/g, 'run = "$1 && hook $2"')
             .replace('on ${host.name}\\n"', '$&\nvalidate = "hook release %s"')
             .replace("User=www-data", "$&\nExecStartPre=+/usr/local/bin/hook restart")
-            .replace('after "healthy" {', 'after "check" {\ncommand { run = "hook check" }\n}\n$&'),
+            .replace(
+              /http +=.*timeout += 30/s,
+              'command = "hook healthy && busybox wget -qO- localhost:8080"\ntimeout = 10',
+            ),
         );
         let release = 1;
+        // The files of a release are kept, so each attempt needs a new release for every action to run.
+        let attempt = 1;
         configure(project, release);
         await project.apply(...options);
         // The faults on web2 also leave web1 on the new release, so that a rollback has two hosts to change.
         const faults = {
           drain: balancer(),
           release: web(2),
+          unit: web(2),
           restart: web(2),
-          check: web(2),
+          healthy: web(2),
           ready: balancer(),
         };
         for (const [action, host] of Object.entries(faults)) {
-          for (const step of [0, 1]) {
-            configure(project, release + 1);
+          for (const rollsBack of [true, false]) {
+            configure(project, ++attempt);
             if (fault === "fails") {
               await host.must(`touch /run/fail-${action}`);
               await project.run(1, "apply", "-auto-approve", ...options);
@@ -192,10 +208,10 @@ describeLab("a cluster behind HAProxy", { timeout: 3_000_000 }, () => {
                 cwd: project.directory,
                 env: process.env,
               });
-              await host.must(`while [ -e /run/hang-${action} ]; do sleep 0.05; done`);
+              await host.must(`timeout 300 sh -c 'while [ -e /run/hang-${action} ]; do sleep 0.05; done'`);
               await run.kill(true);
             }
-            release += step;
+            if (!rollsBack) release = attempt;
             configure(project, release);
             await project.apply(...options);
             await expectInService(release);
