@@ -86,7 +86,7 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
       await web2.must("systemctl disable shop");
       project.write("patch.circuit.hcl", project.read("patch.circuit.hcl").replace("= 120", "= 45"));
       expect(await project.run(1, "procedure", "patch", "-auto-approve")).toMatch(
-        /Still\s+in\s+maintenance:\s+web2\./,
+        /"patch"\s+have\s+not\s+succeeded\s+on\s+web2,/,
       );
       expect(await balancer.must("haproxy-server status")).toMatch(/web2 \d+ MAINT/);
       await web2.must("systemctl enable --now shop");
