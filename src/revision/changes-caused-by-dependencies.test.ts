@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { stringType } from "../values/type.ts";
+import { objectValue, unknownValue } from "../values/value.ts";
 import { type ReferencedInstance, withCauses } from "./changes-caused-by-dependencies.ts";
 import type { Decision, InstancePlanAction, Reason } from "./plan-decision.ts";
 
@@ -9,7 +11,8 @@ const decision = (action: InstancePlanAction, ...reasons: Reason[]): Decision =>
   drift: [],
   requiresReplace: [],
 });
-const cause = (address: string, made: Decision): ReferencedInstance => ({ address, decision: made });
+const after = objectValue(new Map([["revision", unknownValue(stringType)]]));
+const cause = (address: string, made: Decision): ReferencedInstance => ({ address, decision: made, after });
 const referencesTo = (...all: ReferencedInstance[]) => ({
   all: () => all,
   changing: () => all.filter(({ decision: { action } }) => action === "update" || action === "replace"),

@@ -4,11 +4,14 @@ import { compareText } from "../values/set-order.ts";
 import type { Value } from "../values/value.ts";
 import { getMaintenancePhase } from "./maintenance-action.ts";
 import type { Decision, Reason } from "./plan-decision.ts";
+import { getFields } from "./proposed-new-state.ts";
 
 /** A resource instance that another resource depends on, and the change that is planned for it. */
 export interface ReferencedInstance {
   readonly address: string;
   readonly decision: Decision;
+  /** The planned object. */
+  readonly after: Value;
 }
 
 /**
@@ -55,7 +58,9 @@ export const mayCause = (
 export function withCauses(decision: Decision, isHandler: boolean, references: InstanceReferences): Decision {
   if (isHandler && isNew({ decision })) return withHandlerReason(decision, references.all());
   if (!decision.reasons.some(({ kind }) => dependencyReasonKinds.has(kind))) return decision;
-  const dependencies = sortedAddresses([...references.changing(), ...references.all().filter(isRecreated)]);
+  const isNotified = isHandler && decision.reasons.some(({ kind }) => kind === "triggers");
+  const changing = references.changing().filter((cause) => !(isNotified && keepsRevision(cause)));
+  const dependencies = sortedAddresses([...changing, ...references.all().filter(isRecreated)]);
   if (dependencies.length === 0) return decision;
   const reasons = decision.reasons.map((reason) =>
     dependencyReasonKinds.has(reason.kind) && reason.dependencies === undefined
@@ -74,10 +79,14 @@ export function withCauses(decision: Decision, isHandler: boolean, references: I
  */
 function withHandlerReason(decision: Decision, notifying: readonly ReferencedInstance[]): Decision {
   if (notifying.every(isNew)) return decision;
-  const dependencies = sortedAddresses(notifying.filter((cause) => cause.decision.action !== "none"));
+  const dependencies = sortedAddresses(notifying.filter((cause) => !keepsRevision(cause)));
   const reason: Reason = dependencies.length === 0 ? { kind: "pending" } : { kind: "triggers", dependencies };
   return { ...decision, reasons: [reason] };
 }
+
+/** Checks whether an instance is unchanged or is only updated in the state, so that it notifies no handler. */
+const keepsRevision = ({ decision: { action }, after }: ReferencedInstance): boolean =>
+  action === "none" || (action === "update" && typeof getFields(after)?.get("revision")?.data === "string");
 
 const isNew = ({ decision: { action, reasons } }: Pick<ReferencedInstance, "decision">): boolean =>
   action === "create" && reasons.some(({ kind }) => kind === "create");

@@ -461,6 +461,14 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await logOf(text(2, ""))).toEqual(web1(...change));
   });
 
+  test("does not name a step as a handler's reason if only its state changes", unlessEmbedded, async () => {
+    const { logOf, configure, run } = createProject();
+    await logOf(shop());
+    await logOf(shop({ release: 2 }), "restart");
+    await configure(shop({ release: 2 }).replace("notify =", 'on_remove = "keep"\nnotify ='));
+    expect(await run(0, "plan")).not.toContain("unit will change");
+  });
+
   test("stops the other hosts at a failed run_once step without a rollout", unlessEmbedded, async () => {
     const { logOf } = createProject();
     const text = circuit("shop", hosts, `${migration(1)}\n${perRelease("switch", 1)}`);

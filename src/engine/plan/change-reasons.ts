@@ -59,9 +59,10 @@ export function withReasons(
     const among = (index: PlannedInstancesByResource) => () =>
       findReferencedInstances(instance, index)
         .filter(({ subject }) => mayCause(subject, dependent))
-        .map(({ subject, decision }) => ({
+        .map(({ subject, decision, planned }) => ({
           address: subject.address,
           decision,
+          after: planned,
         }));
     const referred = { all: among(all), changing: among(changing) };
     const decision = withCauses(instance.decision, instance.subject.role === "handler", referred);
