@@ -6,12 +6,11 @@
 import type { Configuration } from "../compiler/index.ts";
 import { isHostLevelDiagnostic } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import type { ApplyDescription, ApplyRecorder } from "../engine/history/index.ts";
+import type { ApplyDescription, ApplyRecorder, ProcedureMaintenanceStore } from "../engine/history/index.ts";
 import {
   type ApplyOutcome,
   type Plan,
   type PlanFile,
-  type ProcedureMaintenanceStore,
   type Project,
   planHasChanges,
   type RunAwaitingApply,

@@ -19,8 +19,8 @@ export interface ApplyOutcome {
   readonly notDone: readonly string[];
   /** The addresses of the planned handlers that are missing from the state after the run, and so are pending. */
   readonly unrecordedHandlers?: readonly string[];
-  /** The hosts whose `after` actions are pending at the end of the run, if any. */
-  readonly inMaintenance?: readonly HostInMaintenance[];
+  /** The hosts whose `after` actions are pending at the end of the run, if any, with one warning for each block. */
+  readonly inMaintenance?: { readonly hosts: readonly string[]; readonly warnings: readonly Diagnostic[] };
   /** The handlers that had been notified but had not yet run when a step failed on their host, if any. */
   readonly pendingHandlers?: readonly PendingHandler[];
   /**

@@ -38,13 +38,6 @@ export {
   planHasChanges,
 } from "./plan.ts";
 
-// Hosts that are in maintenance.
-export { describeHostsInMaintenance } from "./maintenance/block-warnings.ts";
-export {
-  describeProcedureMaintenance,
-  type ProcedureMaintenanceStore,
-} from "./maintenance/procedure-maintenance.ts";
-
 // Filtering of hosts and steps with options such as `-limit` and `-step`.
 export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/selection-options.ts";
 export { parseStepPath } from "./select/step-pattern.ts";

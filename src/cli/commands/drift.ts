@@ -2,7 +2,7 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
-import { describeProcedureMaintenance, type Plan } from "../../engine/index.ts";
+import type { Plan } from "../../engine/index.ts";
 import { formatPath } from "../../values/path.ts";
 import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
@@ -16,7 +16,7 @@ import type {
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { getSelectionNames, toProject } from "../engine-requests.ts";
-import { openMaintenanceStore } from "../history/open-maintenance-store.ts";
+import { readMaintenanceWarnings } from "../history/open-maintenance-store.ts";
 import { toRedactedJson } from "../json/value-json.ts";
 import { type DriftedInstance, findDriftedInstances, isPendingAction, renderDrift } from "../render/drift.ts";
 import { planReport } from "../render/report.ts";
@@ -66,8 +66,7 @@ async function showDrift(
     report(found.diagnostics);
     const { plan } = found;
     if (plan === undefined) return reportFailure(terminal, json, all);
-    const drained = await (await openMaintenanceStore(context, project))?.read();
-    const warnings = describeProcedureMaintenance(drained ?? [], plan);
+    const warnings = await readMaintenanceWarnings(context, project, plan);
     report(warnings);
     all.push(...warnings);
     const drifted = findDriftedInstances(plan.changes);

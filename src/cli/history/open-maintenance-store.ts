@@ -1,6 +1,8 @@
 /** @module Opens the record of the hosts that procedures have left in maintenance. */
 import type { Configuration } from "../../compiler/index.ts";
-import type { ProcedureMaintenanceStore, Project } from "../../engine/index.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { ProcedureMaintenanceStore } from "../../engine/history/index.ts";
+import type { Plan, Project } from "../../engine/index.ts";
 import type { CommandContext } from "../command.ts";
 import { locateHistory } from "./describe-run.ts";
 
@@ -17,4 +19,16 @@ export async function openMaintenanceStore(
   if (!root.procedures?.length) return undefined;
   const { createMaintenanceStore } = await import("../../engine/history/index.ts");
   return createMaintenanceStore(locateHistory(context, project), root);
+}
+
+/** Returns warnings for the hosts of a drift report that a procedure has left in maintenance. */
+export async function readMaintenanceWarnings(
+  context: Pick<CommandContext, "engine">,
+  project: Project,
+  plan: Plan,
+): Promise<readonly Diagnostic[]> {
+  const store = await openMaintenanceStore(context, project);
+  if (store === undefined) return [];
+  const { describeProcedureMaintenance } = await import("../../engine/history/index.ts");
+  return describeProcedureMaintenance(await store.read(), plan);
 }

@@ -39,9 +39,7 @@ function formatSummaryLine(
     failed: failed.map(({ address }) => address),
     not_done: notDone,
     ...(plan.procedure !== undefined && { procedure: plan.procedure }),
-    ...(outcome.inMaintenance && {
-      in_maintenance: [...new Set(outcome.inMaintenance.map(({ host }) => host))],
-    }),
+    ...(outcome.inMaintenance && { in_maintenance: outcome.inMaintenance.hosts }),
     ...(plan.coverage?.skipped && { skipped_hosts: plan.coverage.skipped }),
   };
   return line("info", text, "change_summary", { changes: plainJson({ ...counts, operation, conn3x }) });

@@ -6,7 +6,6 @@ import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, sanitizeText, wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
 import {
   type ApplyOutcome,
-  describeHostsInMaintenance,
   type FailedInstance,
   type Plan,
   type PlannedChange,
@@ -57,7 +56,7 @@ export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: ApplyO
   const pending =
     renderPendingHandlerAdvice(plan, outcome, width) +
     wrapToString(
-      renderPendingHandlerNotice(plan, outcome, hosts.notStarted) + renderMaintenanceNotice(plan, outcome),
+      renderPendingHandlerNotice(plan, outcome, hosts.notStarted) + renderMaintenanceNotice(outcome),
       width,
     );
   return `${hosts.table}${table === "" ? "" : `\n${table}`}${pending}\n${summary}\n`;
@@ -176,15 +175,10 @@ function renderPendingHandlerNotice(
 }
 
 /** Returns a notice for each `maintenance` block that still has hosts in maintenance, or an empty string. */
-export function renderMaintenanceNotice({ procedure }: Plan, { inMaintenance = [] }: ApplyOutcome): string {
-  const advice =
-    procedure === undefined
-      ? "Apply a working configuration, such as the previous one, to run them."
-      : "Fix the problem and run the procedure again.";
-  return describeHostsInMaintenance(inMaintenance, advice)
+export const renderMaintenanceNotice = ({ inMaintenance }: ApplyOutcome): string =>
+  (inMaintenance?.warnings ?? [])
     .map(({ summary, detail }) => `\n${summary}. ${sanitizeText(detail)}\n`)
     .join("");
-}
 
 interface FailureTableRow {
   readonly host: string;

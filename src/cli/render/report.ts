@@ -90,7 +90,7 @@ export function applyReport(
   const title = plan.mode === "destroy" ? "Conn3x destroy" : "Conn3x apply";
   const advice = renderPendingHandlerAdvice(plan, outcome, plainStyle.width).trim();
   const appendices = [
-    { title: "Hosts in maintenance", text: renderMaintenanceNotice(plan, outcome).trim() },
+    { title: "Hosts in maintenance", text: renderMaintenanceNotice(outcome).trim() },
     { title: "Pending handlers", text: advice },
   ].filter(({ text }) => text !== "");
   return { title, summary, listing: resultListing(plan, outcome, results), appendices };

@@ -4,6 +4,7 @@ import { getActionPhase, runsBeforeAction } from "../../revision/maintenance-cha
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { Plan } from "../plan.ts";
 import { drainsRemovedHost } from "./actions.ts";
+import { summarizeMaintenance } from "./block-warnings.ts";
 import { createHasRunPredicate, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
 /**
@@ -16,7 +17,7 @@ export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan)
   const failedHosts = new Set(outcome.failed.map(({ host }) => host));
   const skipped = new Set(outcome.notDone);
   const hasRun = createHasRunPredicate(changes);
-  const inMaintenance = listHostsOfActions(
+  const hosts = listHostsOfActions(
     changes.filter((change) =>
       getActionPhase(change) === "after"
         ? unrecorded.has(change.address) && hasRun(change)
@@ -30,5 +31,9 @@ export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan)
   );
   // The `after` actions follow the creation of these instances, so the apply still counts as incomplete.
   const notDone = outcome.notDone.filter((address) => !ran.has(address));
-  return { ...outcome, notDone, ...(inMaintenance.length > 0 && { inMaintenance }) };
+  const inMaintenance = summarizeMaintenance(
+    hosts,
+    "Apply a working configuration, such as the previous one, to run them.",
+  );
+  return { ...outcome, notDone, ...(hosts.length > 0 && { inMaintenance }) };
 }

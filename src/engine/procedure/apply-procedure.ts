@@ -22,7 +22,7 @@ import type { ApplyOutcome } from "../apply-outcome.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import { configureProvider } from "../evaluate/resources/provider-config.ts";
-import { describeHostsInMaintenance } from "../maintenance/block-warnings.ts";
+import { describeHostsInMaintenance, summarizeMaintenance } from "../maintenance/block-warnings.ts";
 import type { ProcedureMaintenanceStore } from "../maintenance/procedure-maintenance.ts";
 import { failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { getRevision } from "../plan/idle-revisions.ts";
@@ -72,7 +72,8 @@ export async function applyProcedure(
       "The procedure no longer includes these hosts, so this is the last warning about them.",
     ),
   );
-  return { ...outcome, diagnostics, inMaintenance: listOwnHosts() };
+  const inMaintenance = summarizeMaintenance(listOwnHosts(), "Fix the problem and run the procedure again.");
+  return { ...outcome, diagnostics, inMaintenance };
 }
 
 /** The progress of one run of a procedure. */
