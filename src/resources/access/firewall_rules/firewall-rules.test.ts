@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
 import { parseSections } from "../../framework/query-output-sections.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
 import { nftables } from "../firewall_rule/nftables.ts";
 import { parseRule } from "../firewall_rule/rule.ts";
 import { ufw } from "../firewall_rule/ufw.ts";
+import { firewallRulesKind } from "./firewall-rules.ts";
 
 const allowPorts = (...ports: readonly number[]) => ports.map((port) => parseRule(`allow ${port}`));
 
@@ -52,4 +54,22 @@ test.for([
   const saved = [listed(1), listed(2), single];
   const { list } = parse(nftables, { "nft-installed": [], "nft-stored": saved, "nft-running": live });
   expect([list.isSaved(allowPorts(1, 2)), list.isLive(allowPorts(1, 2))]).toEqual([true, isLive]);
+});
+
+test.for([
+  ["deny 80", "tcp dport 80"],
+  ["deny all from 10.9.0.1/32", "ip saddr 10.9.0.1"],
+  ["deny all from 10.0.0.0/08", "ip saddr 10.0.0.0/8"],
+  ["deny all from 2001:db8::1/128", "ip6 saddr 2001:db8::1"],
+  ["deny all from 2001:DB8::/32", "ip6 saddr 2001:db8::/32"],
+  ["deny all from 2001:0db8:0:0:0:0:0:1", "ip6 saddr 2001:db8::1"],
+  ["deny all from 64:ff9b::10.9.0.1", "ip6 saddr 64:ff9b::a09:1"],
+] as const)("keeps the configured spelling of %s", ([rule, match]) => {
+  const table = [`\t\t${match} drop comment "conn3x ordered"`];
+  const firewall = parse(nftables, { "nft-installed": [], "nft-stored": table, "nft-running": table });
+  const object = testObject(firewallRulesKind, { rules: [rule] });
+  expect(firewallRulesKind.observe({ backend: "nftables", firewall }, object)).toMatchObject({
+    rules: [rule],
+    in_sync: true,
+  });
 });

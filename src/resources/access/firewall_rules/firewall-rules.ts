@@ -87,9 +87,9 @@ export const firewallRulesKind = defineStep({
         firewall: { list },
       },
     }) {
-      const wanted = parseRules(settings.rules);
-      const rules = list.isSaved(wanted) ? wanted : list.stored;
-      return { rules: rules.map(formatRule), in_sync: hasList(list, rules) };
+      const wanted = knownStrings(settings.rules);
+      const rules = list.isSaved(parseRules(wanted)) ? wanted : list.stored.map(formatRule);
+      return { rules, in_sync: hasList(list, parseRules(rules)) };
     },
     differences: {
       in_sync: ({ found }) =>
