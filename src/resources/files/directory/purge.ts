@@ -66,7 +66,7 @@ export const removeExtraEntries = (settings: DirectorySearchSettings): Script =>
     "purge",
     script`${notMovedFunction}
 c3x_not_moved || exit
-${refuseMovedSubdirectories}
+${refuseMovedSubdirectories("Remove it manually, or add it to keep.")}
 # shellcheck disable=SC2185 # The option --version needs no path.
 if ! [ -d /proc/1 ] || find --version 2>/dev/null | grep -q '(GNU findutils)'; then
   find . -mindepth 1 -xdev -depth "$@" ! -type d -delete || exit

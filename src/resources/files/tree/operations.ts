@@ -202,7 +202,7 @@ function purge(tree: PlannedTreeSettings, leaves: readonly Buffer[]): readonly O
   const remove = lines([
     notMovedFunction,
     raw("c3x_not_moved || exit"),
-    refuseMovedSubdirectories,
+    refuseMovedSubdirectories(),
     removeNames([...leaves, ...parents]),
   ]);
   const purpose = `remove unmanaged files from ${getRootPath(tree)}`;

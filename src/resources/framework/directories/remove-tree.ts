@@ -17,12 +17,16 @@ export const printMountsFunction: Script = raw(mountsLibrary);
 export const notMovedFunction: Script = raw(notMovedLibrary);
 
 /**
- * A script that fails if another user could have moved a non-empty directory into the tree to trick Conn3x into
+ * Returns a script that fails if another user could have moved a non-empty directory into the tree to trick Conn3x into
  * deleting it. Only directories owned by root or the effective user are considered. Run it inside the tree, with `$@`
  * set to find(1) tests that select the entries to check.
+ *
+ * @param advice the last sentence of the error
  */
-export const refuseMovedSubdirectories: Script = script`if [ -n "$(find . -xdev -type d \( ! -user 0 ! -user "$c3x_euid" -o -perm -020 -o -perm -002 \) -print | head -n 1)" ]; then
-  find . -mindepth 1 -xdev "$@" -type d \( -user 0 -o -user "$c3x_euid" \) ! -empty -print0 | ${forEachEntry(raw(refuseMovable))} || exit
+export const refuseMovedSubdirectories = (
+  advice = "Remove it manually.",
+): Script => script`if [ -n "$(find . -xdev -type d \( ! -user 0 ! -user "$c3x_euid" -o -perm -020 -o -perm -002 \) -print | head -n 1)" ]; then
+  find . -mindepth 1 -xdev "$@" -type d \( -user 0 -o -user "$c3x_euid" \) ! -empty -print0 | ${forEachEntry(lines([script`c3x_advice=${advice}`, raw(refuseMovable)]))} || exit
 fi`;
 
 /**
@@ -43,7 +47,7 @@ const removeTreeFunction = (path: string, keepsDirectory: boolean): Script => sc
   ( cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ] || exit
     c3x_not_moved || exit
     set --
-    ${refuseMovedSubdirectories}
+    ${refuseMovedSubdirectories()}
   ) || return
   ${keepsDirectory ? raw("") : removeWithGnuRm}
   ( cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ] || exit

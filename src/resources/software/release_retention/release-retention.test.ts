@@ -1,5 +1,9 @@
-import { expect, test } from "vitest";
-import { present, testObject } from "../../framework/testing/test-object.ts";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import type { ReleaseFacts } from "../shared/release-records.ts";
 import { releaseRetentionKind } from "./release-retention.ts";
 
@@ -37,4 +41,20 @@ test.each([
   expect(purposes.filter((purpose) => purpose.startsWith("delete"))).toEqual(
     [...deleted].map((old) => `delete the old release /srv/a/releases/${old}`),
   );
+});
+
+test("keeps the record of a release whose deletion is refused", () => {
+  const path = mkdtempSync(join(tmpdir(), "conn3x-retention-"));
+  onTestFinished(() => rmSync(path, { recursive: true }));
+  const setup = "umask 022; mkdir -p releases/.conn3x releases/a/moved/data; chmod 777 releases/a";
+  execFileSync("sh", ["-c", `${setup}; echo 1 >releases/.conn3x/a.release`], { cwd: path });
+  const [input = ""] = describeOperations(
+    releaseRetentionKind.operate(
+      testObject(releaseRetentionKind, { path, version: "c", keep: 2, expired: [] }),
+      present(describeHost("abc", "abc", "c")),
+    ),
+  );
+  const { stderr } = spawnSync("sh", { input, encoding: "utf8" });
+  expect(stderr).toContain("Nothing was removed. Remove it manually.\n");
+  expect(readFileSync(join(path, "releases/.conn3x/a.release"), "utf8")).toBe("1\n");
 });

@@ -18,6 +18,7 @@ import {
   number,
   type Operation,
   pathLock,
+  refuseMovedSubdirectories,
   reportReadFailure,
   script,
   string,
@@ -154,13 +155,19 @@ printf '%s\n' ${history} >healthy.new && mv -f healthy.new healthy`;
 
 /**
  * Returns the operation that deletes a release. A failure is only a warning, because the deployed release is healthy. The
- * link is read again immediately before the deletion, in case it was switched since the host was read.
+ * link is read again immediately before the deletion, in case it was switched since the host was read. The
+ * subdirectories are checked before the record is emptied, so that a release that stays intact remains usable.
  */
 const deleteRelease = (release: ReleaseLocation): Operation => ({
   do: "script",
   script: script`${enterRecords(release.path)}
 (cd -P .. && c3x_read_current ${normalizeSlashes(release.path)} && [ "$c3x_current" != ${release.version!} ]) || exit 0
 (
+(
+  [ ! -L ../${release.version!} ] && cd -P ../${release.version!} 2>/dev/null || exit 0
+  set --
+  ${refuseMovedSubdirectories()}
+) || exit
 ${discardRelease(release)}
 rm -rf -- ${["staging", "upload", "release"].map((suffix) => `./${release.version}.${suffix}`)}
 ) && exit
