@@ -300,7 +300,7 @@ export interface ApplyResponse {
   readonly wasUpToDate?: true;
   /** Whether the step ran, but its result does not count as a change, as with `changed_when`. Defaults to false. */
   readonly reportsNoChange?: true;
-  /** Whether a failed create may have brought an existing object up to date, although it returns no object. */
+  /** Whether a failed create may have brought the object up to date or must be resumed, although it returns no object. */
   readonly mayBeComplete?: true;
 }
 

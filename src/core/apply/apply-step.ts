@@ -230,15 +230,10 @@ export async function buildStepFailure(
     return before !== undefined && (await mayHaveConverged(work, error))
       ? { ...failure, mayBeComplete: true }
       : failure;
-  return mayStillBeRunning(error) || (await mayExistOnHost(work))
-    ? partialCreateResponse(
-        context,
-        kind,
-        request,
-        withDirectories(work, request.planned, before, data),
-        failure,
-      )
-    : failure;
+  if (!mayStillBeRunning(error) && !(await mayExistOnHost(work))) return failure;
+  if (kind.resumesFailedCreate && isCreate(request)) return { ...failure, mayBeComplete: true };
+  const recorded = withDirectories(work, request.planned, before, data);
+  return partialCreateResponse(context, kind, request, recorded, failure);
 }
 
 /**

@@ -398,6 +398,7 @@ function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   const { onDelete, onApply } = dataLoss ?? {};
   return {
     keepsByDefault: keepsByDefault,
+    resumesFailedCreate: removal.resumesFailedCreate,
     forecastsRemoval: removal.forecast,
     removalSettings:
       asSettings &&

@@ -497,6 +497,12 @@ export interface RemovalHooks<S, F, N extends string = never> {
   /** Declares when deleting the object loses data. Set it for objects such as databases and volumes. */
   readonly dataLoss?: DataLossHooks<S, F>;
   /**
+   * Whether a failed create is treated like an interrupted one, so that the next apply completes the object in place.
+   * By default, the object is tainted and replaced. Set it if even a brief deletion is unsafe. OpenTofu and Terraform
+   * keep no record of such a create, and therefore adopt the object.
+   */
+  readonly resumesFailedCreate?: boolean;
+  /**
    * Returns the ways in which deleting the object makes its host less secure, each as a sentence such as `Password
    * logins may be accepted again.` Plans group them into one warning. A sentence must not contain a setting's value.
    */

@@ -81,6 +81,25 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
     expect(await sh("nft list ruleset")).not.toContain("dport");
   });
 
+  test.for([
+    ["firewall_rule", 'port = "80"; action = "deny"', 'port = "80"; action = "deny"'],
+    ["firewall_rules", 'rules = ["deny 80"]', 'rules = ["deny 80", "deny 81"]'],
+  ] as const)("%s completes a failed create without deleting its rules", async ([name, first, second]) => {
+    const steps = (settings: string) => ({ a: [name, `backend = "nftables"; ${settings}`] as const });
+    const { run } = createStepRunner(lab);
+    const [unit, spy] = ["/etc/systemd/system/conn3x-firewall.service", "/usr/local/sbin/nft"];
+    // The unit is written after the rules have been loaded and saved.
+    await sh(`${clearTable}; rm -f ${unit} /etc/systemd/system/*/conn3x-firewall.service; mkdir ${unit}`);
+    await run(steps(first), "apply -auto-approve", 1);
+    await sh(`rmdir ${unit}; : >/run/counts
+printf '%s\\n' '#!/bin/sh' '/usr/sbin/nft list ruleset | grep -c "80 drop" >>/run/counts' 'exec /usr/sbin/nft "$@"' >${spy}
+chmod 755 ${spy}`);
+    await run(steps(second), "apply -auto-approve");
+    expect(await sh(`rm ${spy}; sort -u /run/counts`)).toBe("1");
+    await run({}, "apply -auto-approve");
+    expect(await sh("nft list ruleset")).not.toContain("dport");
+  });
+
   test("the lockout check accounts for ports that earlier steps open or move sshd to", async () => {
     const closing = { backend: "nftables", action: "deny" };
     await planProblems(kind, { backend: "nftables", port: "2222" });
