@@ -97,6 +97,14 @@ describeLab("conn3x fetch", () => {
     ]);
   });
 
+  test("copies a file without become if /proc hides the processes of other users", async () => {
+    const host = lab.hosts[0]!;
+    await host.must("mount -o remount,hidepid=2 /proc; chown plain /srv/data");
+    onTestFinished(async () => void (await host.must("mount -o remount,hidepid=0 /proc")));
+    expect((await fetch("/srv/data/.lines", "")).status).toBe(0);
+    expect(readFileSync(join(directory, "out/web1/srv/data/.lines"), "utf8")).toBe("a\r\nb\n");
+  });
+
   test("copies a file whose size the kernel reports as zero", async () => {
     expect((await fetch("/proc/version", "")).status).toBe(0);
     expect(readFileSync(join(directory, "out/web1/proc/version"), "utf8")).toMatch(/^Linux version .*\n$/);

@@ -20,7 +20,7 @@ c3x_rename() {
         [ $? = 18 ] || return 1
       fi
   esac
-  mv -fT -- "$1" "$2" 2>/dev/null || { ! [ -d /proc/1 ] && mv -fh "$1" "$2"; } || {
+  mv -fT -- "$1" "$2" 2>/dev/null || { ! [ -L /proc/self ] && mv -fh "$1" "$2"; } || {
     if [ -L "$1" ] && [ -d "$1" ] || { [ -L "$2" ] && [ -d "$2" ]; }; then rm -f -- "$2"; fi
     mv -fT -- "$1" "$2"
   }

@@ -16,7 +16,9 @@
 # $c3x_f_names     The names of the owner and the group on two lines, because they may contain spaces.
 # $c3x_f_uid_mode  The owner's UID and $c3x_f_mode.
 # $c3x_f_details   Permission bits, UID, GID, size and link count on one line, followed by $c3x_f_names.
-if [ -d /proc/1 ]; then
+#
+# Linux is detected by /proc/self, because the mount option hidepid hides the directories of other processes.
+if [ -L /proc/self ]; then
   # After cd -P, bash computes $PWD from the path instead of calling getcwd(3). $PWD would therefore not reveal a link that existed
   # only during chdir(2). The second cd stays in the directory, and sets $PWD to the path that the kernel reports.
   [ -z "${BASH-}" ] || cd() { command cd "$@" && { [ "$1" != -P ] || command cd -P /proc/self/cwd; } || return; }

@@ -92,7 +92,7 @@ c3x_is_cwd_safe_to() {
 # An attacker could replace the file with a FIFO, which would make open(2) hang. If other users can modify the
 # directory, a watchdog therefore kills the subshell when opening takes more than five seconds.
 c3x_with_open_file() (
-  if [ -n "$c3x_writer_uid" ] && [ -d /proc/1 ]; then
+  if [ -n "$c3x_writer_uid" ] && [ -L /proc/self ]; then
     # Read the subshell's PID from /proc, because $$ holds the PID of the parent shell.
     read -r c3x_pid c3x_x </proc/self/stat || exit
     (
@@ -115,7 +115,7 @@ c3x_with_open_file() (
 # c3x_stat_fd
 # Prints these fields of the file that is open as descriptor 5, with one process: the hexadecimal mode, the UID, the link count,
 # the GID, DEVICE:INODE, and then $c3x_f_details. The exit status is that of stat(1).
-if [ -d /proc/1 ]; then
+if [ -L /proc/self ]; then
   c3x_stat_fd() { c3x_stat "$c3x_f_mode %u $c3x_f_links %g %d:%i $c3x_f_details" -L /proc/self/fd/5; }
 else
   c3x_stat_fd() { c3x_stat "$c3x_f_mode %u $c3x_f_links %g %d:%i $c3x_f_details" <&5; }

@@ -68,7 +68,7 @@ export const removeExtraEntries = (settings: DirectorySearchSettings): Script =>
 c3x_not_moved || exit
 ${refuseMovedSubdirectories("Remove it manually, or add it to keep.")}
 # shellcheck disable=SC2185 # The option --version needs no path.
-if ! [ -d /proc/1 ] || find --version 2>/dev/null | grep -q '(GNU findutils)'; then
+if ! [ -L /proc/self ] || find --version 2>/dev/null | grep -q '(GNU findutils)'; then
   find . -mindepth 1 -xdev -depth "$@" ! -type d -delete || exit
   find . -mindepth 1 -xdev -depth "$@" -type d -empty -delete
 else

@@ -2,7 +2,7 @@
 # number of $d.
 # Requires safe-walk.sh and mounts.sh. IFS must be a newline, and globbing must be off.
 
-if [ -d /proc/1 ]; then
+if [ -L /proc/self ]; then
   [ -r /proc/self/mountinfo ] || { echo 'cannot check for mount points: /proc/self/mountinfo is not readable' >&2; exit 1; }
   for m in $(c3x_print_mounts "$d"); do
     [ "$m" != "$d" ] || continue

@@ -6,7 +6,7 @@
 c3x_refuse() { c3x_section unreadable "$1"; c3x_section cause "$c3x_cause"; exit; }
 
 # Choose the stat format that prints OWNER:GROUP:FILENAME. It differs between Linux and BSD.
-if [ -d /proc/1 ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
+if [ -L /proc/self ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
 
 # c3x_enter_tree PATH FOLLOW
 # Changes into the top directory of the tree, prints its real path, and starts the "entries" section of the output.

@@ -37,7 +37,7 @@ fi`;
  */
 const removeTreeFunction = (path: string, keepsDirectory: boolean): Script => script`c3x_remove_tree() {
   [ -d "./$c3x_name" ] && ! [ -L "./$c3x_name" ] || return 0
-  if ! [ -d /proc/1 ]; then rm -rfx -- "./$c3x_name"; return; fi
+  if ! [ -L /proc/self ]; then rm -rfx -- "./$c3x_name"; return; fi
   [ -r /proc/self/mountinfo ] || { printf '%s\n' ${`Cannot check for mounts below ${path} because /proc/self/mountinfo is unreadable. Nothing was deleted.`} >&2; return 1; }
   m=$(c3x_print_mounts "$c3x_reached/$c3x_name") || return
   if [ -n "$m" ]; then
