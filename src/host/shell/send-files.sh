@@ -36,12 +36,20 @@ c3x_send_content() {
   if cat <&5; then c3x_send_marker '' end; else c3x_send_marker '' failed; fi
 }
 
+# c3x_send_is_fd_safe FIELD...
+# Like "c3x_is_fd_safe_to touch", but also compares the inode if the untrusted user owns the file. Users cannot read every
+# file that they own, such as /proc/PID/stack or a file in a private directory of root.
+c3x_send_is_fd_safe() {
+  c3x_is_fd_safe_to touch "$@" || return 1
+  [ "$2" != "$c3x_writer_uid" ] || [ "$(c3x_stat %d:%i "./$c3x_name")" = "$5" ]
+}
+
 # c3x_send_verified PATH
 # Like c3x_send_content, but returns 1 if the file was opened through a link. The stricter operation "read" would also refuse
 # every private log in a group-writable /var/log.
 c3x_send_verified() {
   # shellcheck disable=SC2046 # Word splitting is intended: stat prints several fields.
-  c3x_is_fd_safe_to touch $(c3x_stat_fd) && c3x_send_content "$1"
+  c3x_send_is_fd_safe $(c3x_stat_fd) && c3x_send_content "$1"
 }
 
 # c3x_send_entry PATH

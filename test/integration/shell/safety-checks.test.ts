@@ -12,7 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { lines, type Script, script } from "../../../src/host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../src/host/shell/script.ts";
+import sendFilesLibrary from "../../../src/host/shell/send-files.sh";
 import { walkFunctions } from "../../../src/host/shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../../src/host/shell/walk/safety-checks.ts";
 
@@ -187,6 +188,19 @@ echo "$c3x_writer_uid|$c3x_restricted|\${c3x_unsafe:+unsafe}"`).trim();
   test("treats a directory as non-empty if its only entry is named with a newline", () => {
     writeFileSync(join(root, "\n"), "");
     expect(run(script`cd ${root}; c3x_is_empty || echo filled`)).toBe("filled\n");
+  });
+
+  test.runIf(isRoot).each([
+    ["file", "fileT-file\ncontentT-end\n"],
+    ["link", "no\n"],
+  ])("fetch sends a user's own file only if it was not opened through a link: %s", (name, expected) => {
+    writeFileSync(join(root, "file"), "content");
+    symlinkSync("file", join(root, "link"));
+    for (const path of [root, join(root, "file")]) chownSync(path, 1234, 1234);
+    const output = run(script`${raw(sendFilesLibrary)}
+cd ${root}; c3x_name=${name} c3x_send_token=T; c3x_check_ancestors "$PWD"
+c3x_with_open_file c3x_send_verified ${name} 2>/dev/null || echo no`);
+    expect(output).toBe(expected);
   });
 
   test("rejects a file that was replaced by a FIFO or a link, without blocking", () => {
