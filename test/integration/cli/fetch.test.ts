@@ -106,7 +106,8 @@ test.each([
 
 test("stops at -max-size and leaves no partial file", async () => {
   const { status, stderr } = await fetch("core", "-max-size=1M");
-  expect([status, stderr.includes("Increase -max-size")]).toEqual([1, true]);
+  expect(status).toBe(1);
+  expect(stderr.replace(/\s+/g, " ")).toContain(`at ${site.path("core")}. Increase -max-size`);
   expect(readdirSync(copy(""))).toEqual([]);
 });
 

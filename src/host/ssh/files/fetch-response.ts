@@ -2,7 +2,7 @@
  * @module Parses the output of `send-files.sh` as it arrives. The host controls every byte, so each path is checked
  * against the request, and the number of entries and bytes is limited.
  */
-import { excessOutputError, HostError } from "../host-error.ts";
+import { excessOutputError, HostError, printableExcerpt } from "../host-error.ts";
 import { createMarkReader } from "../shell/output-marker-reader.ts";
 
 /** The components of an absolute path on a host. None is empty, `.` or `..`, or contains a slash or a NUL byte. */
@@ -63,10 +63,11 @@ export function createFetchResponseParser(
   const requested = pattern.split("/").filter(Boolean).map(createComponentMatcher);
   const total = { bytes: 0, components: 0, pathBytes: 0 };
   let expected: "path" | "content" | "nothing" = "path";
+  let currentFile = "";
 
   const write = (chunk: Buffer): void => {
     total.bytes += chunk.length;
-    if (total.bytes > maxBytes) throw sizeError(host, maxBytes);
+    if (total.bytes > maxBytes) throw sizeError(host, maxBytes, currentFile);
     if (chunk.length > 0) receiver.write(chunk);
   };
   const readEntry = (bytes: Buffer, label: string): void => {
@@ -82,6 +83,7 @@ export function createFetchResponseParser(
     else if (label === "-directory") receiver.directory(path);
     else if (label === "-file" && path.length > 0) {
       expected = "content";
+      currentFile = bytes.toString();
       receiver.beginFile(path);
     } else throw invalidResponseError(host, "a malformed response");
   };
@@ -136,11 +138,11 @@ const invalidResponseError = (host: string, sent: string): HostError =>
     true,
   );
 
-const sizeError = (host: string, maxBytes: number): HostError =>
+const sizeError = (host: string, maxBytes: number, file: string): HostError =>
   excessOutputError(
     host,
     `The files on ${host} are larger than the limit of ${maxBytes} bytes`,
-    "Conn3x stopped the transfer. Increase -max-size, or fetch fewer files.",
+    `Conn3x stopped the transfer at ${printableExcerpt(file)}. Increase -max-size, or fetch fewer files.`,
   );
 
 const entryCountError = (host: string): HostError =>
