@@ -120,6 +120,7 @@ export function createMemoryProvider(hostFile: string): Provider {
       },
       resources: new Map([[typeName, note]]),
     },
+    maskInMessages: () => {},
     validateProviderConfig: (config) =>
       getString(config, "prefix") === "bad"
         ? [errorDiagnostic("invalid-prefix", "Bad prefix", "It is bad.", { attribute: at("prefix") })]

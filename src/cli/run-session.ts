@@ -9,6 +9,7 @@ import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import type { ApplyDescription, ApplyRecorder, ProcedureMaintenanceStore } from "../engine/history/index.ts";
 import {
   type ApplyOutcome,
+  maskConfiguredSecrets,
   type Plan,
   type PlanFile,
   type Project,
@@ -21,7 +22,7 @@ import type { CommandContext, ExitCode } from "./command.ts";
 import { getActiveAnalyzerOptions } from "./command-line/analyzer-options.ts";
 import type { BooleanOptionSpec } from "./command-line/option.ts";
 import type { RunOption, RunSessionOption } from "./command-line/shared-options.ts";
-import { readConfiguration } from "./configuration/configuration.ts";
+import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
 import { selectProcedure } from "./configuration/procedures.ts";
 import { getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
 import { describeRun } from "./history/describe-run.ts";
@@ -104,7 +105,7 @@ async function planWithAnalyzers(
   const run = async (settings: PlanSettings, then: typeof callback) => {
     const project = toProject(options, read);
     const procedureMaintenance = await openMaintenanceStore(context, project, root.configuration);
-    return planWithSessions(context, project, { ...settings, procedureMaintenance }, view, then);
+    return planWithSessions(context, project, { ...settings, procedureMaintenance, root }, view, then);
   };
   const analyzing = getActiveAnalyzerOptions(options, read.configuration, planning.mode);
   if (analyzing === undefined) return hasErrors(read.diagnostics) ? 1 : run(planning, callback);
@@ -121,7 +122,7 @@ async function planWithAnalyzers(
 async function planWithSessions(
   context: CommandContext<PlanningOption>,
   project: Project,
-  { saved, ...planning }: PlanSettings,
+  { saved, root, ...planning }: PlanSettings & { readonly root: ConfigurationWithVariables },
   view: RunOutputView,
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
@@ -137,6 +138,8 @@ async function planWithSessions(
   const pool = { ...opened.pool, ...(projectId !== undefined && { project: projectId }) };
   return withSessions({ terminal, report, pool }, async (connections) => {
     concealVariables(connections.sessions, configuration, variables);
+    // A procedure's configuration omits the circuits, but its commands can print the secrets that they deployed.
+    if (planning.procedure !== undefined) maskConfiguredSecrets({ ...root, provider: connections.provider });
     const parallelism = options.value("parallelism");
     let recorder: ApplyRecorder | undefined;
     const run = await (saved ?? engine).startRun({

@@ -194,6 +194,7 @@ export function createProvider({
   return {
     schema: kinds === registeredKinds ? providerSchema : createProviderSchema(kinds),
     problems,
+    maskInMessages: secrets.registerStrings,
     validateProviderConfig: (config) =>
       secrets.hide(validateBlock(providerBlock, config, []), secrets.register(providerBlock, config)),
     configure(config) {

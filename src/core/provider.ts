@@ -414,4 +414,6 @@ export interface Provider {
   stop(): void;
   /** Closes all connections. */
   close(): Promise<void>;
+  /** Registers additional secrets to mask in diagnostics, progress lines and logs. Results are not affected. */
+  maskInMessages(secrets: readonly string[]): void;
 }

@@ -7,7 +7,8 @@ import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import type { InstanceKey } from "../values/address.ts";
-import { isWhollyKnown } from "../values/nested-values.ts";
+import { getPath, isWhollyKnown } from "../values/nested-values.ts";
+import { collectStrings, markedStrings } from "../values/secrets/secret-registry.ts";
 import { isUnknown } from "../values/value.ts";
 import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
 import { addFailingHosts } from "./evaluate/add-hosts-to-errors.ts";
@@ -159,6 +160,23 @@ export function validateSample(
   const whole = isSample ? validateSelected(again, provider, isSelected).problems : sample;
   found.reportAll((whole.failed ? whole : sample).all);
   return validated;
+}
+
+/**
+ * Makes the provider mask the secrets of a configuration that is not planned, such as the circuits around a procedure.
+ * Errors are ignored, and values that depend on unset variables or on hosts are skipped.
+ */
+export function maskConfiguredSecrets(options: ValidateOptions): void {
+  const { provider } = options;
+  const problems = new DiagnosticCollector();
+  const loaded = loadTolerantly(options, problems);
+  provider.maskInMessages([...loaded.evalContext.variables.values()].flatMap(markedStrings));
+  const values = new ResourceValueStore();
+  const scopes = createScopeFactory(loaded.evalContext, values, (problem) => problems.report(problem));
+  // The provider registers the settings that are sensitive in the schema when it validates an instance.
+  const visit: InstanceVisitor = (_loaded, _subject, _key, { config, marks }) =>
+    provider.maskInMessages(marks.flatMap(({ path }) => getPath(config, path) ?? []).flatMap(collectStrings));
+  validateResources(loaded, values, { scopes, provider, problems, visit });
 }
 
 function validateSelected(loaded: LoadedConfiguration, provider: Provider, isSelected: InstanceFilter) {

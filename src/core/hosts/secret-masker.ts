@@ -25,6 +25,8 @@ export interface SecretMasker {
    * @returns the secrets that were found, to be passed to {@link hide}
    */
   register(schema: BlockSchema, object: Value, paths?: readonly Path[]): readonly string[];
+  /** Registers secrets that are not part of a request. */
+  registerStrings(texts: readonly string[]): void;
   /**
    * Returns the diagnostics with all registered secrets masked.
    * @param own the secrets of the current request, which are masked regardless of their length
@@ -69,7 +71,15 @@ export function createSecretMasker(
     for (const text of learned) globalRedactor.add(text);
     learned.clear();
   };
+  const registerStrings = (texts: readonly string[]): void => {
+    if (conceal !== undefined) for (const text of [...texts, ...findRegisteredSecrets(texts)]) conceal(text);
+    for (const text of texts) {
+      if (text.length >= globalSecretLength.least && text.length <= globalSecretLength.most)
+        learned.add(text);
+    }
+  };
   return {
+    registerStrings,
     createOutputMask(own, output) {
       addLearned();
       const redactor = createRedactor(mask);
@@ -94,12 +104,7 @@ export function createSecretMasker(
         ...values.flatMap(collectStrings),
         ...(lacksSensitivePaths ? findRegisteredSecrets(collectStrings(object)) : []),
       ];
-      if (conceal !== undefined)
-        for (const text of [...texts, ...findRegisteredSecrets(texts)]) conceal(text);
-      for (const text of texts) {
-        if (text.length >= globalSecretLength.least && text.length <= globalSecretLength.most)
-          learned.add(text);
-      }
+      registerStrings(texts);
       return texts;
     },
     hide(diagnostics, own = []) {

@@ -123,6 +123,7 @@ export function fakeProvider(hosts: FakeHosts): Provider {
     schema: { provider: { description: "", attributes: {}, blocks: {} }, resources, dataSources: new Map() },
     validateDataConfig: () => [],
     readData: async ({ config }) => ({ state: config, diagnostics: [] }),
+    maskInMessages: () => {},
     validateProviderConfig: () => [],
     configure: () => [],
     validateResourceConfig: (_type, config) => validatePath(config),

@@ -52,6 +52,31 @@ const writes = (name: string, content: string, args = ""): string =>
 
 const failsOnA = { more: "test ${host.name} != a" };
 
+test("masks the secrets of the circuits in messages, but not in results", async () => {
+  const secrets = "hunter2-variable hunter2-file hunter2-marked";
+  write(secrets, "deployed");
+  write("hunter2-file\n", "pw");
+  const steps = [
+    'secret_content = "password=${var.pw}"',
+    'secret_content = file("pw")',
+    'content = sensitive("hunter2-marked")',
+    "secret_content = var.unset",
+  ].map((setting, i) => `step "s${i}" {\nfile {\npath = "${cwd}/s${i}"\n${setting}\n}\n}\n`);
+  const variables = ["pw", "unset"].map((name) => `variable "${name}" {\nsensitive = true\n}\n`);
+  write(`${variables.join("")}circuit "c" {\n${hosts}${steps.join("")}}\n`, "c.circuit.hcl");
+  write(
+    procedure(
+      logs("step", "read", { more: `cat ${cwd}/deployed` }),
+      logs("step", "copy", { more: `cat >${cwd}/copy`, settings: "stdin = base64encode(step.read.stdout)" }),
+      logs("step", "fail", { more: `cat ${cwd}/deployed; exit 1` }),
+    ),
+  );
+  const { text } = await run({ env: { TF_VAR_pw: "hunter2-variable" } });
+  expect(text).toContain("(sensitive value) (sensitive value) (sensitive value)");
+  expect(text).not.toContain("hunter2");
+  expect(atob(read("copy"))).toBe(secrets);
+});
+
 describe("the order of steps", () => {
   test.each<[title: string, members: () => string[], log: string, status: number]>([
     [
