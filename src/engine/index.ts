@@ -30,7 +30,6 @@ export {
 } from "./evaluate/resources/instance-identity.ts";
 export type { Event, EventSink, EventSubject } from "./event.ts";
 export {
-  type SelectedStepAndHostCounts,
   type OutputChange,
   type Plan,
   type PlannedChange,

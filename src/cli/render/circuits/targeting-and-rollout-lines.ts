@@ -5,7 +5,7 @@
 
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import { sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
-import type { Plan, SelectedStepAndHostCounts } from "../../../engine/index.ts";
+import type { Plan } from "../../../engine/index.ts";
 import { formatHostCount } from "../unrefreshed-hosts.ts";
 
 /**
@@ -19,12 +19,12 @@ export function describeCoverage({ coverage }: Pick<Plan, "coverage">): string {
 /** Returns a sentence such as ` Skipped 1 unreachable host: web3.`, or an empty string if no host was skipped. */
 export function describeSkippedHosts({
   skipped = [],
-}: Pick<SelectedStepAndHostCounts, "skipped"> = {}): string {
+}: Pick<NonNullable<Plan["coverage"]>, "skipped"> = {}): string {
   if (skipped.length === 0) return "";
   return ` Skipped ${skipped.length} unreachable ${skipped.length === 1 ? "host" : "hosts"}: ${formatNameList(skipped)}.`;
 }
 
-function describeSelection({ steps, hosts }: SelectedStepAndHostCounts): string {
+function describeSelection({ steps, hosts }: NonNullable<Plan["coverage"]>): string {
   const someHosts = hosts.chosen < hosts.all ? `${hosts.chosen} of ${formatHostCount(hosts.all)}` : "";
   if (steps.chosen === steps.all) return someHosts && ` Selected ${someHosts}.`;
   const where = someHosts === "" || hosts.chosen === 0 ? "" : ` on ${someHosts}`;
