@@ -6,7 +6,7 @@
 import type { Configuration } from "../compiler/index.ts";
 import { isHostLevelDiagnostic } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import type { ApplyDescription, ApplyRecorder, ProcedureMaintenanceStore } from "../engine/history/index.ts";
+import type { ApplyDescription, ApplyRecorder } from "../engine/history/index.ts";
 import {
   type ApplyOutcome,
   maskConfiguredSecrets,
@@ -55,8 +55,6 @@ export interface PlanSettings {
   readonly procedure?: string | undefined;
   /** Whether the plan will be saved to a file. */
   readonly saves?: boolean;
-  /** The record of the hosts that procedures have left in maintenance, if there is one. */
-  readonly procedureMaintenance?: ProcedureMaintenanceStore | undefined;
   /** A callback that receives each resource's changes as soon as they are planned, if the engine supports streaming. */
   readonly onPlanned?: (part: StreamedResourceChanges) => void;
 }
@@ -102,11 +100,8 @@ async function planWithAnalyzers(
   const root = await readConfiguration(options);
   const read = planning.procedure === undefined ? root : await selectProcedure(root, planning.procedure);
   view.report(read.diagnostics);
-  const run = async (settings: PlanSettings, then: typeof callback) => {
-    const project = toProject(options, read);
-    const procedureMaintenance = await openMaintenanceStore(context, project, root.configuration);
-    return planWithSessions(context, project, { ...settings, procedureMaintenance, root }, view, then);
-  };
+  const run = (settings: PlanSettings, then: typeof callback) =>
+    planWithSessions(context, toProject(options, read), { ...settings, root }, view, then);
   const analyzing = getActiveAnalyzerOptions(options, read.configuration, planning.mode);
   if (analyzing === undefined) return hasErrors(read.diagnostics) ? 1 : run(planning, callback);
   const { withAnalyzers } = await import("./analysis/run-analyzers.ts");
@@ -146,6 +141,7 @@ async function planWithSessions(
       ...planning,
       project,
       connections,
+      procedureMaintenance: await openMaintenanceStore(context, project, root.configuration),
       selection: getSelectionNames(options),
       refresh: options.flag("refresh"),
       replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],

@@ -1,7 +1,6 @@
 /** @module Opens the record of the hosts that procedures have left in maintenance. */
 import type { Configuration } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ProcedureMaintenanceStore } from "../../engine/history/index.ts";
 import type { Plan, Project } from "../../engine/index.ts";
 import type { CommandContext } from "../command.ts";
 import { locateHistory } from "./describe-run.ts";
@@ -15,7 +14,7 @@ export async function openMaintenanceStore(
   context: Pick<CommandContext, "engine">,
   project: Project,
   root: Configuration = project.configuration,
-): Promise<ProcedureMaintenanceStore | undefined> {
+) {
   if (!root.procedures?.length) return undefined;
   const { createMaintenanceStore } = await import("../../engine/history/index.ts");
   return createMaintenanceStore(locateHistory(context, project), root);

@@ -1,8 +1,5 @@
 /** @module The public interface of the run history: recording runs, and finding and reading their records. */
-export {
-  describeProcedureMaintenance,
-  type ProcedureMaintenanceStore,
-} from "../maintenance/procedure-maintenance.ts";
+export { describeProcedureMaintenance } from "../maintenance/procedure-maintenance.ts";
 export { type ApplyDescription, type ApplyRecorder, createApplyRecorder } from "./apply-recorder.ts";
 export { findRuns, type RunRecord, readRun, type UnreadableRecord } from "./find-runs.ts";
 export { type HistoryStore, listRecordKeys } from "./history-store.ts";
