@@ -184,7 +184,7 @@ circuit "web" {
       const before = await served();
       const version = pack(`${prefix}-barrier`);
       expect(await failToDeploy(version, `-limit=${lab.hosts[1].name}`, ...args)).toMatch(
-        /has not run|"shop\/migrate", which is not selected/,
+        args.length === 0 ? /"shop\/migrate", which is not selected/ : /would exceed the selection.*migrate/s,
       );
       for (const phase of ["build", "migration"]) {
         const repair = await breakPhase(phase, version);
