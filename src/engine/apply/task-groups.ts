@@ -108,7 +108,9 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
  */
 function findDrainPrerequisites(work: TaskGraphInput): Map<string | undefined, readonly string[]> {
   const { resources } = work.loaded;
-  const drains = work.others.filter((instance) => runsBeforeAction(toActionChange(instance)));
+  const drains = work.others.filter(
+    (instance) => instance.subject.role === "handler" && runsBeforeAction(toActionChange(instance)),
+  );
   const prerequisites = new Map<string | undefined, readonly string[]>();
   for (const circuit of new Set(drains.map(({ subject }) => subject.circuit))) {
     if (getCircuitFleet(work, circuit) === undefined) continue;
