@@ -111,7 +111,7 @@ export function renderKindPage(kind: KindReference): string {
 
 function describeCompiledResource(kind: KindReference): string {
   if (isMaintenanceRecord(kind))
-    return `Conn3x adds a ${code(kind.type)} resource for each [${code("maintenance")} block](../language.md#maintenance). The settings on this page belong to that resource.`;
+    return `Conn3x adds a ${code(kind.type)} resource for each [${code("maintenance")} block](language.md#maintenance). The settings on this page belong to that resource.`;
   if (isFacts(kind))
     return `You do not need to declare a step to gather facts. If a circuit references ${code("host.facts")}, Conn3x automatically adds a ${code(kind.type)} resource for each host of the circuit. The settings on this page belong to that resource.`;
   const subject = kind.role === "action" ? "each notified handler" : "this step";
