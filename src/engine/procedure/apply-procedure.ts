@@ -153,7 +153,7 @@ class ProcedureRun {
     }
     for (const window of windows) {
       // A host must not be drained if a failure elsewhere already prevents its return to service.
-      const needed = this.#entered.has(window) ? [] : (window.after[0]!.loaded!.allPredecessors ?? []);
+      const needed = this.#entered.has(window) ? [] : window.after[0]!.loaded!.allPredecessors;
       if (skipIfBlocked(context, instance, needed)) return false;
       if (!this.#entered.has(window)) this.#entered.set(window, this.#runBeforeActions(context, window));
       await this.#entered.get(window);
