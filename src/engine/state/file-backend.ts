@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { journalPath } from "../../platform/files/state-paths.ts";
 import { encodeText } from "./encode-text.ts";
+import { createFileJournalStorage } from "./journal/file-journal-storage.ts";
 import { forceUnlockLocalState, lockLocalState } from "./local-state-lock.ts";
 import type { LockedStateFile } from "./locked-state-file.ts";
 import type { StateBackend, StateLocation } from "./state-backend.ts";
@@ -20,7 +21,7 @@ export function fileBackend(path: string): StateBackend {
   let locked: LockedStateFile | undefined;
   return {
     name: path,
-    journal: journalPath(path),
+    journal: createFileJournalStorage(journalPath(path)),
     foldInterval,
     isRemote: false,
     async lock(terms) {

@@ -1,7 +1,6 @@
 /** @module Opens a state for reading and writing. */
 import { qualifyProviderSource } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { truncate } from "../../platform/files/write.ts";
 import { checkObsoleteErroredState } from "./errored-state.ts";
 import { toBackend } from "./file-backend.ts";
 import {
@@ -13,7 +12,6 @@ import {
 import { readState } from "./read-state.ts";
 import { MutableState, type StateFile } from "./state.ts";
 import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
-import { readTextIfExists } from "./state-file-text.ts";
 import type { StateStore } from "./store.ts";
 import { StateStoreWriter } from "./store-writer.ts";
 import { UnfinishedChanges } from "./unfinished-changes.ts";
@@ -58,15 +56,13 @@ async function open(
   const state = new MutableState(
     declaredSource === undefined ? file : withProviderSource(file, declaredSource),
   );
-  const journal = await readTextIfExists(backend.journal);
+  const journal = await backend.journal.read();
   if (journal === undefined)
     return { store: new StateStoreWriter(backend, file, state, hash, new UnfinishedChanges()), warnings: [] };
   const read = readJournal(journal, hash);
   if (read.kind === "damaged") return { problem: corruptJournalError(backend, read) };
   if (read.kind === "misfit") return { problem: journalMismatchError(backend, file, read.base) };
   applyEntries(state, read.entries);
-  // Drop a partial last line, which would otherwise corrupt the next line that is appended.
-  await truncate(backend.journal, Buffer.byteLength(journal.slice(0, journal.lastIndexOf("\n") + 1)));
   const begun = dropCompletedChanges(read.begun, state);
   const writer = new StateStoreWriter(backend, file, state, hash, begun);
   const problems = await writer.recoverJournal(read.base.lineage, read.entries.length > 0);
@@ -108,7 +104,7 @@ const journalMismatchError = (
   errorDiagnostic(
     "state-journal-mismatch",
     "State journal does not match the state",
-    `${journal} records the changes of an interrupted run, based on serial ${base.serial} of lineage ${base.lineage}. ` +
+    `${journal.name} records the changes of an interrupted run, based on serial ${base.serial} of lineage ${base.lineage}. ` +
       `Another program has since written ${name}, which is now at serial ${file.serial} of lineage ${file.lineage === "" ? "none" : file.lineage}. ` +
       "Conn3x did not change the journal or the state. Restore the older state to recover the journal's changes, or move the journal elsewhere to continue without them.",
   );

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { journalPath } from "../../platform/files/state-paths.ts";
 import { editState, pushState } from "./edit.ts";
 import { headerLine, removeLine, settleLine } from "./journal/journal.ts";
+import { joinLines } from "./journal/journal-storage.ts";
 import { openStore } from "./open-store.ts";
 import { peekState } from "./read-without-lock.ts";
 import type { StateInstance } from "./state.ts";
@@ -75,21 +76,17 @@ test("includes the journal of an interrupted run without writing any file", asyn
 
 test("rejects a journal that does not match the state", async () => {
   await put();
-  writeFileSync(journalPath(path), headerLine({ lineage: "x", serial: 7, hash: "y" }) + settled + removed);
+  writeFileSync(journalPath(path), joinLines([header, settled, removed]));
   expect((await peekState(path)).problem?.summary).toBe("Failed to read state journal");
 });
 
+const header = headerLine({ lineage: "x", serial: 7, hash: "y" });
 const settled = settleLine("conn3x_file.a", "x");
 const removed = removeLine("conn3x_file.a", "x");
 
 test.each([
   ["in its header", "nonsense\n", ["mv ", ".journal.damaged"], "head -n"],
-  [
-    "in a later line",
-    `${headerLine({ lineage: "x", serial: 7, hash: "y" })}${settled}nonsense\n${removed}`,
-    ["line 3", "head -n 2 "],
-    "xx",
-  ],
+  ["in a later line", joinLines([header, settled, "nonsense", removed]), ["line 3", "head -n 2 "], "xx"],
 ])("rejects a journal that is corrupt %s and explains how to recover", async (_, text, parts, not) => {
   await put();
   writeFileSync(journalPath(path), text);

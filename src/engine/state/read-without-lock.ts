@@ -5,7 +5,6 @@ import { applyEntries, corruptJournalError, readJournal } from "./journal/journa
 import { readState } from "./read-state.ts";
 import { MutableState, type StateFile } from "./state.ts";
 import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
-import { readTextIfExists } from "./state-file-text.ts";
 
 export type ReadStateWithoutLockResult =
   | { readonly file: StateFile; readonly problem?: undefined }
@@ -27,7 +26,7 @@ export async function readStateWithJournal(backend: StateBackend): Promise<ReadS
     if (emptied !== undefined) return { problem: emptied };
     const { state: file, problem } = readState(text ?? "", backend.name);
     if (problem !== undefined) return { problem };
-    const journal = await readTextIfExists(backend.journal);
+    const journal = await backend.journal.read();
     if (journal === undefined) return { file };
     const read = readJournal(journal, backend.computeHash(text));
     if (read.kind === "damaged") return { problem: corruptJournalError(backend, read) };
@@ -47,5 +46,5 @@ const journalMismatchError = ({ journal, name }: StateBackend): Diagnostic =>
   errorDiagnostic(
     "state-journal-read-failed",
     "Failed to read state journal",
-    `${journal} records the changes of an interrupted run, but it does not match ${name}. Run "conn3x plan" for details.`,
+    `${journal.name} records the changes of an interrupted run, but it does not match ${name}. Run "conn3x plan" for details.`,
   );

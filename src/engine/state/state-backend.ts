@@ -1,6 +1,6 @@
 /**
  * @module Defines the interface of state backends, which store the state in a file, on an HTTP server or in a database.
- * With every backend, each change is first saved to a local journal file.
+ * With every backend, each change is first saved to a journal.
  */
 import {
   type Diagnostic,
@@ -9,6 +9,7 @@ import {
 } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { LazyTextChunk, Utf8Chunks } from "./encode-text.ts";
+import type { JournalStorage } from "./journal/journal-storage.ts";
 import type { StateFileLockResult, StateLockParameters } from "./lock.ts";
 import type { ReadStateTextResult } from "./state-file-text.ts";
 
@@ -16,9 +17,9 @@ import type { ReadStateTextResult } from "./state-file-text.ts";
 export interface StateBackend {
   /** The name of the backend in messages: its file path, or its URL without credentials. */
   readonly name: string;
-  /** The path of the local journal file, which records each change until it is saved to the state. */
-  readonly journal: string;
-  /** The minimum delay in milliseconds before changes in the local journal file are saved to the state. */
+  /** The journal, which records each change until it is saved to the state. */
+  readonly journal: JournalStorage;
+  /** The minimum delay in milliseconds before changes in the journal are saved to the state. */
   readonly foldInterval: number;
   /** Whether the state is stored on a server instead of in a local file. */
   readonly isRemote: boolean;

@@ -8,8 +8,6 @@ import { randomUUID } from "node:crypto";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { DisplayableError } from "../../diagnostics/internal-error.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { replaceFile } from "../../platform/files/replace-file.ts";
-import { rm } from "../../platform/files/write.ts";
 import { type InstanceKey, instanceAddress, resourceAddress } from "../../values/address.ts";
 import type { Utf8Chunks } from "./encode-text.ts";
 import { writeErroredState } from "./errored-state.ts";
@@ -23,7 +21,6 @@ import {
   settleLine,
   updateLine,
 } from "./journal/journal.ts";
-import { JournalFile } from "./journal/journal-file.ts";
 import { type UnrecordedChange, UnrecordedChanges } from "./journal/unrecorded-changes.ts";
 import type { MutableState, StateFile, StateInstance, StateOutput } from "./state.ts";
 import { BackendError, type StateBackend } from "./state-backend.ts";
@@ -47,7 +44,8 @@ export class StateStoreWriter implements StateStore {
   #serial: number;
   /** The hash of the state when this run last read or wrote it. It is used to detect writes by other programs. */
   #hash: string;
-  #journal: JournalFile | undefined;
+  /** Whether this run has appended to the journal since it was last compacted. */
+  #isJournalUsed = false;
   /** Whether the journal's header line has been written. */
   #headed = false;
   #changed = false;
@@ -124,18 +122,16 @@ export class StateStoreWriter implements StateStore {
   }
 
   async durable(): Promise<void> {
-    await this.#journal?.durable().catch((error: unknown) => this.#fail(error));
+    await this.#backend.journal.flush().catch((error: unknown) => this.#fail(error));
   }
 
   async close(): Promise<readonly Diagnostic[]> {
     clearTimeout(this.#timer);
     await this.#folding;
     if (this.#changed) await this.#fold("last");
-    if (this.#changed) this.#unrecorded.retry((line) => this.#startJournal().append(line));
-    if (this.#journal !== undefined) {
-      await this.#closeJournal();
-      if (!this.#changed) await this.#shorten();
-    }
+    if (this.#changed) this.#unrecorded.retry((line) => this.#appendOrThrow(line));
+    await this.#backend.journal.close();
+    if (this.#isJournalUsed && !this.#changed) await this.#shorten();
     return [this.problem, this.#unrecorded.problem(this.#backend)].filter((problem) => problem !== undefined);
   }
 
@@ -147,21 +143,19 @@ export class StateStoreWriter implements StateStore {
     if (this.file.lineage === "" && lineage !== "") this.#lineage = lineage;
     if (changed) {
       this.#changed = true;
-      this.#journal = new JournalFile(this.#backend.journal);
       this.#headed = true;
       await this.#fold("last");
     }
-    await this.#closeJournal();
+    await this.#backend.journal.close();
     if (!this.#changed) await this.#shorten();
     return this.problem === undefined ? [] : [this.problem];
   }
 
   /**
-   * Rewrites the journal file with only the unfinished creates and updates, or deletes it if there are none. All
+   * Rewrites the journal with only the unfinished creates and updates, or deletes it if there are none. All
    * completed changes must already be saved to the state.
    */
   async #shorten(): Promise<void> {
-    const path = this.#backend.journal;
     const making = [...this.begun.resources.values()].flatMap(({ instances, ...name }) =>
       [...instances.values()].map((instance) => beginLine(name, instance)),
     );
@@ -170,8 +164,8 @@ export class StateStoreWriter implements StateStore {
       ...[...this.begun.updates()].map(({ resource, key }) => updateLine(resource, key)),
     ];
     try {
-      if (open.length === 0) await rm(path, { force: true });
-      else await replaceFile(path, this.#header() + open.join(""), { mode: 0o600 });
+      await this.#backend.journal.replace(open.length === 0 ? [] : [this.#header(), ...open]);
+      this.#isJournalUsed = false;
       this.#headed = open.length > 0;
     } catch (error) {
       this.#fail(error);
@@ -194,7 +188,7 @@ export class StateStoreWriter implements StateStore {
    */
   #append(line: () => string): boolean {
     try {
-      this.#startJournal().append(line());
+      this.#appendOrThrow(line());
       return true;
     } catch (error) {
       this.#fail(error);
@@ -202,17 +196,12 @@ export class StateStoreWriter implements StateStore {
     }
   }
 
-  #startJournal(): JournalFile {
-    this.#journal ??= new JournalFile(this.#backend.journal);
-    if (!this.#headed) this.#journal.append(this.#header());
+  #appendOrThrow(line: string): void {
+    const { journal } = this.#backend;
+    if (!this.#headed) journal.append(this.#header());
     this.#headed = true;
-    return this.#journal;
-  }
-
-  async #closeJournal(): Promise<void> {
-    const journal = this.#journal;
-    this.#journal = undefined;
-    await journal?.close();
+    this.#isJournalUsed = true;
+    journal.append(line);
   }
 
   #header(): string {
@@ -238,8 +227,8 @@ export class StateStoreWriter implements StateStore {
       await this.#checkUntouched();
       // Write the new state's hash to the journal before writing the state itself. After a crash, the next run compares
       // the hashes to find out whether the write succeeded.
-      if (this.#headed) this.#journal?.append(foldedLine(content.hash));
-      await this.#journal?.durable();
+      if (this.#headed) this.#appendOrThrow(foldedLine(content.hash));
+      await this.#backend.journal.flush();
       await this.#backUp();
       await this.#backend.write(content);
       this.#serial = serial;
@@ -280,14 +269,14 @@ export class StateStoreWriter implements StateStore {
       this.problem ??= errorDiagnostic(
         "state-write-failed",
         "Failed to save state",
-        `${error.message} The changes of this run are recorded in ${journal}. When the backend is available again, rerun the command in this directory to save them.`,
+        `${error.message} The changes of this run are recorded in ${journal.name}. When the backend is available again, rerun the command in this directory to save them.`,
       );
       return;
     }
     this.problem ??= errorDiagnostic(
       "state-write-failed",
       "Failed to save state",
-      `${name}: ${systemErrorSentence(error)} No further changes were started. Completed changes are recorded in ${journal}, unless writing to that file also failed.`,
+      `${name}: ${systemErrorSentence(error)} No further changes were started. Completed changes are recorded in ${journal.name}, unless writing to that file also failed.`,
     );
   }
 }

@@ -34,7 +34,6 @@ export const link = withBoundaryCheckAsync(fs.promises.link, "target", "entry");
 export const open = withBoundaryCheckAsync(fs.promises.open, "target");
 export const rename = withBoundaryCheckAsync(fs.promises.rename, "entry", "entry");
 export const rm = withBoundaryCheckAsync(fs.promises.rm, "entry");
-export const truncate = withBoundaryCheckAsync(fs.promises.truncate, "target");
 export const writeFile = withBoundaryCheckAsync(fs.promises.writeFile, "target");
 
 export const appendFileSync = withBoundaryCheck(fs.appendFileSync, "target");

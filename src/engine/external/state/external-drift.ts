@@ -231,5 +231,5 @@ const leftoverJournalError = ({ journal }: StateBackend): Diagnostic =>
   errorDiagnostic(
     "run-in-progress",
     "Another run is in progress or was interrupted",
-    `The journal ${journal} contains changes from another run that are not in the state yet, and external engines cannot read it. Wait for that run to finish. If it was interrupted, run "conn3x plan" with the same -engine option to merge the journal into the state.`,
+    `The journal ${journal.name} contains changes from another run that are not in the state yet, and external engines cannot read it. Wait for that run to finish. If it was interrupted, run "conn3x plan" with the same -engine option to merge the journal into the state.`,
   );

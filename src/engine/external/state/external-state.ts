@@ -2,7 +2,6 @@
  * @module Reads the state through OpenTofu or Terraform, which handle backends, workspaces and encryption. It also
  * recovers unsaved state changes from the journal file of an interrupted embedded-engine run.
  */
-import { existsSync } from "node:fs";
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
@@ -91,7 +90,9 @@ export async function findBackendWithJournal({
     statePath === undefined
       ? (await resolveConfiguredBackend(configuration, process.env)).usable
       : fileBackend(statePath);
-  return backend !== undefined && existsSync(backend.journal) ? backend : undefined;
+  // A journal that cannot be read counts as present, so that its recovery reports the error.
+  const lines = await backend?.journal.read().catch(() => []);
+  return lines === undefined ? undefined : backend;
 }
 
 const statePullError = (path: string, stderr: string): Diagnostic =>

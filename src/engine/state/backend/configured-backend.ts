@@ -108,7 +108,7 @@ function localBackend(path: string): StateBackend {
   if (unreadable !== undefined) return createFailingBackend(unreadable);
   // Reject a state file in an untrusted checkout. It could be malicious, because state values are not validated and a
   // refresh passes them to scripts on hosts.
-  if (isCheckoutUntrusted() && [path, backend.journal].some((file) => existsSync(file)))
+  if (isCheckoutUntrusted() && [path, backend.journal.name].some((file) => existsSync(file)))
     return createFailingBackend(untrustedStateError(path));
   const problem = checkStatePath(path, "write");
   return problem === undefined ? backend : { ...backend, lock: async () => ({ problem }) };

@@ -11,6 +11,7 @@ import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { journalPath } from "../../../platform/files/state-paths.ts";
 import { isJsonObject } from "../../../values/json/json-tree.ts";
 import { joinTextParts } from "../encode-text.ts";
+import { createFileJournalStorage } from "../journal/file-journal-storage.ts";
 import {
   forceUnlockFile,
   lockState,
@@ -88,7 +89,7 @@ export function createRemoteBackend(type: string, identity: string, server: Stat
   const { name } = server;
   return {
     name,
-    journal: journalPath(localPath),
+    journal: createFileJournalStorage(journalPath(localPath)),
     foldInterval,
     isRemote: true,
     caution: server.caution,

@@ -5,6 +5,7 @@
 import { closeSync, fdatasync, fstatSync, ftruncateSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
+import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { syncDirectory } from "../../../platform/files/replace-file.ts";
 import { openSync } from "../../../platform/files/write.ts";
 
@@ -23,11 +24,16 @@ export class JournalFile {
   /** The flush that is queued to start after the current flush. */
   #next: Promise<void> | undefined;
 
-  /** Opens the journal for appending, and creates it if necessary. Throws file system errors. */
+  /**
+   * Opens the journal for appending, and creates it if necessary. A partial last line is dropped, because it would
+   * corrupt the next line. Throws file system errors.
+   */
   constructor(path: string) {
     this.#path = path;
     this.#file = openSync(path, "a", 0o600);
-    this.#length = fstatSync(this.#file).size;
+    const { size } = fstatSync(this.#file);
+    this.#length = size === 0 ? 0 : readRegularSync(path).lastIndexOf("\n") + 1;
+    this.#torn = this.#length < size;
   }
 
   /**

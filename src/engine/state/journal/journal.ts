@@ -19,8 +19,7 @@
  * A create or update ends with a `put`, `remove` or `settle` line for the same instance. If that line is missing, the
  * process was killed, and the host may have a new or changed object that the state does not reflect.
  *
- * A hash is the hexadecimal SHA-256 of the state, or `none` if no state exists. A final line without a newline was cut
- * off when the process was killed, and is ignored.
+ * A hash is the hexadecimal SHA-256 of the state, or `none` if no state exists.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -59,7 +58,7 @@ function entryLine(
   instance: StateInstance,
 ): string {
   const moduleMember = module === "" ? "" : `"module":${JSON.stringify(module)},`;
-  return `{"${member}":{${moduleMember}"type":${JSON.stringify(type)},"name":${JSON.stringify(name)},"instance":${serializeInstance(instance)}}}\n`;
+  return `{"${member}":{${moduleMember}"type":${JSON.stringify(type)},"name":${JSON.stringify(name)},"instance":${serializeInstance(instance)}}}`;
 }
 
 export const removeLine = (resource: string, key: InstanceKey, deposed?: string): string =>
@@ -70,11 +69,11 @@ export const settleLine = (resource: string, key: InstanceKey): string => line({
 export const updateLine = (resource: string, key: InstanceKey): string => line({ update: { resource, key } });
 
 export const outputsLine = (outputs: ReadonlyMap<string, StateOutput>): string =>
-  `{"outputs":${toSingleLine(serializeOutputs(outputs))}}\n`;
+  `{"outputs":${toSingleLine(serializeOutputs(outputs))}}`;
 
 export const foldedLine = (hash: string): string => line({ folded: hash });
 
-const line = (content: object): string => `${JSON.stringify(content)}\n`;
+const line = (content: object): string => JSON.stringify(content);
 
 export type ReadJournalResult =
   | {
@@ -97,11 +96,9 @@ export type ReadJournalResult =
 /**
  * Parses a journal and returns the entries that are not yet in the stored state.
  *
- * @param text the content of the journal
  * @param hash the hash of the stored state
  */
-export function readJournal(text: string, hash: string): ReadJournalResult {
-  const lines = text.split("\n").slice(0, -1);
+export function readJournal(lines: readonly string[], hash: string): ReadJournalResult {
   const [first, ...rest] = lines;
   const begun = new UnfinishedChanges();
   // The journal has no complete header line, so the process that created it was killed before making any changes.
@@ -145,8 +142,7 @@ function findReplayStart(
   base: JournalBaseVersion,
   lines: readonly string[],
 ): number | undefined {
-  const folded = foldedLine(hash).trimEnd();
-  const last = lines.lastIndexOf(folded);
+  const last = lines.lastIndexOf(foldedLine(hash));
   if (last !== -1) return last + 1;
   return base.hash === hash ? 0 : undefined;
 }
@@ -225,7 +221,7 @@ function parse(text: string): unknown {
  * entries may have superseded them.
  */
 export function corruptJournalError(
-  { journal }: Pick<StateBackend, "journal">,
+  { journal: { name: journal } }: Pick<StateBackend, "journal">,
   { why, whole }: Extract<ReadJournalResult, { kind: "damaged" }>,
 ): Diagnostic {
   const aside = `${journal}.damaged`;

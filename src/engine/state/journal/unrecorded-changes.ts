@@ -65,7 +65,7 @@ export class UnrecordedChanges {
     return errorDiagnostic(
       "changes-not-recorded",
       "Failed to record applied changes",
-      `Neither ${name} nor ${journal} could be written. The next run will repeat the following changes, including commands:\n${lines.join("\n")}\nFree up disk space first. Files, packages and services that are already up to date will not be changed again. If a command must not run twice, add a condition to its step or remove the step before the next apply.`,
+      `Neither ${name} nor ${journal.name} could be written. The next run will repeat the following changes, including commands:\n${lines.join("\n")}\nFree up disk space first. Files, packages and services that are already up to date will not be changed again. If a command must not run twice, add a condition to its step or remove the step before the next apply.`,
     );
   }
 }

@@ -1,0 +1,26 @@
+/** @module The interface through which a backend stores its journal. */
+
+/**
+ * Stores a journal as a sequence of opaque lines. A line is not empty and contains no newline. Only the holder of the
+ * state lock may write. Every method throws a `BackendError` or a file system error on failure.
+ */
+export interface JournalStorage {
+  /** The name of the journal in messages: its file path, or its location in the backend without credentials. */
+  readonly name: string;
+  /** Returns the complete lines in order, or undefined if no journal exists. */
+  read(): Promise<readonly string[] | undefined>;
+  /** Adds a line, or throws without adding any part of it. The line may be lost until {@link flush} resolves. */
+  append(line: string): void;
+  /** Resolves when all appended lines are durable. Concurrent callers share one write. */
+  flush(): Promise<void>;
+  /** Replaces all lines atomically and durably. An empty list removes the journal. */
+  replace(lines: readonly string[]): Promise<void>;
+  /** Waits for pending writes and closes any open file. The storage can be used again afterwards. */
+  close(): Promise<void>;
+}
+
+/** Joins lines to the text of a journal, in which each line ends with a newline. */
+export const joinLines = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
+
+/** Splits the text of a journal. A final line without a newline was cut off by a crash, and is dropped. */
+export const splitLines = (text: string): string[] => text.split("\n").slice(0, -1);
