@@ -18,6 +18,7 @@ const layers = parseTable({
   "platform/files": "",
   "platform/v8": "platform/files",
   "platform/process": "diagnostics platform/files",
+  "platform/http": "",
   "platform/grpc": "diagnostics platform/files",
   "lang/regexp": "",
   "lang/hcl": "values diagnostics",
@@ -29,13 +30,13 @@ const layers = parseTable({
   revision: "values values/schema diagnostics",
   resources: "values values/schema diagnostics lang/regexp host/shell host/login revision",
   compiler: "values values/schema diagnostics platform/files lang/hcl lang/eval host/login resources",
-  core: `values values/schema diagnostics platform/files lang/regexp host/shell host/ssh host/login revision
+  core: `values values/schema diagnostics platform/files platform/http lang/regexp host/shell host/ssh host/login revision
     resources`,
   plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh
     host/inventory revision core plugins`,
-  engine: `values values/schema diagnostics platform/files platform/process lang/regexp lang/hcl lang/eval host/ssh
+  engine: `values values/schema diagnostics platform/files platform/http platform/process lang/regexp lang/hcl lang/eval host/ssh
     host/login host/inventory revision compiler core`,
   "engine/json":
     "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",

@@ -1,4 +1,6 @@
 /** @module Checks the HTTP status of a URL from the controller. */
+import { sendHttpRequest } from "../../platform/http/http-client.ts";
+import { HttpError } from "../../platform/http/http-error.ts";
 import type { CommandResponse, UrlProbe } from "../../resources/framework/operation.ts";
 
 /** The maximum time to wait for one HTTP response, in seconds. */
@@ -31,26 +33,17 @@ async function fetchStatus(
   signal: AbortSignal,
 ): Promise<{ readonly status?: number; readonly description: string }> {
   try {
-    const response = await fetch(url, { redirect: "manual", signal });
-    // Only the status is needed, and the body could be endless.
-    await response.body?.cancel();
-    return { status: response.status, description: `the server returned HTTP status ${response.status}` };
+    // Only the status is needed, and the body could be endless. The signal ends the request before the time limit.
+    const { status } = await sendHttpRequest(
+      { method: "GET", url: new URL(url), headers: { Accept: "*/*", "User-Agent": "conn3x" } },
+      { timeLimit: 2 * maxResponseSeconds * 1000, maxResponseBytes: "discard", signal },
+    );
+    return { status, description: `the server returned HTTP status ${status}` };
   } catch (error) {
-    return { description: describeFetchError(error as Error) };
+    if (signal.reason?.name === "TimeoutError") return { description: "the request timed out" };
+    // Other messages may contain the URL, which can include a password.
+    if (!(error instanceof HttpError)) return { description: "the request could not be sent" };
+    const isMalformed = error.code.startsWith("HPE_");
+    return { description: isMalformed ? "the server did not return a valid HTTP response" : error.message };
   }
 }
-
-/**
- * Describes a failed request. Only system and network errors are quoted, because other messages contain the URL, which
- * may include a password.
- */
-function describeFetchError({ name, cause }: Error): string {
-  if (name === "TimeoutError") return "the request timed out";
-  if (!(cause instanceof Error)) return "the request could not be sent";
-  const { code = "", syscall } = cause as NodeJS.ErrnoException;
-  const isKnown =
-    syscall !== undefined || /^(?:UND_ERR|HPE|ERR_TLS|ERR_SSL|CERT|DEPTH|SELF|UNABLE)_/.test(code);
-  return isKnown ? systemMessage(cause) : "the server did not return a valid HTTP response";
-}
-
-const systemMessage = ({ message, name }: Error): string => (message === "" ? name : message);

@@ -9,10 +9,11 @@ import {
   type DiagnosticCodeAndSummary,
   errorDiagnostic,
 } from "../../../diagnostics/diagnostic.ts";
+import type { HttpRequest, HttpResponse } from "../../../platform/http/http-message.ts";
 import { formatLockInfo, type LockInfo, parseLockInfo } from "../lock-info.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
 import { insecureConnectionWarning } from "./connection-problem.ts";
-import { type HttpRequest, type HttpResponse, parseRetryAfter, sendRequest } from "./http-request.ts";
+import { parseRetryAfter, sendRequest } from "./http-request.ts";
 import type { HttpSettings } from "./http-settings.ts";
 import { createRemoteBackend, type RemoteLockResult, type StateServer } from "./state-server.ts";
 

@@ -5,6 +5,7 @@
 
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { basicAuthorization } from "../../../platform/http/http-message.ts";
 import { boolType, mapOf, numberType, stringType } from "../../../values/type.ts";
 import { type HttpCertificates, validateCertificates } from "./http-certificates.ts";
 import { type BackendSettingsSchema, type BackendSettingValues, getStringSetting } from "./settings.ts";
@@ -158,11 +159,7 @@ function parseHeaders(
         `The value of ${name} in "headers" must be a non-empty string of printable ASCII characters.`,
       );
   }
-  const login = username === "" ? {} : basicAuthHeader(username, String(settings.password ?? ""));
+  const login =
+    username === "" ? {} : { Authorization: basicAuthorization(username, String(settings.password ?? "")) };
   return { ...Object.fromEntries(configured), ...login };
 }
-
-/** Returns the header for HTTP basic authentication (RFC 7617). */
-export const basicAuthHeader = (username: string, password: string): Readonly<Record<string, string>> => ({
-  Authorization: `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`,
-});

@@ -3,8 +3,8 @@
 import type { Socket } from "node:net";
 import type { Client, QueryResultRow } from "pg";
 import type { DiagnosticCodeAndSummary } from "../../../diagnostics/diagnostic.ts";
+import { describeConnectionError } from "../../../platform/http/http-error.ts";
 import { BackendError } from "../state-backend.ts";
-import { describeConnectionError } from "./connection-problem.ts";
 import type { PgSettings } from "./pg-settings.ts";
 
 /** The time limit for one query, in milliseconds. */
