@@ -73,19 +73,19 @@ async function checkJournal(journal: string, statePath?: string): Promise<readon
   ];
 }
 
-/** Returns the backend type and, for a local state, its path. The embedded engine uses only the default workspace. */
+/** Returns the backend type and, for a local state, its path. */
 async function findState(environment: EngineEnvironment): Promise<{ type: string; path?: string }> {
   const directory = environment.TF_DATA_DIR || ".terraform";
   const workspace =
     environment.TF_WORKSPACE || (await readText(join(directory, "environment"))).trim() || "default";
-  const recorded = await readJson<{ backend?: { type?: string; config?: { path?: string | null } } }>(
-    join(directory, "terraform.tfstate"),
-  );
+  const recorded = await readJson<{
+    backend?: { type?: string; config?: { path?: string | null; workspace_dir?: string | null } };
+  }>(join(directory, "terraform.tfstate"));
   const { type = "local", config } = recorded?.backend ?? {};
   if (type !== "local") return { type: workspace === "default" ? type : "none" };
   return workspace === "default"
     ? { type, path: config?.path || "terraform.tfstate" }
-    : { type, path: join("terraform.tfstate.d", workspace, "terraform.tfstate") };
+    : { type, path: join(config?.workspace_dir || "terraform.tfstate.d", workspace, "terraform.tfstate") };
 }
 
 const readText = (path: string): Promise<string> => readRegular(path).then(String, () => "");

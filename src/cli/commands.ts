@@ -25,6 +25,7 @@ import { hostCommands } from "./host-commands.ts";
 import { pluginCommands } from "./plugins/plugin-commands.ts";
 import { instanceNameParser } from "./state/instance-name.ts";
 import { stateCommands } from "./state/state-commands.ts";
+import { workspaceCommands } from "./state/workspace-commands.ts";
 
 /** The commands that process the configuration without connecting to hosts. */
 const configurationCommands: readonly CommandDefinition[] = [
@@ -206,6 +207,7 @@ const stateAccessCommands: readonly CommandDefinition[] = [
     load: async () => (await import("./commands/import.ts")).runImport,
   }),
   ...stateCommands,
+  ...workspaceCommands,
   command({
     name: "force-unlock",
     summary: "Release a stale lock on the state",
@@ -298,6 +300,7 @@ const otherCommands: readonly CommandDefinition[] = [
 
 const groups: readonly CommandGroup[] = [
   { name: "state", summary: "Inspect or modify the state without connecting to hosts" },
+  { name: "workspace", summary: "Manage separate states of one configuration" },
   { name: "history", summary: "List the recorded runs, or show one of them", defaultCommand: "list" },
   { name: "circuits", summary: "List, show or copy the ready-made circuits" },
   { name: "plugin", summary: "Create and test a custom step kind" },

@@ -58,11 +58,17 @@ export const createConnector =
   (work) =>
     withSessions({ terminal, report }, work);
 
-/** Creates the request fields that all state operations share. */
-export const createStateRequest = ({ terminal, options }: CommandContext<StateOption>) => ({
-  statePath: options.value("state"),
+/** Creates the request fields for an operation on the configured backend. */
+export const createBackendRequest = (terminal: Terminal) => ({
+  statePath: undefined,
   loadConfiguration: async () => (await readConfiguration({ lists: [] })).configuration,
   connect: createConnector(terminal),
+});
+
+/** Creates the request fields that all state operations share. */
+export const createStateRequest = ({ terminal, options }: CommandContext<StateOption>) => ({
+  ...createBackendRequest(terminal),
+  statePath: options.value("state"),
 });
 
 /** Prints the output and the diagnostics of a state operation, and returns the exit code. */

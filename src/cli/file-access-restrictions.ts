@@ -39,6 +39,7 @@ const untrustedCommands = [
   "state list",
   "state show",
   "state pull",
+  "workspace show",
 ];
 
 /** A path on the command line or in the environment, and how the command uses it. */
@@ -151,6 +152,11 @@ function listNamedPaths(
     ...read.map((path): FilePathArgument => [path, "read", "file"]),
     ...["state", "findings", "plan-json"].map((name): FilePathArgument => [value(name), "write", "file"]),
     [value("out"), "write", command === "compile" || command === "fetch" ? "directory" : "file"],
+    [
+      command.startsWith("workspace ") && !untrustedCommands.includes(command) ? dataDirectory : undefined,
+      "write",
+      "directory",
+    ],
     [value("log"), "write", "directory"],
     ...histories.map((path): FilePathArgument => [path, "write", "directory"]),
     [command === "circuits copy" ? args[1] : undefined, "write", "directory"],

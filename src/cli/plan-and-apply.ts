@@ -3,6 +3,7 @@
 import { errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import type { RunApproval } from "../engine/history/index.ts";
 import { type Plan, planHasChanges } from "../engine/index.ts";
+import { defaultWorkspace } from "../values/urn.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import type { BooleanOptionSpec } from "./command-line/option.ts";
 import { checkSavedPlanOptions, checkSavedPlanVariables } from "./command-line/saved-plan-options.ts";
@@ -61,7 +62,8 @@ export async function planAndApply(
     view.planned(plan);
     if (planHasChanges(plan) && !approved) {
       interrupts.enter("prompting");
-      if (!(await promptForApproval(view.terminal, { ...question, skipOption }, interrupts.signal))) return 1;
+      const prompt = { ...withWorkspace(question, context.engine.workspace()), skipOption } as const;
+      if (!(await promptForApproval(view.terminal, prompt, interrupts.signal))) return 1;
     }
     interrupts.enter("acting");
     return apply(planned, approved ? "auto-approve" : "prompt");
@@ -77,6 +79,12 @@ async function apply({ applyAndRecord, plan, view }: PlannedRun, approval: RunAp
   const complete = outcome.failed.length === 0 && outcome.notDone.length === 0;
   return complete && !hasErrors(outcome.diagnostics) && wereAllHostsReachedByApply(plan, outcome) ? 0 : 1;
 }
+
+/** Names the workspace in the question, so that a change is not approved for the wrong environment. */
+const withWorkspace = (prompt: PlanApprovalPrompt, workspace: string): PlanApprovalPrompt =>
+  workspace === defaultWorkspace
+    ? prompt
+    : { ...prompt, question: prompt.question.replace(/\?$/, () => ` in the workspace "${workspace}"?`) };
 
 const skipOption = "-auto-approve";
 

@@ -39,6 +39,8 @@ import { readSavedPlan, type SavedPlan } from "./saved/saved-plan.ts";
 import { normalizeSelection } from "./select/selection-options.ts";
 import { initBackend } from "./state/backend/init-backend.ts";
 import { resolveBackend } from "./state/backend/resolve-backend.ts";
+import { selectedWorkspace } from "./state/backend/workspace.ts";
+import { createWorkspace, deleteWorkspace, listWorkspaces } from "./state/backend/workspace-operations.ts";
 import { editState, pushState } from "./state/edit.ts";
 import { type PendingStateEdit, prepareMoves, prepareRemoval } from "./state/instance-edits.ts";
 import { peekState } from "./state/read-without-lock.ts";
@@ -47,13 +49,13 @@ import type { StateBackend } from "./state/state-backend.ts";
 import { listStoredInstances, type StoredInstance } from "./state/stored-instances.ts";
 import { validateConfiguration, withUnreadVariables } from "./validate.ts";
 
-/** The built-in engine. It supports only Conn3x's provider and the default workspace. */
+/** The built-in engine. It supports only Conn3x's provider. */
 export const embeddedEngine: Engine = {
   name: "embedded",
   selectingOptions: [],
   capabilities: { startsPrograms: false, readsEnvironmentArguments: false, reportsSensitiveValues: true },
 
-  workspace: () => defaultWorkspace,
+  workspace: () => selectedWorkspace(process.env),
 
   async projectId(project) {
     const { name, isRemote } = await openProjectBackend(project);
@@ -130,16 +132,23 @@ export const embeddedEngine: Engine = {
   },
 
   forceUnlock,
+
+  listWorkspaces: async (request) => listWorkspaces(await openSourceBackend(request, defaultWorkspace)),
+
+  createWorkspace: async (request, name) =>
+    createWorkspace(await openSourceBackend(request, name), request.lockTimeout),
+
+  deleteWorkspace: async (request, name, force) =>
+    deleteWorkspace(await openSourceBackend(request, name), name, request.lockTimeout, force),
 };
 
 const openProjectBackend = ({ configuration, statePath }: Project): Promise<StateBackend> =>
   resolveBackend(configuration, process.env, statePath);
 
-const openSourceBackend = async ({
-  loadConfiguration,
-  statePath,
-}: StateLocationOptions): Promise<StateBackend> =>
-  resolveBackend(await loadConfiguration(), process.env, statePath);
+const openSourceBackend = async (
+  { loadConfiguration, statePath }: StateLocationOptions,
+  workspace?: string,
+): Promise<StateBackend> => resolveBackend(await loadConfiguration(), process.env, statePath, workspace);
 
 /** Checks the configuration and prepares the backend. The provider is built in, so nothing is downloaded. */
 async function init(request: InitRequest): Promise<InitResult> {

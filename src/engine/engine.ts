@@ -13,6 +13,7 @@ import type { Plan, StreamedResourceChanges } from "./plan.ts";
 import type { RunAwaitingApply } from "./run.ts";
 import type { SavedPlanVariables } from "./saved/ephemeral-inputs.ts";
 import type { RunFilterOptions } from "./select/selection-options.ts";
+import type { WorkspaceList } from "./state/backend/workspace-operations.ts";
 import type { StateMove } from "./state/instance-edits.ts";
 import type { ReadStateWithoutLockResult } from "./state/read-without-lock.ts";
 
@@ -83,6 +84,17 @@ export interface Engine {
    * Releases a state lock that is held by another run. Returns undefined if the user declines the confirmation prompt.
    */
   forceUnlock(request: UnlockRequest): Promise<UnlockResult | undefined>;
+
+  /** Returns the workspaces in the configured backend. */
+  listWorkspaces(request: StateWriteRequest): Promise<WorkspaceList>;
+  /** Creates a workspace with an empty state. The caller checks that the name is valid and not in use. */
+  createWorkspace(request: StateWriteRequest, name: string): Promise<readonly Diagnostic[]>;
+  /**
+   * Deletes a workspace, without changing any host. The caller checks that the workspace exists, and that it is neither
+   * the default workspace nor the selected one.
+   * @param force whether to delete a workspace whose state still contains resources
+   */
+  deleteWorkspace(request: StateWriteRequest, name: string, force: boolean): Promise<readonly Diagnostic[]>;
 }
 
 /**

@@ -38,6 +38,7 @@ import {
 import { checkStaleness, configurationDigest, writeSavedPlan } from "./saved/saved-plan.ts";
 import { runOnceWarnings } from "./select/run-once.ts";
 import { createSelection, type InstanceSelection } from "./select/selection.ts";
+import { selectedWorkspace } from "./state/backend/workspace.ts";
 import { toBackend } from "./state/file-backend.ts";
 import type { StateFileLock, StateFileLockResult } from "./state/lock.ts";
 import { createMemoryStore } from "./state/memory-store.ts";
@@ -129,7 +130,9 @@ async function planUnderLock(
   problems.reportAll(problem === undefined ? warnings : [problem]);
   if (store !== undefined) checkForForeignResources(store.file, problems);
   if (store !== undefined && saved !== undefined)
-    problems.reportAll(checkStaleness(saved, store.identity, options.configuration));
+    problems.reportAll(
+      checkStaleness(saved, store.identity, options.configuration, selectedWorkspace(process.env)),
+    );
   if (store === undefined || problems.failed) return createFailedRun(problems.all, lock);
   const recorded = options.saves ? createRecordingProvider(options.provider) : undefined;
   const provider =
@@ -227,6 +230,7 @@ const createPlanSaver =
   (path) =>
     writeSavedPlan(path, {
       state: identity,
+      workspace: selectedWorkspace(process.env),
       configuration: configurationDigest(options.configuration),
       options: getOptionsToSave(options),
       planTime,

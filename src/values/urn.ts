@@ -35,7 +35,7 @@ export function formatUrn({ namespace, address }: InstanceUrn): string {
   return `${urnPrefix}${[percentEncode(namespace), path, percentEncode(type), last].join("::")}`;
 }
 
-/** The name of the default workspace. It is the only workspace that Conn3x's built-in engine supports. */
+/** The name of the workspace that always exists, and that is used unless another one is selected. */
 export const defaultWorkspace = "default";
 
 /** Parses an instance's URN. Returns undefined if the URN is invalid or not in canonical form. */

@@ -19,6 +19,7 @@ import { displayName } from "../../values/step-name.ts";
 import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 import { computeTransitiveClosure, sortTopologically } from "../graph/topological-sort.ts";
+import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { DiagnosticCollector } from "./diagnostic-collector.ts";
 import { withDirectLookups } from "./hosts/optimize-step-references.ts";
@@ -161,7 +162,7 @@ export function loadForEvaluation(
       ...[...configurations].flatMap(({ resources }) => resources.map(({ type }) => type)),
     ]),
     functions,
-    workspace: "default",
+    workspace: selectedWorkspace(process.env),
   };
   const modules = [...moduleInstances(root)];
   const index = buildReferenceIndex(root, ofText);

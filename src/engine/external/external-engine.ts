@@ -126,6 +126,23 @@ export function createExternalEngine(program: string, selectingOptions: readonly
       }),
 
     forceUnlock: (request) => forceUnlock(program, request),
+
+    async listWorkspaces(request) {
+      const { output = "", diagnostics } = await runWorkspaceCommand(program, request, ["list"]);
+      const problem = diagnostics.find(({ severity }) => severity === "error");
+      // Each name is on its own line, after an asterisk or a space. Other lines are notices.
+      return problem === undefined ? { names: output.match(/(?<=^[* ] )\S+$/gm) ?? [] } : { problem };
+    },
+
+    async createWorkspace(request, name) {
+      const args = ["new", `-lock-timeout=${request.lockTimeout}ms`, "--", name];
+      return (await runWorkspaceCommand(program, request, args)).diagnostics;
+    },
+
+    async deleteWorkspace(request, name, force) {
+      const args = ["delete", `-lock-timeout=${request.lockTimeout}ms`, `-force=${force}`, "--", name];
+      return (await runWorkspaceCommand(program, request, args)).diagnostics;
+    },
   };
 }
 
@@ -285,8 +302,21 @@ async function runStateCommand(
 async function forceUnlock(program: string, request: UnlockRequest): Promise<UnlockResult | undefined> {
   if (request.statePath !== undefined) return { diagnostics: [unsupportedStateOption] };
   if (!(await request.confirm("the state"))) return undefined;
-  const { unlockEngineState } = await import("./program/engine-commands.ts");
-  return delegateStateCommand(program, request, (options) => unlockEngineState(options, request.lockId));
+  const { runWithoutRecovery } = await import("./program/engine-commands.ts");
+  return delegateStateCommand(program, request, (options) =>
+    runWithoutRecovery(options, ["force-unlock", "-force", request.lockId]),
+  );
+}
+
+async function runWorkspaceCommand(
+  program: string,
+  request: StateWriteRequest,
+  args: readonly string[],
+): Promise<StateCommandResult> {
+  const { runWithoutRecovery } = await import("./program/engine-commands.ts");
+  return delegateStateCommand(program, request, (options) =>
+    runWithoutRecovery(options, ["workspace", ...args]),
+  );
 }
 
 async function delegateStateCommand(

@@ -2,16 +2,14 @@
 import { join } from "node:path";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { historyPath } from "../../platform/files/state-paths.ts";
-import { stringType } from "../../values/type.ts";
-import { defaultWorkspace } from "../../values/urn.ts";
 import { embeddedEngine } from "../embedded-engine.ts";
 import type { Engine, Project } from "../engine.ts";
+import { getLocalStatePath, localSpec } from "../state/backend/local-backend.ts";
 import { parsePgSettings, pgSpec } from "../state/backend/pg-settings.ts";
-import { type BackendSettingsSchema, getStringSetting } from "../state/backend/settings.ts";
+import type { BackendSettingsSchema } from "../state/backend/settings.ts";
 import { hasSettingsBlock } from "../state/backend/state-restrictions.ts";
 import { localDirectory } from "../state/backend/state-server.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
-import { defaultStatePath } from "../state/file-backend.ts";
 import { BackendError } from "../state/state-backend.ts";
 import { readBackendSettings } from "./backend-settings.ts";
 import { createDirectoryStore } from "./directory-store.ts";
@@ -57,8 +55,6 @@ export async function openHistory(
   );
 }
 
-const localSpec: BackendSettingsSchema = { path: { type: stringType }, workspace_dir: { type: stringType } };
-
 async function selectStore(
   { project: { configuration, statePath }, engine, settings }: HistoryLocation,
   environment: NodeJS.ProcessEnv,
@@ -73,16 +69,8 @@ async function selectStore(
   if (directory !== undefined) return inDirectory(directory);
   if (statePath !== undefined) return nextToState(statePath);
   switch (configuration.backend?.type ?? (hasSettingsBlock(configuration, "cloud") ? "cloud" : "local")) {
-    case "local": {
-      // Source: https://opentofu.org/docs/language/settings/backends/local/
-      const local = await readSettings(localSpec);
-      const workspaces = getStringSetting(local, "workspace_dir") ?? "terraform.tfstate.d";
-      return nextToState(
-        workspace === defaultWorkspace
-          ? (getStringSetting(local, "path") ?? defaultStatePath)
-          : join(workspaces, workspace, defaultStatePath),
-      );
-    }
+    case "local":
+      return nextToState(getLocalStatePath(await readSettings(localSpec), workspace));
     case "pg":
       return createPgStore(
         parsePgSettings(await readSettings(pgSpec), environment, throwProblem)!,

@@ -21,7 +21,7 @@ import type { StateVersionIdentity } from "../state/store.ts";
 import type { SavedPlanVariables } from "./ephemeral-inputs.ts";
 import { type RecordedResponse, stalePlanError } from "./provider-recording.ts";
 
-const formatVersion = 4;
+const formatVersion = 5;
 
 /** The options with which a saved plan was created. */
 export interface SavedPlanOptions extends RunFilterOptions, SavedPlanVariables {
@@ -33,6 +33,7 @@ export interface SavedPlanOptions extends RunFilterOptions, SavedPlanVariables {
 export interface SavedPlan {
   /** Identifies the state that the plan was created from, so that a stale plan can be detected. */
   readonly state: StateVersionIdentity;
+  readonly workspace: string;
   readonly configuration: string;
   readonly options: SavedPlanOptions;
   /** The time at which the plan was created. `plantimestamp()` returns the same time during the apply. */
@@ -157,12 +158,21 @@ async function decompressPlan(bytes: Buffer): Promise<PlanFile | "too large" | u
 const invalidPlanError = (path: string, detail: string): Diagnostic =>
   errorDiagnostic("invalid-saved-plan", `Invalid plan file ${path}`, detail);
 
-/** Returns an error if the configuration or the state has changed since a saved plan was created. */
+/** Returns an error if the workspace, the configuration or the state has changed since a saved plan was created. */
 export function checkStaleness(
   plan: SavedPlan,
   state: StateVersionIdentity,
   configuration: Configuration,
+  workspace: string,
 ): readonly Diagnostic[] {
+  if (plan.workspace !== workspace)
+    return [
+      errorDiagnostic(
+        "plan-workspace-mismatch",
+        "Plan belongs to another workspace",
+        `The plan was created in the workspace "${plan.workspace}", but the workspace "${workspace}" is selected. To apply the plan, set TF_WORKSPACE=${plan.workspace}.`,
+      ),
+    ];
   if (configurationDigest(configuration) !== plan.configuration)
     return [stalePlanError("The configuration has changed since the plan was created.")];
   const { lineage, serial, hash } = plan.state;

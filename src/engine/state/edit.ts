@@ -3,7 +3,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { toBackend } from "./file-backend.ts";
 import { openStore } from "./open-store.ts";
 import { readState } from "./read-state.ts";
-import type { StateFile } from "./state.ts";
+import { isEmptyState, type StateFile } from "./state.ts";
 import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
 import type { StateStore } from "./store.ts";
 import { serializeState } from "./write-state.ts";
@@ -59,6 +59,8 @@ export function pushState(
 }
 
 function checkPushAllowed(stored: StateFile, pushed: StateFile): Diagnostic | undefined {
+  // As in OpenTofu, an empty state can always be overwritten. A new workspace has such a state.
+  if (isEmptyState(stored)) return undefined;
   if (stored.lineage !== "" && stored.lineage !== pushed.lineage) {
     return errorDiagnostic(
       "state-lineage-mismatch",
@@ -74,7 +76,8 @@ function checkPushAllowed(stored: StateFile, pushed: StateFile): Diagnostic | un
   );
 }
 
-async function withStateLock(
+/** Runs `work` while holding the state lock, and closes the backend. Errors of the backend are returned as diagnostics. */
+export async function withStateLock(
   { path, operation, lockTimeout }: StateEditOptions,
   work: (backend: StateBackend) => Promise<readonly Diagnostic[]>,
 ): Promise<readonly Diagnostic[]> {

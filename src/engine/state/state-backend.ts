@@ -25,6 +25,8 @@ export interface StateBackend {
   readonly isRemote: boolean;
   /** A warning that `init` shows if the connection to the backend is insecure. */
   readonly caution?: Diagnostic | undefined;
+  /** The workspaces that are stored in the same location. It is absent if the backend supports only one state. */
+  readonly workspaces?: WorkspaceCatalog | undefined;
   /** Acquires the state lock and prepares the backend for writing. */
   lock(terms: StateLockParameters): Promise<StateFileLockResult>;
   /**
@@ -47,6 +49,14 @@ export interface StateBackend {
   write(content: Utf8Chunks): Promise<void>;
   /** Closes any open connections. The caller must release the lock first. */
   close(): Promise<void>;
+}
+
+/** Lists and deletes workspaces. Both methods throw a `BackendError` or a file system error on failure. */
+export interface WorkspaceCatalog {
+  /** Returns the names of all workspaces in any order. The default workspace may be omitted. */
+  list(): Promise<readonly string[]>;
+  /** Deletes the workspace whose state this backend stores. The caller must hold the state lock. */
+  deleteCurrent(): Promise<void>;
 }
 
 /** A backend, or the path of a state file. */

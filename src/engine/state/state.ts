@@ -87,6 +87,10 @@ export const emptyStateFile: StateFile = {
   checkResults: "null",
 };
 
+/** Checks whether a state has neither resources nor outputs. */
+export const isEmptyState = ({ resources, outputs, foreign }: StateFile): boolean =>
+  resources.size + outputs.size + foreign.length === 0;
+
 interface MutableStateResource extends StateResource {
   readonly instances: Map<InstanceKey, StateInstance>;
   readonly deposed: Map<string, StateInstance>;

@@ -31,13 +31,13 @@ test.each([["it's ${var.given} %{ if true }"], [12345678901], [null], [true]])(
   },
 );
 
-test("refuses to use the default state when another workspace is selected", async () => {
+test("uses the state of the selected workspace", async () => {
   process.env.TF_WORKSPACE = "prod";
   const run = await openPlan({ variables: { given: 1 } });
-  expect(run.plan).toBeUndefined();
-  expect(run.diagnostics).toMatchObject([{ severity: "error", summary: expect.stringContaining('"prod"') }]);
-  await run.close();
+  expect(run.diagnostics).toEqual([]);
+  expect(existsSync("terraform.tfstate.d/prod")).toBe(true);
   expect(existsSync("terraform.tfstate")).toBe(false);
+  await run.close();
 });
 
 test("enforces the configuration's analyzers", { timeout: 60_000 }, async () => {

@@ -83,6 +83,7 @@ const guides: readonly Guide[] = [
       write(join(hostRoot, "srv/shop/log/access.log"), "GET /index\n");
     },
   },
+  { name: "workspaces", statuses: [0, 0, 0, 0, 0, 0] },
   { name: "modules", statuses: [0, 0, 0, 0] },
 ];
 

@@ -1,4 +1,4 @@
-/** @module Runs an external engine's `init`, `validate`, `state` and `force-unlock` commands. */
+/** @module Runs an external engine's `init`, `validate`, `state`, `workspace` and `force-unlock` commands. */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { arrayAt, isJsonObject } from "../../../values/json/json-tree.ts";
@@ -107,13 +107,16 @@ export function changeEngineState(
 }
 
 /**
- * Runs `force-unlock` with OpenTofu or Terraform, without a confirmation prompt. Unlike other state commands, it does
- * not first recover the unsaved changes of a killed run, because that requires the lock.
+ * Runs `force-unlock` or a `workspace` subcommand with OpenTofu or Terraform. Unlike other state commands, these do not
+ * first recover the unsaved changes of a killed run, because that requires the lock of the selected workspace.
  */
-export function unlockEngineState(options: EngineSessionOptions, id: string): Promise<EngineCommandOutput> {
+export function runWithoutRecovery(
+  options: EngineSessionOptions,
+  command: readonly string[],
+): Promise<EngineCommandOutput> {
   const { configuration } = options;
   const prepare = needsInitialising(configuration) ? () => writeCompiledFiles(configuration) : undefined;
-  return runInSession(options, prepare, ["force-unlock", "-force", id]);
+  return runInSession(options, prepare, command);
 }
 
 async function runInSession(

@@ -1,5 +1,10 @@
 /** @module The remote backend types that the embedded engine supports. */
-import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  type DiagnosticCallback,
+  errorDiagnostic,
+} from "../../../diagnostics/diagnostic.ts";
+import { defaultWorkspace } from "../../../values/urn.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { createHttpBackend } from "./http-backend.ts";
 import { httpSpec, parseHttpSettings } from "./http-settings.ts";
@@ -14,29 +19,41 @@ import type { BackendSettingsSchema, BackendSettingValues } from "./settings.ts"
 export interface BackendType {
   readonly spec: BackendSettingsSchema;
   /**
-   * Creates the backend without connecting to it. If the settings are invalid, reports the errors and returns
-   * undefined.
+   * Creates the backend for the state of one workspace, without connecting to it. If the settings are invalid or the
+   * backend type has no such workspace, reports the errors and returns undefined.
    */
   readonly backend: (
     settings: BackendSettingValues,
     environment: NodeJS.ProcessEnv,
     report: DiagnosticCallback,
+    workspace: string,
   ) => StateBackend | undefined;
 }
 
 const http: BackendType = {
   spec: httpSpec,
-  backend(settings, _environment, report) {
+  backend(settings, _environment, report, workspace) {
+    if (workspace !== defaultWorkspace) {
+      report(unsupportedWorkspaceError("http", workspace));
+      return undefined;
+    }
     const read = parseHttpSettings(settings, report);
     return read && createHttpBackend(read);
   },
 };
 
+const unsupportedWorkspaceError = (type: string, workspace: string): Diagnostic =>
+  errorDiagnostic(
+    "unsupported-workspace",
+    "Backend does not support workspaces",
+    `The "${type}" backend stores only the default workspace, so it cannot store the workspace "${workspace}". Unset TF_WORKSPACE and run "conn3x workspace select default", or use the local, pg or s3 backend.`,
+  );
+
 const pg: BackendType = {
   spec: pgSpec,
-  backend(settings, environment, report) {
+  backend(settings, environment, report, workspace) {
     const read = parsePgSettings(settings, environment, report);
-    return read && createPgBackend(read);
+    return read && createPgBackend(read, workspace);
   },
 };
 

@@ -5,17 +5,22 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
-import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  errorDiagnostic,
+  hasErrors,
+  warningDiagnostic,
+} from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { createScope } from "../../../lang/eval/scope.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { rm } from "../../../platform/files/write.ts";
+import { defaultWorkspace } from "../../../values/urn.ts";
 import { pushState } from "../edit.ts";
-import { defaultStatePath, fileBackend } from "../file-backend.ts";
 import { peekState } from "../read-without-lock.ts";
-import type { StateFile } from "../state.ts";
+import { isEmptyState, type StateFile } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { formatState } from "../write-state.ts";
 import { remoteBackends } from "./backends.ts";
@@ -34,6 +39,8 @@ import {
   readBodySettings,
 } from "./settings.ts";
 import { checkStateRestrictions } from "./state-restrictions.ts";
+import { checkSelectedWorkspace, selectedWorkspace } from "./workspace.ts";
+import { listWorkspaces } from "./workspace-operations.ts";
 
 export interface InitBackendOptions {
   readonly configuration: Pick<Configuration, "backend" | "incomplete" | "unsupportedBlocks" | "diagnostics">;
@@ -59,7 +66,8 @@ export interface InitBackendResult {
 /** Initialises the configured backend and records its settings for later commands. */
 export async function initBackend(options: InitBackendOptions): Promise<InitBackendResult> {
   const { configuration, environment, elsewhere } = options;
-  const restriction = checkStateRestrictions(configuration, environment);
+  const restriction =
+    checkStateRestrictions(configuration, environment) ?? checkSelectedWorkspace(environment);
   if (restriction !== undefined) return { diagnostics: [restriction] };
   const problems: Diagnostic[] = [];
   const report: DiagnosticCallback = (diagnostic) => problems.push(diagnostic);
@@ -69,19 +77,18 @@ export async function initBackend(options: InitBackendOptions): Promise<InitBack
   const declaration = readBackendDeclaration(configuration.backend, report);
   const given = await parseBackendConfigOptions(options.given, declaration, record, report);
   if (problems.length > 0) return { diagnostics: problems };
-  const usable = createBackend(declaration, given, environment, report);
+  const usable = createBackend(declaration, given, environment, report, selectedWorkspace(environment));
   if (usable === undefined) return { diagnostics: problems };
   const change =
     detectBackendChange(record, declaration) ??
     (areSettingsEqual(record?.given ?? {}, given) ? undefined : "other");
-  const before =
+  const { problem } = await peekState(usable);
+  if (problem !== undefined) return { diagnostics: [problem] };
+  const previous = record ?? { type: "local", block: {}, given: {} };
+  const moved =
     change === undefined || elsewhere === "leave"
-      ? undefined
-      : record === undefined
-        ? fileBackend(defaultStatePath)
-        : createBackend(record, record.given, environment, report);
-  if (problems.length > 0) return { diagnostics: problems };
-  const moved = await migrateState(before, usable, options);
+      ? { diagnostics: [] }
+      : await migrateWorkspaces(previous, { ...declaration, given }, options);
   if (hasErrors(moved.diagnostics)) return moved;
   const remembered = remoteBackends.has(declaration.type) ? { ...declaration, given } : undefined;
   const cautions = usable.caution === undefined ? [] : [usable.caution];
@@ -144,33 +151,65 @@ async function readSettingsFile(
 }
 
 /**
- * Checks that the new backend is readable, and copies the state to it if migration was requested.
- *
- * @param before the previous backend, or undefined if its state is irrelevant
+ * Copies the state of each workspace to the new backend, if migration was requested. It stops at the first error. A
+ * repeated migration skips the states that are already copied.
  */
+async function migrateWorkspaces(
+  previous: SavedBackendConfig,
+  next: SavedBackendConfig,
+  options: InitBackendOptions,
+): Promise<InitBackendResult> {
+  const diagnostics: Diagnostic[] = [];
+  const open = (config: SavedBackendConfig, workspace: string) =>
+    createBackend(config, config.given, options.environment, (one) => diagnostics.push(one), workspace);
+  const source = open(previous, defaultWorkspace);
+  if (source === undefined) return { diagnostics };
+  const { names, problem } = await listWorkspaces(source);
+  if (problem !== undefined) return { diagnostics: [problem] };
+  const hasWorkspaces = open(next, defaultWorkspace)?.workspaces !== undefined;
+  if (!hasWorkspaces && names.length > 1) diagnostics.push(workspacesLeftWarning(next.type, names.slice(1)));
+  let copied: number | undefined;
+  for (const workspace of hasWorkspaces ? names : [defaultWorkspace]) {
+    const [before, after] = [open(previous, workspace), open(next, workspace)];
+    const result = before && after && (await migrateState(before, after, options));
+    diagnostics.push(...(result?.diagnostics ?? []));
+    if (hasErrors(diagnostics)) return { diagnostics };
+    if (result?.copied !== undefined) copied = (copied ?? 0) + result.copied;
+  }
+  return { diagnostics, ...(copied !== undefined && { copied }) };
+}
+
+const workspacesLeftWarning = (type: string, names: readonly string[]): Diagnostic =>
+  warningDiagnostic(
+    "workspaces-not-migrated",
+    "Workspaces were not migrated",
+    `The "${type}" backend stores only the default workspace. These workspaces remain in the previous backend: ${names.join(", ")}.`,
+  );
+
+/** Copies the state of one workspace to the new backend, if migration was requested. */
 async function migrateState(
-  before: StateBackend | undefined,
+  before: StateBackend,
   usable: StateBackend,
   { elsewhere, lockTimeout }: InitBackendOptions,
 ): Promise<InitBackendResult> {
+  if (before.name === usable.name) return { diagnostics: [] };
   const destination = await peekState(usable);
   if (destination.problem !== undefined) return { diagnostics: [destination.problem] };
-  if (before === undefined || before.name === usable.name) return { diagnostics: [] };
   const source = await peekState(before);
   if (source.problem !== undefined) return { diagnostics: [source.problem] };
-  if (isEmpty(source.file) || isAlreadyMigrated(source.file, destination.file)) return { diagnostics: [] };
+  if (isEmptyState(source.file) || isAlreadyMigrated(source.file, destination.file))
+    return { diagnostics: [] };
   if (elsewhere === "refuse") return { diagnostics: [migrationRequiredError(before, source.file, usable)] };
   if (
     destination.file.lineage !== "" &&
     destination.file.lineage !== source.file.lineage &&
-    !isEmpty(destination.file)
+    !isEmptyState(destination.file)
   )
     return { diagnostics: [migrationConflictError(before, usable)] };
-  const force = isEmpty(destination.file);
   const pushed = await pushState(
     { path: usable, operation: "init", lockTimeout },
     formatState(source.file),
-    force,
+    false,
   );
   if (hasErrors(pushed)) return { diagnostics: pushed };
   return {
@@ -178,9 +217,6 @@ async function migrateState(
     diagnostics: [...pushed, ...(await archiveOldState(before))],
   };
 }
-
-const isEmpty = ({ resources, outputs, foreign }: StateFile): boolean =>
-  resources.size + outputs.size + foreign.length === 0;
 
 /** Checks whether the destination already has the same or a newer version of the state. */
 const isAlreadyMigrated = (state: StateFile, destination: StateFile): boolean =>

@@ -1,6 +1,6 @@
 /**
  * @module Stores a state in PostgreSQL. It uses the same table and locks as OpenTofu's `pg` backend, so both engines
- * can share a state. The table has one row per workspace, and Conn3x uses the row `default`. The state lock is an
+ * can share a state. The table has one row per workspace. The state lock is an
  * advisory lock on the row's ID, or on an ID derived from the table name until the row exists.
  * Source: https://opentofu.org/docs/language/settings/backends/pg/
  */
@@ -9,6 +9,7 @@ import {
   type DiagnosticCodeAndSummary,
   errorDiagnostic,
 } from "../../../diagnostics/diagnostic.ts";
+import { defaultWorkspace } from "../../../values/urn.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
 import { insecureConnectionWarning } from "./connection-problem.ts";
 import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
@@ -17,17 +18,14 @@ import type { PgSettings } from "./pg-settings.ts";
 import { formatTableName, prepareTable } from "./pg-table.ts";
 import { createRemoteBackend, type RemoteLockResult, type StateServer } from "./state-server.ts";
 
-/** The only workspace that the embedded engine supports. */
-const workspace = "default";
-
-export function createPgBackend(settings: PgSettings): StateBackend {
+export function createPgBackend(settings: PgSettings, workspace = defaultWorkspace): StateBackend {
   const { host, port, database } = settings.connection;
   const where = `${host}:${port}/${database}`;
-  const table = `${settings.schema}.${settings.table}`;
+  const row = `${settings.schema}.${settings.table}${workspace === defaultWorkspace ? "" : `, workspace ${workspace}`}`;
   return createRemoteBackend(
     "pg",
-    `${where} ${table}`,
-    createPgServer(settings, `postgres://${where} (${table})`),
+    `${where} ${row}`,
+    createPgServer(settings, workspace, `postgres://${where} (${row})`),
   );
 }
 
@@ -42,13 +40,38 @@ const checkConnectionSecurity = ({ connection: { host, ssl } }: PgSettings): Dia
     "Set sslmode=verify-full in the connection string, and add sslrootcert if you use a private certificate authority.",
   );
 
-function createPgServer(settings: PgSettings, name: string): StateServer {
+function createPgServer(settings: PgSettings, workspace: string, name: string): StateServer {
   const table = formatTableName(settings);
   const session = createPgSession(settings.connection, name);
   const { query, close } = session;
   const creation = computeCreationLockId(settings.schema, settings.table);
 
-  return { name, caution: checkConnectionSecurity(settings), read, write, lock, forceUnlock, close };
+  const workspaces = { list: listWorkspaces, deleteCurrent };
+  return {
+    name,
+    caution: checkConnectionSecurity(settings),
+    workspaces,
+    read,
+    write,
+    lock,
+    forceUnlock,
+    close,
+  };
+
+  async function listWorkspaces(): Promise<readonly string[]> {
+    try {
+      return (await query(`SELECT name FROM ${table}`, [], requestFailures.read)).map((row) =>
+        String(row.name),
+      );
+    } catch (error) {
+      if (isMissingTableError(error)) return [];
+      throw error;
+    }
+  }
+
+  async function deleteCurrent(): Promise<void> {
+    await query(`DELETE FROM ${table} WHERE name = $1`, [workspace], requestFailures.write);
+  }
 
   async function read(): Promise<string | undefined> {
     const title = requestFailures.read;

@@ -5,26 +5,31 @@ import { quoted } from "../../../diagnostics/quote-names.ts";
 import { fileBackend } from "../file-backend.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { isSupportedBackend } from "./backends.ts";
-import { createFailingBackend, resolveConfiguredBackend } from "./configured-backend.ts";
+import { resolveConfiguredBackend } from "./configured-backend.ts";
+import { createFailingBackend } from "./failing-backend.ts";
 import { checkStateRestrictions, hasSettingsBlock } from "./state-restrictions.ts";
-import { checkDefaultWorkspace } from "./workspace.ts";
+import { checkSelectedWorkspace } from "./workspace.ts";
 
 /**
- * Returns the state backend for the default workspace in the current directory. If the backend is unusable, returns a
+ * Returns the state backend for a workspace in the current directory. If the backend is unusable, returns a
  * placeholder whose operations all fail with an error that explains why.
  * @param statePath a state file to use instead of the configured backend and workspace
+ * @param workspace a valid workspace name. Defaults to the selected workspace.
  */
 export async function resolveBackend(
   configuration: Pick<Configuration, "backend" | "incomplete" | "unsupportedBlocks" | "diagnostics">,
   environment: NodeJS.ProcessEnv,
   statePath?: string,
+  workspace?: string,
 ): Promise<StateBackend> {
   const restriction = checkStateRestrictions(configuration, environment);
   if (restriction !== undefined) return createFailingBackend(restriction);
   if (statePath !== undefined) return fileBackend(statePath);
-  const problem = checkDefaultWorkspace(environment) ?? checkBackendSupport(configuration);
+  const problem =
+    (workspace === undefined ? checkSelectedWorkspace(environment) : undefined) ??
+    checkBackendSupport(configuration);
   if (problem !== undefined) return createFailingBackend(problem);
-  const { usable, problems } = await resolveConfiguredBackend(configuration, environment);
+  const { usable, problems } = await resolveConfiguredBackend(configuration, environment, workspace);
   return usable ?? createFailingBackend(problems[0]!);
 }
 

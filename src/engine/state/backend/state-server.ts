@@ -20,7 +20,7 @@ import {
   type StateLockParameters,
 } from "../lock.ts";
 import { createLockInfo, type LockInfo, stateLockedError } from "../lock-info.ts";
-import { diagnosticFromBackendError, type StateBackend } from "../state-backend.ts";
+import { diagnosticFromBackendError, type StateBackend, type WorkspaceCatalog } from "../state-backend.ts";
 
 /** The operations that a remote state store must provide. */
 export interface StateServer {
@@ -28,6 +28,8 @@ export interface StateServer {
   readonly caution?: Diagnostic | undefined;
   /** The server's address without credentials, for messages. */
   readonly name: string;
+  /** The workspaces on the server. It is absent if the server supports only one state. */
+  readonly workspaces?: WorkspaceCatalog | undefined;
   /**
    * Returns the state as JSON, or undefined if no state is stored.
    * @throws BackendError
@@ -93,6 +95,7 @@ export function createRemoteBackend(type: string, identity: string, server: Stat
     foldInterval,
     isRemote: true,
     caution: server.caution,
+    workspaces: server.workspaces,
     lock: (terms) => acquireLocks(localPath, server, terms),
     async forceUnlock(id) {
       try {

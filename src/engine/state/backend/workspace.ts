@@ -1,40 +1,67 @@
 /**
- * @module Detects the selected OpenTofu workspace. The embedded engine supports only the default workspace. If it used
- * the default state while another workspace was selected, it would plan to recreate that workspace's objects.
- * Source: OpenTofu's documentation of workspaces, `TF_WORKSPACE` and `TF_DATA_DIR`.
+ * @module Reads and changes the selected workspace. Every engine uses the same selection.
+ * Source: https://opentofu.org/docs/cli/workspaces/
  */
 
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
+import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { replaceFile } from "../../../platform/files/replace-file.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
 
-/** Returns an error if a workspace other than the default is selected in the directory. */
-export function checkDefaultWorkspace(
+/** Returns the workspace that `tofu workspace show` prints in the current directory. The name is not validated. */
+export function selectedWorkspace(environment: NodeJS.ProcessEnv): string {
+  return environment.TF_WORKSPACE || readSelection(getSelectionPath(environment)) || defaultWorkspace;
+}
+
+/** Selects a workspace for later commands in the current directory. Returns an error if the selection cannot be saved. */
+export async function saveSelectedWorkspace(
+  name: string,
   environment: NodeJS.ProcessEnv,
-  directory = ".",
-): Diagnostic | undefined {
-  const { TF_WORKSPACE: fromEnvironment = "", TF_DATA_DIR: dataDirectory = "" } = environment;
-  const file = join(directory, dataDirectory === "" ? ".terraform" : dataDirectory, "environment");
-  const name = fromEnvironment === "" ? readWorkspaceFile(file) : fromEnvironment;
-  if (name === "" || name === "default") return undefined;
-  const chosen = fromEnvironment === "" ? file : "TF_WORKSPACE";
+): Promise<Diagnostic | undefined> {
+  const path = getSelectionPath(environment);
+  try {
+    makeDirectory(dirname(path));
+    await replaceFile(path, name);
+    return undefined;
+  } catch (error) {
+    const detail = `${path}: ${systemErrorSentence(error)} You can set TF_WORKSPACE=${name} instead.`;
+    return errorDiagnostic("workspace-selection-failed", "Failed to select workspace", detail);
+  }
+}
+
+/**
+ * Checks that a name is valid as one segment of a URL path, which is OpenTofu's rule. `.` and `..` are rejected too,
+ * because they would refer to the directory of another state.
+ */
+export const isValidWorkspaceName = (name: string): boolean =>
+  /^[\w.~$&+:=@-]+$/.test(name) && name !== "." && name !== "..";
+
+/** The rule of {@link isValidWorkspaceName}, for messages. */
+export const workspaceNameRule = "letters, digits and the characters - _ . ~ $ & + : = @";
+
+/** Returns an error if the selected workspace has an invalid name. */
+export function checkSelectedWorkspace(environment: NodeJS.ProcessEnv): Diagnostic | undefined {
+  if (isValidWorkspaceName(selectedWorkspace(environment))) return undefined;
+  // The name is not quoted, because the file could be a link to a file that contains a secret.
+  const [source, advice] = environment.TF_WORKSPACE
+    ? ["TF_WORKSPACE", "Correct or unset the variable."]
+    : [getSelectionPath(environment), 'Run "conn3x workspace select default" to replace the selection.'];
   return errorDiagnostic(
-    "workspace-requires-external-engine",
-    `Workspace "${name}" requires an external engine`,
-    `${chosen} selects this workspace, but the embedded engine supports only the default workspace. No changes were made. Use -engine=tofu or, if the workspace has a local state file, -state=terraform.tfstate.d/${name}/terraform.tfstate.`,
+    "invalid-workspace-name",
+    "Invalid workspace name",
+    `${source} selects a workspace with an invalid name. A name consists of ${workspaceNameRule}, and cannot be "." or "..". ${advice}`,
   );
 }
 
-/** Returns the workspace that `tofu workspace show` prints in the current directory. */
-export function selectedWorkspace(environment: NodeJS.ProcessEnv): string {
-  const file = join(environment.TF_DATA_DIR || ".terraform", "environment");
-  return environment.TF_WORKSPACE || readWorkspaceFile(file) || defaultWorkspace;
-}
+const getSelectionPath = (environment: NodeJS.ProcessEnv): string =>
+  join(environment.TF_DATA_DIR || ".terraform", "environment");
 
-function readWorkspaceFile(file: string): string {
+function readSelection(path: string): string {
   try {
-    return readRegularSync(file).toString("utf8").trim();
+    return readRegularSync(path).toString("utf8").trim();
   } catch {
     return "";
   }

@@ -1,0 +1,160 @@
+/** Tests workspaces in every backend that has them. OpenTofu reads and writes the same backend as the oracle. */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { findPostgres, startPostgres } from "../../src/engine/testing/postgres.ts";
+import { bundleProgram, type Outcome, type Program } from "../support/program.ts";
+import { findEngines } from "./engine.ts";
+
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
+
+/** A running backend. Each name selects a separate location in it. */
+interface Backend {
+  block(name: string): string;
+  close?(): Promise<void>;
+}
+
+const local = async (): Promise<Backend> => ({
+  block: (name) => `backend "local" {\n workspace_dir = "${name}"\n}`,
+});
+
+async function pg(programs: string): Promise<Backend> {
+  const { connection, close } = await startPostgres(programs);
+  return {
+    block: (name) => `backend "pg" {\n conn_str = "${connection}"\n schema_name = "${name}"\n}`,
+    close,
+  };
+}
+
+const postgres = findPostgres();
+const backends = [
+  { type: "local", start: local },
+  ...(postgres === undefined ? [] : [{ type: "pg", start: () => pg(postgres) }]),
+];
+const engine = findEngines()[0];
+
+let program: Program;
+let directory: string;
+beforeAll(async () => {
+  program = await bundleProgram();
+});
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), "conn3x-workspaces-"));
+  writeFileSync(join(directory, "main.tf"), 'output "name" {\n  value = terraform.workspace\n}\n');
+  return () => rmSync(directory, { recursive: true });
+});
+
+const environment = { TF_CLI_CONFIG_FILE: "/dev/null", CHECKPOINT_DISABLE: "1" };
+const options = (env = {}) => ({ cwd: directory, env: { ...environment, ...env } });
+const attempt = (command: string, env = {}) => program.run(command.split(" "), options(env));
+
+async function expectSuccess(run: Promise<Outcome>): Promise<string> {
+  const { status, stdout, stderr } = await run;
+  expect(status, stdout + stderr).toBe(0);
+  return stdout.trimEnd();
+}
+const conn3x = (command: string, env = {}) => expectSuccess(attempt(command, env));
+const tofu = (command: string, env = {}) =>
+  expectSuccess(program.spawn(engine!.program, command.split(" "), options(env)));
+const useBackend = (block: string) =>
+  writeFileSync(join(directory, "backend.tf"), `terraform {\n${block}\n}\n`);
+
+describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ type, start }) => {
+  let backend: Backend;
+  beforeAll(async () => {
+    backend = await start();
+  });
+  afterAll(() => backend?.close?.());
+
+  test("shares workspaces, their states and the selection with OpenTofu", async () => {
+    useBackend(backend.block("shared"));
+    await conn3x("init");
+    await tofu("init");
+    await conn3x("workspace new blue");
+    expect(await tofu("workspace list")).toBe("  default\n* blue");
+    await conn3x("apply -auto-approve");
+    await tofu("workspace new amber");
+    await tofu("apply -auto-approve");
+    expect(await conn3x("workspace list")).toBe(await tofu("workspace list"));
+    expect(await conn3x("output -raw name")).toBe("amber");
+    expect(await tofu("output -raw name", { TF_WORKSPACE: "blue" })).toBe("blue");
+    await conn3x("workspace delete blue");
+    expect(await tofu("workspace list")).toBe("  default\n* amber");
+  });
+
+  test("deletes a workspace with resources only with -force", {
+    tags: type === "local" ? [] : ["exhaustive"],
+  }, async () => {
+    useBackend(backend.block("forced"));
+    writeFileSync(join(directory, "data.tf"), 'resource "terraform_data" "a" {}\n');
+    await tofu("init");
+    await tofu("workspace new blue");
+    await tofu("apply -auto-approve");
+    rmSync(join(directory, "data.tf"));
+    await conn3x("init");
+    await conn3x("workspace select default");
+    expect((await attempt("workspace delete blue")).stderr).toContain("Workspace is not empty");
+    expect(await tofu("state list", { TF_WORKSPACE: "blue" })).toBe("terraform_data.a");
+    expect((await attempt("workspace delete -force blue")).stdout).toContain(
+      "Deleted workspace was not empty",
+    );
+    expect(await tofu("workspace list")).toBe("* default");
+  });
+
+  test.skipIf(type === "local")("migrates every workspace", async () => {
+    for (const name of ["default", "blue"]) await conn3x("apply -auto-approve", { TF_WORKSPACE: name });
+    useBackend(backend.block("migrated"));
+    await conn3x("init -migrate-state");
+    await tofu("init -reconfigure");
+    for (const name of ["default", "blue"])
+      expect(await tofu("output -raw name", { TF_WORKSPACE: name })).toBe(name);
+  });
+});
+
+test.skipIf(engine === undefined)("manages workspaces through an external engine", async () => {
+  const option = `-engine=${engine!.program}`;
+  await conn3x(`workspace select -or-create ${option} blue`);
+  expect(await conn3x(`workspace list ${option}`)).toBe("  default\n* blue");
+  await conn3x("workspace select default");
+  await conn3x(`workspace delete ${option} blue`);
+  expect(await tofu("workspace list")).toBe("* default");
+});
+
+test("refuses to apply a saved plan in another workspace", async () => {
+  await conn3x("plan -out=saved", { TF_WORKSPACE: "blue" });
+  expect((await attempt("apply saved")).stderr).toContain("Plan belongs to another workspace");
+  await conn3x("apply saved", { TF_WORKSPACE: "blue" });
+  expect(readFileSync(join(directory, "terraform.tfstate.d/blue/terraform.tfstate"), "utf8")).toContain(
+    '"blue"',
+  );
+});
+
+test("keeps the selection in TF_DATA_DIR", async () => {
+  await conn3x("workspace new blue", { TF_DATA_DIR: "data" });
+  expect(readFileSync(join(directory, "data/environment"), "utf8")).toBe("blue");
+  expect(await conn3x("workspace show")).toBe("default");
+});
+
+test.each([
+  ["workspace new ..", {}, "Invalid workspace name"],
+  ["workspace new a/b", {}, "Invalid workspace name"],
+  ["apply -auto-approve", { TF_WORKSPACE: ".." }, "Invalid workspace name"],
+  ["workspace new blue", {}, "Workspace already exists"],
+  ["workspace select bleu", {}, 'Did you mean "blue"?'],
+  ["workspace select blue", { TF_WORKSPACE: "amber" }, "TF_WORKSPACE overrides the selection"],
+  ["workspace delete -force default", {}, "Cannot delete the default workspace"],
+  ["workspace delete -force ..", {}, "Workspace does not exist"],
+  ["workspace delete blue", { TF_WORKSPACE: "blue" }, "Cannot delete the selected workspace"],
+])("rejects %s with %j", async (command, env, message) => {
+  mkdirSync(join(directory, "terraform.tfstate.d/blue"), { recursive: true });
+  expect(await attempt(command, env)).toMatchObject({ status: 1, stderr: expect.stringContaining(message) });
+  expect(existsSync(join(directory, "terraform.tfstate"))).toBe(false);
+  expect(existsSync(join(directory, "terraform.tfstate.d/blue"))).toBe(true);
+});
+
+test("rejects a workspace in the http backend", async () => {
+  useBackend('backend "http" {\n address = "http://127.0.0.1:1/state"\n}');
+  const { stderr } = await attempt("init", { TF_WORKSPACE: "blue" });
+  expect(stderr).toContain("Backend does not support workspaces");
+});
