@@ -77,6 +77,39 @@ const withPluginThread = {
   },
 };
 
+/** Bundles the age library as a string, which `src/secrets/age/age-thread.ts` runs in a worker thread. */
+async function bundleAgeLibrary() {
+  const options = bundleOptions("");
+  const { outputFiles } = await build({
+    ...options,
+    stdin: {
+      contents: 'export { Decrypter, armor } from "age-encryption";',
+      resolveDir: options.absWorkingDir,
+    },
+    plugins: [],
+    minify: true,
+    write: false,
+  });
+  return JSON.stringify(outputFiles[0].text);
+}
+
+/** Replaces `age-library.ts` with a module that returns the value of the expression that `getExpression` resolves to. */
+const replaceAgeLibrary = (getExpression) => ({
+  name: "age-library",
+  setup({ onLoad, onResolve }) {
+    onResolve({ filter: /^\.\/conn3x-age\.cjs$/ }, ({ path }) => ({ path, external: true }));
+    onLoad({ filter: /\/age\/age-library\.ts$/ }, async () => ({
+      contents: `export const getAgeLibrarySource = () => ${await getExpression()};`,
+    }));
+  },
+});
+
+/** Embeds the age library, because the provider and each library is a single file. */
+const withAgeLibrary = replaceAgeLibrary(bundleAgeLibrary);
+
+/** Keeps the age library out of the CLI's main bundle. Only runs that decrypt a file load it. */
+const separateAgeBundle = replaceAgeLibrary(() => 'require("./conn3x-age.cjs")');
+
 export const bundleOptions = (version) => ({
   absWorkingDir: join(import.meta.dirname, ".."),
   bundle: true,
@@ -85,7 +118,14 @@ export const bundleOptions = (version) => ({
   format: "cjs",
   external: ["*.node", "cpu-features"],
   define: { CONN3X_VERSION: JSON.stringify(version) },
-  plugins: [separateCelBundle, separateCharsetBundle, withoutProtoFiles, withPluginThread, esbuildShellText],
+  plugins: [
+    separateCelBundle,
+    separateCharsetBundle,
+    withoutProtoFiles,
+    withPluginThread,
+    withAgeLibrary,
+    esbuildShellText,
+  ],
   legalComments: "none",
   logLevel: "warning",
 });
@@ -153,8 +193,12 @@ export async function buildCli(directory, version) {
     buildProgram("src/cli/main.ts", join(directory, "conn3x.cjs"), version),
     build({
       ...commands,
-      plugins: [...commands.plugins, separateProtobufBundle, separateCertificateBundle],
+      plugins: [separateAgeBundle, ...commands.plugins, separateProtobufBundle, separateCertificateBundle],
       outfile: join(directory, "conn3x-commands.cjs"),
+    }),
+    build({
+      stdin: { contents: `module.exports = ${await bundleAgeLibrary()};` },
+      outfile: join(directory, "conn3x-age.cjs"),
     }),
     build({
       ...bundleOptions(version),

@@ -12,6 +12,8 @@ export async function bundledLicences() {
     "provider/main.ts",
     "src/analyzers/loaders/cel-library.ts",
     "src/analyzers/loaders/typescript-hooks.ts",
+    // The programs embed this library as a string, so it is not among their imports.
+    "age-encryption",
   ];
   const { metafile } = await build({
     ...options,

@@ -23,10 +23,11 @@ const layers = parseTable({
   "lang/regexp": "",
   "lang/hcl": "values diagnostics",
   "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
+  secrets: "values diagnostics platform/files platform/process lang/regexp",
   "host/shell": "values",
   "host/ssh": "values diagnostics platform/files platform/process lang/regexp host/shell",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
-  "host/inventory": "values diagnostics platform/files host/ssh host/login",
+  "host/inventory": "values diagnostics platform/files secrets host/ssh host/login",
   revision: "values values/schema diagnostics",
   resources: "values values/schema diagnostics lang/regexp host/shell host/login revision",
   compiler: "values values/schema diagnostics platform/files lang/hcl lang/eval host/login resources",
@@ -67,6 +68,7 @@ const layersWithIndex = [
   "engine/history",
   "host/login",
   "host/ssh",
+  "secrets",
 ];
 
 /** The only import against the order of the layers. The function that selects an engine must be able to create each one. */
@@ -176,11 +178,11 @@ function findCycles(): readonly (readonly string[])[] {
 }
 
 describe("layers", () => {
-  test("src has at most 14 folders", () => {
+  test("src has at most 15 folders", () => {
     const folders = readdirSync(join(root, "src"), { withFileTypes: true }).filter((one) =>
       one.isDirectory(),
     );
-    expect(folders.length).toBeLessThanOrEqual(14);
+    expect(folders.length).toBeLessThanOrEqual(15);
   });
 
   test("every source file belongs to a layer, and every layer has files", () => {

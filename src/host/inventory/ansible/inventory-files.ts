@@ -7,6 +7,7 @@ import { dirname, extname, join, resolve } from "node:path";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { isVaulted } from "../../../secrets/index.ts";
 import { inventoryErrorAt } from "../inventory-error.ts";
 import { addIniInventory } from "./ini.ts";
 import {
@@ -15,7 +16,7 @@ import {
   type InventoryVariable,
   type InventoryVariablesByName,
 } from "./inventory.ts";
-import { decryptVault, isVaulted, type VaultOptions, vaultedProblem } from "./vault.ts";
+import { decryptInventoryData, type VaultOptions, vaultedProblem } from "./vault.ts";
 import { addYamlInventory, exportAdvice } from "./yaml.ts";
 import { YamlFile } from "./yaml-file.ts";
 
@@ -126,7 +127,7 @@ export class InventoryFiles {
     const text = new TextDecoder().decode(this.#access(file, readRegularSync));
     if (!isVaulted(text)) return text;
     const { vaultPassword, skipVaulted } = this.#vault;
-    if (vaultPassword !== undefined) return decryptVault(text, vaultPassword, file);
+    if (vaultPassword !== undefined) return decryptInventoryData(text, vaultPassword, file);
     if (skipVaulted) return "";
     throw inventoryErrorAt(`${file}:1`, `the file ${vaultedProblem}`);
   }

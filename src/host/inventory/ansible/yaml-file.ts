@@ -11,7 +11,7 @@ import type { Plain } from "../../../values/plain-data.ts";
 import { type InventoryError, inventoryErrorAt } from "../inventory-error.ts";
 import { hasJinja, type InventoryVariable, type InventoryVariablesByName } from "./inventory.ts";
 import { parseInteger } from "./python-literal.ts";
-import { decryptVault } from "./vault.ts";
+import { decryptInventoryData } from "./vault.ts";
 
 /** Loads the `yaml` library on first use, to avoid the startup cost when no YAML files are read. */
 const yaml = (): typeof import("yaml") => require("yaml");
@@ -128,7 +128,8 @@ export class YamlFile {
     }
     const text = String(node.value);
     if (node.tag === "!vault") {
-      if (this.#vaultPassword !== undefined) return decryptVault(text, this.#vaultPassword, entry.location);
+      if (this.#vaultPassword !== undefined)
+        return decryptInventoryData(text, this.#vaultPassword, entry.location);
       unresolved.add("vault");
     } else if (!isUnsafe && hasJinja(text)) unresolved.add("jinja");
     return scalarValue(node);

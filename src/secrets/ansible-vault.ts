@@ -1,0 +1,75 @@
+/**
+ * @module Decrypts Ansible Vault formats 1.1 and 1.2. See "Format of files encrypted with Ansible Vault" in the Ansible
+ * documentation.
+ */
+import { createDecipheriv, createHmac, pbkdf2Sync } from "node:crypto";
+import { DecryptionError, decodeText } from "./decryption-error.ts";
+
+/** Loads the `yaml` library on first use. */
+const yaml = (): typeof import("yaml") => require("yaml");
+
+export const isVaulted = (text: string): boolean => text.startsWith("$ANSIBLE_VAULT;");
+
+/**
+ * Decrypts a file or value that was encrypted with Ansible Vault.
+ *
+ * @param passwordName the name of the password in error messages
+ * @throws DecryptionError if the password is wrong, the payload is corrupt or the format is unsupported
+ */
+export function decryptVault(text: string, password: string, passwordName = "the password"): Buffer {
+  const [header = "", ...lines] = text.trim().split(/\s*\n\s*/);
+  if (!/^\$ANSIBLE_VAULT;1\.[12];AES256(;|$)/.test(header))
+    throw new DecryptionError("unsupported Ansible Vault format. Only formats 1.1 and 1.2 can be decrypted");
+  const [salt = "", mac, payload = ""] = Buffer.from(lines.join(""), "hex").toString().split("\n");
+  // Ansible trims the password, so that a password file may end with a newline.
+  const keys = pbkdf2Sync(password.trim(), Buffer.from(salt, "hex"), 10_000, 80, "sha256");
+  const encrypted = Buffer.from(payload, "hex");
+  if (createHmac("sha256", keys.subarray(32, 64)).update(encrypted).digest("hex") !== mac)
+    throw new DecryptionError(
+      `decryption failed. Either ${passwordName} is wrong or the encrypted data is corrupt`,
+    );
+  const padded = createDecipheriv("aes-256-ctr", keys.subarray(0, 32), keys.subarray(64)).update(encrypted);
+  return padded.subarray(0, padded.length - (padded.at(-1) ?? 0));
+}
+
+/**
+ * Decrypts the output of `ansible-vault encrypt`, or the values with the tag `!vault` in a YAML file.
+ *
+ * @returns the text of the file, in which each `!vault` value has become a quoted string, and the decrypted parts
+ * @throws DecryptionError if nothing in the file is encrypted, or for the reasons of {@link decryptVault}
+ */
+export function decryptVaultDocument(
+  text: string,
+  password: string,
+): { readonly value: string; readonly secrets: readonly string[] } {
+  if (isVaulted(text)) {
+    const value = decodeText(decryptVault(text, password));
+    return { value, secrets: [value.trim()] };
+  }
+  const document = yaml().parseDocument(text, { schema: "failsafe", uniqueKeys: false });
+  const secrets: string[] = [];
+  let [value, copied] = ["", 0];
+  yaml().visit(document, {
+    Scalar(_, { tag, value: encrypted, range }) {
+      if (tag !== "!vault" || !range) return;
+      const secret = decodeText(decryptVault(String(encrypted), password));
+      // The range starts after the tag, and that of a block scalar includes its last line break.
+      const before = text.slice(copied, range[0]).replace(/!vault(?!.*!vault)/s, "!!str");
+      value += before + quoteYamlString(secret) + (text[range[1] - 1] === "\n" ? "\n" : "");
+      copied = range[1];
+      secrets.push(secret);
+    },
+  });
+  if (secrets.length === 0 || document.errors.length > 0)
+    throw new DecryptionError(
+      "the file is neither encrypted with Ansible Vault nor a valid YAML document with !vault values",
+    );
+  return { value: value + text.slice(copied), secrets };
+}
+
+/** JSON strings are valid in YAML, except for some characters that YAML does not allow or treats as line breaks. */
+const quoteYamlString = (text: string): string =>
+  JSON.stringify(text).replace(
+    /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
