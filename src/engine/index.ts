@@ -63,6 +63,7 @@ export {
   workspaceNameRule,
 } from "./state/backend/workspace.ts";
 export type { StateFile, StateOutput } from "./state/state.ts";
+export { findInstanceSecrets, findOtherSecrets } from "./state/stored-secrets.ts";
 export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "./state/stored-instances.ts";
 export { outputValue, outputValues } from "./state/stored-object.ts";
 export { formatState } from "./state/write-state.ts";

@@ -1,11 +1,14 @@
 /** @module Implements the subcommands of `conn3x state`. */
 import { readFileSync } from "node:fs";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import {
   createNameResolver,
+  findInstanceSecrets,
+  findOtherSecrets,
   formatState,
   listStoredInstances,
+  type StateFile,
   type StoredInstance,
   splitPatterns,
 } from "../../engine/index.ts";
@@ -16,6 +19,7 @@ import type { LockOption, limit, StateOption } from "../command-line/shared-opti
 import { readConfiguration } from "../configuration/configuration.ts";
 import { createStateRequest, getLockTimeout, reportStateResult } from "../engine-requests.ts";
 import { recordStateEdit } from "../history/record-state-edit.ts";
+import type { Terminal } from "../terminal/terminal.ts";
 import { showInstances } from "./show.ts";
 
 type StateQueryOption = StateOption | typeof limit;
@@ -25,7 +29,9 @@ type StateEditCommandOption = StateQueryOption | LockOption | BooleanOptionSpec<
  * Runs `conn3x state list`, which prints the addresses of the matching resource instances. Without arguments, it lists
  * all instances.
  */
-export async function runStateList(context: CommandContext<StateQueryOption>): Promise<ExitCode> {
+export async function runStateList(
+  context: CommandContext<StateQueryOption | BooleanOptionSpec<"secrets">>,
+): Promise<ExitCode> {
   const { terminal, options, args, engine } = context;
   const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
@@ -34,10 +40,27 @@ export async function runStateList(context: CommandContext<StateQueryOption>): P
   }
   const selected = await selectByArguments(context, listStoredInstances(file));
   if (selected === undefined) return 1;
+  const listsAll = args.length + options.list("limit").length === 0;
+  if (options.flag("secrets")) return listSecrets(terminal, selected, listsAll ? file : undefined);
   for (const address of new Set(selected.map(({ address }) => address))) terminal.out(`${address}\n`);
-  if (args.length + options.list("limit").length === 0)
-    for (const { address } of file.foreign) terminal.out(`${address}\n`);
+  if (listsAll) for (const { address } of file.foreign) terminal.out(`${address}\n`);
   return 0;
+}
+
+/**
+ * Prints each address that holds sensitive values, a tab, and the names of those attributes.
+ * @param file the state, if its outputs and the resources of other providers are listed too
+ */
+function listSecrets(
+  terminal: Terminal,
+  instances: readonly StoredInstance[],
+  file: StateFile | undefined,
+): ExitCode {
+  const diagnostics: Diagnostic[] = [];
+  const found = findInstanceSecrets(instances, (problem) => diagnostics.push(problem));
+  for (const { address, attributes } of [...found, ...(file ? findOtherSecrets(file) : [])])
+    terminal.out(`${address}\t${attributes.join(", ")}\n`);
+  return reportStateResult(terminal, { diagnostics });
 }
 
 /**

@@ -30,7 +30,15 @@ export const stateCommands: readonly CommandDefinition[] = [
     name: "state list",
     summary: "List the instances in the state",
     args: [{ ...address, many: true }],
-    options: [state, stateEngine, ...hostOptions],
+    options: [
+      state,
+      stateEngine,
+      ...hostOptions,
+      flag(
+        "secrets",
+        "List only the instances and outputs that hold sensitive values, with the names of those attributes",
+      ),
+    ],
     load: async () => (await import("../commands/state.ts")).runStateList,
   }),
   command({

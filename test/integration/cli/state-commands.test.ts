@@ -1,5 +1,6 @@
 /** Tests the commands that read or modify the state, after an apply on an in-process host. */
 
+import { createHash } from "node:crypto";
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -36,6 +37,40 @@ const statePath = () => join(site.directory, "terraform.tfstate");
 const state = () => JSON.parse(readFileSync(statePath(), "utf8"));
 const page = 'conn3x_file.web__page["web1"]';
 const urn = "urn:conn3x:default::.::conn3x_file::web__page@web1";
+
+describe("state list -secrets", () => {
+  test("names every attribute in which the state file contains the secret or its hash", async () => {
+    const traces = ["s3cret", createHash("sha256").update("s3cret").digest("hex")];
+    const token = state().resources.find(({ name }: { name: string }) => name === "web__token");
+    const holders = Object.entries(token.instances[0].attributes)
+      .filter(([, value]) => traces.some((trace) => JSON.stringify(value).includes(trace)))
+      .map(([name]) => name);
+    const [first, ...others] = (await runSuccessfully("state", "list", "-secrets")).split("\n");
+    const [address, attributes] = first!.split("\t");
+    expect(address).toBe('conn3x_file.web__token["web1"]');
+    expect(holders).toContain("content");
+    expect(attributes!.split(", ")).toEqual(expect.arrayContaining(holders));
+    expect(others).toEqual(["output.secret\tvalue", ""]);
+    expect(await runSuccessfully("state", "list", "-secrets", "web/page")).toBe("");
+  });
+
+  test("includes the resources of other providers", async () => {
+    const marked = (value: string) => [{ type: "get_attr", value }];
+    const instance = { index_key: 0, schema_version: 0, attributes: { result: "x", old: null } };
+    const resource = {
+      ...{ mode: "managed", type: "random_password", name: "db" },
+      provider: 'provider["registry.opentofu.org/hashicorp/random"]',
+      instances: [{ ...instance, sensitive_attributes: [marked("old"), marked("result")] }],
+    };
+    writeFileSync(
+      join(site.directory, "other"),
+      JSON.stringify({ ...state(), outputs: {}, resources: [resource] }),
+    );
+    expect(await runSuccessfully("state", "list", "-secrets", "-state=other")).toBe(
+      "random_password.db[0]\tresult\n",
+    );
+  });
+});
 
 describe("output", () => {
   test("hides sensitive values unless they are requested by name or as JSON", async () => {
