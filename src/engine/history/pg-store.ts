@@ -2,8 +2,7 @@
  * @module Stores a history in PostgreSQL, in a table next to the state table. The store has its own connection, so a
  * failure cannot release the state lock.
  */
-import { isMissingTableError } from "../state/backend/pg-backend.ts";
-import { createPgSession } from "../state/backend/pg-session.ts";
+import { createPgSession, isMissingTableError } from "../state/backend/pg-session.ts";
 import type { PgSettings } from "../state/backend/pg-settings.ts";
 import { formatTableName } from "../state/backend/pg-table.ts";
 import type { HistoryStore } from "./history-store.ts";

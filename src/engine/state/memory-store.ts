@@ -19,6 +19,8 @@ export function createMemoryStore(): StateStore {
     remove: (resource, key, deposed) => state.remove(resource, key, deposed),
     setOutputs: (outputs) => state.setOutputs(outputs),
     setCheckResults: (text) => state.setCheckResults(text),
+    hasRemoteJournal: false,
+    isSaved: true,
     durable: async () => {},
     close: async () => [],
   };

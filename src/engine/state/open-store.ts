@@ -104,7 +104,7 @@ const journalMismatchError = (
   errorDiagnostic(
     "state-journal-mismatch",
     "State journal does not match the state",
-    `${journal.name} records the changes of an interrupted run, based on serial ${base.serial} of lineage ${base.lineage}. ` +
+    `The changes of an interrupted run are recorded in ${journal.name}, based on serial ${base.serial} of lineage ${base.lineage}. ` +
       `Another program has since written ${name}, which is now at serial ${file.serial} of lineage ${file.lineage === "" ? "none" : file.lineage}. ` +
-      "Conn3x did not change the journal or the state. Restore the older state to recover the journal's changes, or move the journal elsewhere to continue without them.",
+      `Conn3x did not change the journal or the state. Restore the older state to recover the journal's changes, or run "conn3x state discard-journal" to continue without them.`,
   );

@@ -20,7 +20,10 @@ export async function peekState(location: StateLocation): Promise<ReadStateWitho
 }
 
 /** Reads the state like {@link peekState}, but leaves the backend open, because it may hold the caller's lock. */
-export async function readStateWithJournal(backend: StateBackend): Promise<ReadStateWithoutLockResult> {
+export async function readStateWithJournal(
+  backend: StateBackend,
+  retries = 2,
+): Promise<ReadStateWithoutLockResult> {
   try {
     const { text, problem: emptied } = await backend.read();
     if (emptied !== undefined) return { problem: emptied };
@@ -30,7 +33,13 @@ export async function readStateWithJournal(backend: StateBackend): Promise<ReadS
     if (journal === undefined) return { file };
     const read = readJournal(journal, backend.computeHash(text));
     if (read.kind === "damaged") return { problem: corruptJournalError(backend, read) };
-    if (read.kind === "misfit") return { problem: journalMismatchError(backend) };
+    if (read.kind === "misfit") {
+      // The holder of the lock may have saved the state and started a new journal between the two reads.
+      const isOutdated = retries > 0 && (await backend.readCurrentHash()) !== backend.computeHash(text);
+      return isOutdated
+        ? readStateWithJournal(backend, retries - 1)
+        : { problem: journalMismatchError(backend) };
+    }
     const state = new MutableState(file);
     applyEntries(state, read.entries);
     const lineage = file.lineage === "" ? read.base.lineage : file.lineage;
@@ -46,5 +55,5 @@ const journalMismatchError = ({ journal, name }: StateBackend): Diagnostic =>
   errorDiagnostic(
     "state-journal-read-failed",
     "Failed to read state journal",
-    `${journal.name} records the changes of an interrupted run, but it does not match ${name}. Run "conn3x plan" for details.`,
+    `The changes of an interrupted run are recorded in ${journal.name}, which does not match ${name}. Run "conn3x plan" for details.`,
   );

@@ -80,6 +80,14 @@ export class StateStoreWriter implements StateStore {
     };
   }
 
+  get hasRemoteJournal(): boolean {
+    return this.#backend.journal.isRemote === true;
+  }
+
+  get isSaved(): boolean {
+    return !this.#changed;
+  }
+
   begin(type: string, name: string, instance: StateInstance, module = ""): void {
     this.begun.begin(type, name, instance, module);
     this.#append(() => beginLine({ module, type, name }, instance));
@@ -122,6 +130,8 @@ export class StateStoreWriter implements StateStore {
   }
 
   async durable(): Promise<void> {
+    // Each retry could take until a timeout. The lines are kept locally, and closing the store tries once more.
+    if (this.hasRemoteJournal && this.problem !== undefined) return;
     await this.#backend.journal.flush().catch((error: unknown) => this.#fail(error));
   }
 
@@ -131,8 +141,11 @@ export class StateStoreWriter implements StateStore {
     if (this.#changed) await this.#fold("last");
     if (this.#changed) this.#unrecorded.retry((line) => this.#appendOrThrow(line));
     await this.#backend.journal.close();
-    if (this.#isJournalUsed && !this.#changed) await this.#shorten();
-    return [this.problem, this.#unrecorded.problem(this.#backend)].filter((problem) => problem !== undefined);
+    const isJournalUsed = this.#isJournalUsed;
+    if (isJournalUsed && !this.#changed) await this.#shorten();
+    const warnings = isJournalUsed ? (this.#backend.journal.listWarnings?.() ?? []) : [];
+    const problems = [this.problem, this.#unrecorded.problem(this.#backend)];
+    return [...warnings, ...problems.filter((problem) => problem !== undefined)];
   }
 
   /**
@@ -224,10 +237,11 @@ export class StateStoreWriter implements StateStore {
     const content = this.#backend.encode(parts);
     this.#size = content.size;
     try {
-      await this.#checkUntouched();
       // Write the new state's hash to the journal before writing the state itself. After a crash, the next run compares
-      // the hashes to find out whether the write succeeded.
+      // the hashes to find out whether the write succeeded. Nothing may be awaited before this line is appended, because
+      // it would then follow changes that the content lacks.
       if (this.#headed) this.#appendOrThrow(foldedLine(content.hash));
+      await this.#checkUntouched();
       await this.#backend.journal.flush();
       await this.#backUp();
       await this.#backend.write(content);
@@ -263,13 +277,20 @@ export class StateStoreWriter implements StateStore {
     if (problem !== undefined) this.problem = { ...problem, detail: `${problem.detail}\n\n${kept}` };
   }
 
+  #describeRecovery(): string {
+    const { name, isRemote } = this.#backend.journal;
+    return isRemote
+      ? `No further changes were started. Changes that could not be saved are recorded in ${name}. When the backend is available again, rerun the command in this directory to save them and to continue.`
+      : `The changes of this run are recorded in ${name}. When the backend is available again, rerun the command in this directory to save them.`;
+  }
+
   #fail(error: unknown): void {
     const { name, journal } = this.#backend;
     if (error instanceof BackendError) {
       this.problem ??= errorDiagnostic(
         "state-write-failed",
         "Failed to save state",
-        `${error.message} The changes of this run are recorded in ${journal.name}. When the backend is available again, rerun the command in this directory to save them.`,
+        `${error.message} ${this.#describeRecovery()}`,
       );
       return;
     }

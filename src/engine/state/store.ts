@@ -42,7 +42,11 @@ export interface StateStore {
    * recomputes it.
    */
   setCheckResults(text: string): void;
-  /** Resolves when all recorded changes have been flushed to disk. */
+  /** Whether the journal is stored in a remote backend, where a change survives a kill only after {@link durable}. */
+  readonly hasRemoteJournal: boolean;
+  /** Whether the stored state includes every change. */
+  readonly isSaved: boolean;
+  /** Resolves when all recorded changes have been flushed to disk or to the backend. A failure sets {@link problem}. */
   durable(): Promise<void>;
   /** Saves the state, and deletes the journal unless it still contains unfinished changes. */
   close(): Promise<readonly Diagnostic[]>;

@@ -10,10 +10,11 @@ import {
   errorDiagnostic,
 } from "../../../diagnostics/diagnostic.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
-import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
+import { requestFailures, type StateBackend } from "../state-backend.ts";
 import { insecureConnectionWarning } from "./connection-problem.ts";
+import { createPgSegmentStore } from "./pg-journal.ts";
 import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
-import { createPgSession } from "./pg-session.ts";
+import { createPgSession, isMissingTableError } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
 import { formatTableName, prepareTable } from "./pg-table.ts";
 import { createRemoteBackend, type RemoteLockResult, type StateServer } from "./state-server.ts";
@@ -51,6 +52,7 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
     name,
     caution: checkConnectionSecurity(settings),
     workspaces,
+    segments: createPgSegmentStore(session, settings, workspace, name),
     read,
     write,
     lock,
@@ -139,13 +141,6 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
         );
   }
 }
-
-/**
- * Checks whether a query failed because the table or schema does not exist, which means that no state is stored yet.
- */
-export const isMissingTableError = (error: unknown): boolean =>
-  error instanceof BackendError &&
-  /^(?:42P01|3F000)$/.test(String((error.cause as { readonly code?: string } | undefined)?.code));
 
 /**
  * Returns the ID of the advisory lock that is used until the state's row has been created. OpenTofu computes the same

@@ -48,7 +48,18 @@ export function createPgSession(connection: PgSettings["connection"], name: stri
    */
   let before = 0;
 
-  const session: PgSession = { query, isLocked: false, close };
+  /** The last statement. The journal and the state are written concurrently, but a session runs one statement at a time. */
+  let last: Promise<unknown> = Promise.resolve();
+
+  const session: PgSession = {
+    query(statement, values, title) {
+      const result = last.then(() => query(statement, values, title));
+      last = result.catch(() => undefined);
+      return result;
+    },
+    isLocked: false,
+    close,
+  };
   return session;
 
   async function query(
@@ -121,6 +132,17 @@ export function createPgSession(connection: PgSettings["connection"], name: stri
     await closing?.end().catch(() => undefined);
   }
 }
+
+/** Returns the SQLSTATE code of a failed query, or an empty string if the error has none. */
+export const getSqlState = (error: unknown): string =>
+  error instanceof BackendError
+    ? String((error.cause as { readonly code?: string } | undefined)?.code ?? "")
+    : "";
+
+/**
+ * Checks whether a query failed because the table or schema does not exist, which means that no state is stored yet.
+ */
+export const isMissingTableError = (error: unknown): boolean => /^(?:42P01|3F000)$/.test(getSqlState(error));
 
 /**
  * Describes a database error for use in a diagnostic. PostgreSQL's messages are safe to quote because they never

@@ -1,6 +1,6 @@
 /**
  * @module Defines the interface that each remote state backend implements. {@link createRemoteBackend} adds the common
- * features: a local journal of unsaved changes, a local lock file, and detection of changes to the stored state.
+ * features: a journal of unsaved changes, a local lock file, and detection of changes to the stored state.
  */
 
 import { createHash } from "node:crypto";
@@ -12,6 +12,8 @@ import { journalPath } from "../../../platform/files/state-paths.ts";
 import { isJsonObject } from "../../../values/json/json-tree.ts";
 import { joinTextParts } from "../encode-text.ts";
 import { createFileJournalStorage } from "../journal/file-journal-storage.ts";
+import { RemoteJournalStorage } from "../journal/remote-journal-storage.ts";
+import type { SegmentStore } from "../journal/segment-store.ts";
 import {
   forceUnlockFile,
   lockState,
@@ -30,6 +32,8 @@ export interface StateServer {
   readonly name: string;
   /** The workspaces on the server. It is absent if the server supports only one state. */
   readonly workspaces?: WorkspaceCatalog | undefined;
+  /** The storage for the workspace's journal. Without it, the journal is a local file. */
+  readonly segments?: SegmentStore | undefined;
   /**
    * Returns the state as JSON, or undefined if no state is stored.
    * @throws BackendError
@@ -79,7 +83,7 @@ const foldInterval = 20_000;
 const retryInterval = 1000;
 
 /**
- * Creates a state backend for a remote server, and adds a local lock file and a local journal of unsaved changes.
+ * Creates a state backend for a remote server, and adds a local lock file and a journal of unsaved changes.
  * @param type the backend type, such as `http`
  * @param identity a string that uniquely identifies the state, such as its URL. Its hash is used in the journal's file
  *   name.
@@ -88,15 +92,20 @@ export function createRemoteBackend(type: string, identity: string, server: Stat
   const id = createHash("sha256").update(identity).digest("hex").slice(0, 16);
   /** The base path from which the journal and local lock paths are derived. No file is created at this path. */
   const localPath = `${localDirectory}/${type}-${id}`;
-  const { name } = server;
+  const { name, segments } = server;
+  const remoteJournal = segments && new RemoteJournalStorage(segments, localPath);
   return {
     name,
-    journal: createFileJournalStorage(journalPath(localPath)),
+    journal: remoteJournal ?? createFileJournalStorage(journalPath(localPath)),
     foldInterval,
     isRemote: true,
     caution: server.caution,
     workspaces: server.workspaces,
-    lock: (terms) => acquireLocks(localPath, server, terms),
+    async lock(terms) {
+      const locked = await acquireLocks(localPath, server, terms);
+      if (locked.lock !== undefined) await remoteJournal?.removeStaleCopy();
+      return locked;
+    },
     async forceUnlock(id) {
       try {
         return (await forceUnlockFile(localPath, id)) === undefined

@@ -36,6 +36,10 @@ export class JournalFile {
     this.#torn = this.#length < size;
   }
 
+  get isEmpty(): boolean {
+    return this.#length === 0;
+  }
+
   /**
    * Appends newline-terminated lines. If the write fails, removes any partial data and throws the file system error.
    */

@@ -1,12 +1,20 @@
 /** @module The interface through which a backend stores its journal. */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 
 /**
  * Stores a journal as a sequence of opaque lines. A line is not empty and contains no newline. Only the holder of the
  * state lock may write. Every method throws a `BackendError` or a file system error on failure.
  */
 export interface JournalStorage {
-  /** The name of the journal in messages: its file path, or its location in the backend without credentials. */
+  /**
+   * The name of the journal in messages: its file path, or its location in the backend without credentials. It changes
+   * when a remote journal falls back to a local file.
+   */
   readonly name: string;
+  /** Whether the journal is stored in a remote backend. A line then survives a kill only after it has been flushed. */
+  readonly isRemote?: boolean | undefined;
+  /** Returns the warnings to show at the end of a run that has written the journal. */
+  listWarnings?(): readonly Diagnostic[];
   /** Returns the complete lines in order, or undefined if no journal exists. */
   read(): Promise<readonly string[] | undefined>;
   /** Adds a line, or throws without adding any part of it. The line may be lost until {@link flush} resolves. */

@@ -221,7 +221,7 @@ function parse(text: string): unknown {
  * entries may have superseded them.
  */
 export function corruptJournalError(
-  { journal: { name: journal } }: Pick<StateBackend, "journal">,
+  { journal: { name: journal, isRemote } }: Pick<StateBackend, "journal">,
   { why, whole }: Extract<ReadJournalResult, { kind: "damaged" }>,
 ): Diagnostic {
   const aside = `${journal}.damaged`;
@@ -229,9 +229,12 @@ export function corruptJournalError(
     whole > 1
       ? ` To keep the entries before that line, run "head -n ${whole} ${aside} >${journal}" afterwards.`
       : "";
+  const advice = isRemote
+    ? 'Nothing was changed. To continue without the journal, run "conn3x state discard-journal".'
+    : `No files were changed. To continue without the journal, run "mv ${journal} ${aside}".${part}`;
   return errorDiagnostic(
     "state-journal-corrupt",
     "State journal is corrupt",
-    `${journal} records the changes of an interrupted run, but ${why}. No files were changed. To continue without the journal, run "mv ${journal} ${aside}".${part} The next plan reads the hosts again and adopts any objects that exist but are missing from the state.`,
+    `The changes of an interrupted run are recorded in ${journal}, but ${why}. ${advice} The next plan reads the hosts again and adopts any objects that exist but are missing from the state.`,
   );
 }
