@@ -261,6 +261,11 @@ export interface ApplyRequest {
    */
   readonly onBegin?: (plannedPrivate: Uint8Array) => void;
   /**
+   * Called after {@link onBegin} for a step outside a step batch. The host is changed only after the promise has
+   * resolved. If it resolves to an error, because the data could not be saved, the step fails instead.
+   */
+  readonly confirmBegin?: () => Promise<Diagnostic | undefined>;
+  /**
    * Whether the caller has already verified that the host has not changed since the plan (rule P5). If not, the
    * provider verifies each resource itself, but stops doing so once it has modified the host. Defaults to false.
    */
@@ -326,8 +331,11 @@ export interface StepBatchProviderMethods {
 export interface StepBatchListener {
   /**
    * Receives the number of requests in the batch, at most once and before any write. Returning false cancels the batch.
+   *
+   * @param reportBegins calls {@link ApplyRequest.onBegin} of the requests. The listener must call it after it has
+   *   recorded the planned data, so that one write can save both.
    */
-  begin(count: number): Promise<boolean>;
+  begin(count: number, reportBegins?: () => void): Promise<boolean>;
   /**
    * Receives the result of each request in the batch, in order.
    * @param response undefined if the request was not applied, so that the caller still has to apply it

@@ -136,7 +136,10 @@ async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
     moved ? undefined : assertUnchangedSincePlan(context, kind, session, request),
   ]);
   const recreate = moved && needsRecreation(work, machine, found);
-  reportBegin(work, { found, machine, recreate, directories });
+  if (reportBegin(work, { found, machine, recreate, directories })) {
+    const unsaved = await request.confirmBegin?.();
+    if (unsaved !== undefined) return failureResponse(request, unsaved);
+  }
   const localRequest = dropPriorIfMoved(request, recreate);
   // A delivery and its later edits are one unconfirmed change, because the file may need the edits to allow the login.
   const local = { ...work, request: localRequest, isProtected: guarded !== undefined };

@@ -103,12 +103,14 @@ export function withDirectories(
 /**
  * Passes updated crash recovery data to the `onBegin` callback before the host is changed. This is only needed if the
  * planned data is out of date, for example because an earlier step has since created the object.
+ *
+ * @returns whether the callback was called
  */
-export function reportBegin(work: StepApplyContext, before: InitialHostState): void {
+export function reportBegin(work: StepApplyContext, before: InitialHostState): boolean {
   const { kind, request } = work;
   const { schema } = kind;
   const { onBegin, plannedPrivate, prior } = request;
-  if (onBegin === undefined || !("on_remove" in schema.attributes)) return;
+  if (onBegin === undefined || !("on_remove" in schema.attributes)) return false;
   const {
     existedBefore,
     holderMade = false,
@@ -124,14 +126,14 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): v
     const current = { ...planned, existedBefore, holderMade, directories, ...(parents && { parents }) };
     const isOutdated =
       planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade;
-    if (isOutdated || parents || before.directories?.size)
-      onBegin(encodePlanned(schema, current, decodePlanned(plannedPrivate)));
-    return;
+    if (!isOutdated && !parents && !before.directories?.size) return false;
+    onBegin(encodePlanned(schema, current, decodePlanned(plannedPrivate)));
+    return true;
   }
   // If the update changes the resource ID, for example through a new port in a firewall rule, the prior state does not
   // identify the new object. Record the new ID for crash recovery.
   const { id } = work.desired;
-  if (typeof id !== "string" || id === plainObject(prior).id) return;
+  if (typeof id !== "string" || id === plainObject(prior).id) return false;
   const origin = {
     existedBefore,
     holderMade,
@@ -139,6 +141,7 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): v
     ...(recorded && { directories: recorded }),
   };
   onBegin(encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id }));
+  return true;
 }
 
 /**

@@ -50,9 +50,12 @@ async function applyLocked(steps: readonly StepApplyContext[], listener: StepBat
   );
   const changing = members.filter(({ operations }) => operations.length > 0).length;
   const merges = kind.batch!.merge !== undefined && changing > 0;
-  if (members.length === 0 || (merges && changing === 1) || !(await listener.begin(members.length))) return;
-  for (const [i, { work, found }] of members.entries())
-    reportBegin(work, { found, machine, directories: read.value[i]!.directories });
+  if (members.length === 0 || (merges && changing === 1)) return;
+  const reportBegins = (): void => {
+    for (const [i, { work, found }] of members.entries())
+      reportBegin(work, { found, machine, directories: read.value[i]!.directories });
+  };
+  if (!(await listener.begin(members.length, reportBegins))) return;
   const carryOut = () =>
     reportOutcomes(members, (merges ? applyAsTransaction : applyAsPipeline)(members), machine, listener);
   if (changing === 0) return carryOut();

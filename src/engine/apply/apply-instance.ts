@@ -81,7 +81,7 @@ export async function applyInstance(
   const isCreate = !updates && skipResponse === undefined;
   const deposedKey = isCreate && decision.createFirst === true ? depose(context, instance) : undefined;
   if (isCreate) journalCreate(context, instance, plan);
-  if (context.invalidation.begin(instance)) await context.store.durable();
+  if (context.invalidation.begin(instance) || context.store.hasRemoteJournal) await context.store.durable();
   // Do not change the host if the state can no longer be saved, for example because the disk is full.
   if (context.store.problem !== undefined) {
     emitEnd("apply_errored");
@@ -246,6 +246,7 @@ export function buildApplyRequest(
   instance: PlannedInstance,
   plan: ApplyTimePlan,
 ): ApplyRequest {
+  const { store } = context;
   const { type, decision, existing, subject } = instance;
   const { config, planned, plannedPrivate, marks, edits } = plan;
   const updates = decision.action === "update";
@@ -262,6 +263,7 @@ export function buildApplyRequest(
     sensitivePaths,
     ...(updates && { update: { changes: edits, dependencies: decision.dependencies ?? [], sensitivePaths } }),
     onBegin: (seen) => journalCreate(context, instance, { ...plan, plannedPrivate: seen }),
+    ...(store.hasRemoteJournal && { confirmBegin: () => store.durable().then(() => store.problem) }),
     onProgress: createOutputReporter(context.events, subject),
     checked: true,
     ...(plansAdoption(decision) && { adopts: true }),

@@ -51,6 +51,7 @@ import { type ApplyTask, listEarlyDeletions } from "./apply-task.ts";
 import { applyStepBatch } from "./batching/apply-step-batch.ts";
 import { createServiceWatches } from "./batching/service-monitors.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
+import { createDurableEvents } from "./durable-events.ts";
 import { FailureTracker } from "./failure-tracker.ts";
 import { HandlerInvalidation } from "./handler-invalidation.ts";
 import { getCircuitFleet } from "./instance-scheduling-groups.ts";
@@ -66,7 +67,8 @@ export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
   const { decided, store, provider, signal } = options;
   // On Ctrl-C, stop polling and sleeping, but let operations that are already running on hosts finish.
   signal?.addEventListener("abort", () => provider.stop(), { once: true });
-  const context = createApplyContext(options);
+  const events = createDurableEvents(store, options.events);
+  const context = createApplyContext({ ...options, events: events.emit });
   storeRefreshed(context);
   await blockChangedHosts(context, hostBatchKey(undefined, 0));
   const work = buildTaskGroups({ ...decided, loaded: options.loaded, stepBatches: provider.stepBatches });
@@ -79,7 +81,8 @@ export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
   const { mode, isPartial = false } = decided.plan;
   if (mode === "normal" || (mode === "destroy" && !isPartial)) storeOutputs(context);
   storeChecks(context);
-  reportAll(context, await store.close());
+  const closed = await store.close();
+  reportAll({ ...context, events: options.events }, [...closed, ...(await events.finish())]);
   const outcome = withPendingHandlers(
     withMaintenanceOutcome(
       { ...context.counter.outcome(outputValues(store.state.outputs)), ...findUnrecordedHandlers(context) },

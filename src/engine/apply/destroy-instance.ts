@@ -55,7 +55,14 @@ export async function destroyObject(
   const { store, failureTracker } = context;
   const { resource, key, existing, decision, subject } = instance;
   const emitEnd = emitApplyStart(context, instance, "delete", deposed);
-  if (deposed === undefined && context.invalidation.begin(instance)) await store.durable();
+  if ((deposed === undefined && context.invalidation.begin(instance)) || store.hasRemoteJournal)
+    await store.durable();
+  // Do not change the host if the pending handlers or the result could be lost.
+  if (store.problem !== undefined) {
+    emitEnd("apply_errored");
+    failInstance(context, instance, [store.problem]);
+    return;
+  }
   const isForgotten = context.decided.forgotten.has(objectName(instance));
   const shared = context.decided.keptParts.get(objectName(instance))?.shared;
   const response = isForgotten

@@ -98,9 +98,9 @@ async function apply(steps: readonly string[], options: Options = {}) {
     apply: (requests, { begin, ended }) =>
       stepBatches!.apply(requests, {
         ended,
-        begin(count) {
+        begin(count, reportBegins) {
           together.push(count);
-          return begin(count);
+          return begin(count, reportBegins);
         },
       }),
   };

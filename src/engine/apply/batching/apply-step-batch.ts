@@ -111,8 +111,9 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
     }
     responseCount++;
   };
-  const begin = async (count: number): Promise<boolean> => {
+  const begin: StepBatchListener["begin"] = async (count, reportBegins) => {
     withdrawals = instances.slice(0, count).map((one, i) => journalStart(context, one, plans[i]!));
+    reportBegins?.();
     await context.store.durable();
     if (getStopReason(context) === undefined) endFirst = start(instances[0]!);
     else for (const i of withdrawals.keys()) ended(i, undefined);
