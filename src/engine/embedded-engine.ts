@@ -43,6 +43,7 @@ import { selectedWorkspace } from "./state/backend/workspace.ts";
 import { createWorkspace, deleteWorkspace, listWorkspaces } from "./state/backend/workspace-operations.ts";
 import { editState, pushState } from "./state/edit.ts";
 import { type PendingStateEdit, prepareMoves, prepareRemoval } from "./state/instance-edits.ts";
+import { discardJournal } from "./state/journal/discard-journal.ts";
 import { peekState } from "./state/read-without-lock.ts";
 import type { StateFile } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
@@ -130,6 +131,9 @@ export const embeddedEngine: Engine = {
     const options = { path, operation: "state push", lockTimeout: request.lockTimeout };
     return { diagnostics: await pushState(options, text, force) };
   },
+
+  discardJournal: async (request, force) =>
+    discardJournal(await openSourceBackend(request), request.lockTimeout, force),
 
   forceUnlock,
 

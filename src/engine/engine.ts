@@ -15,6 +15,7 @@ import type { SavedPlanVariables } from "./saved/ephemeral-inputs.ts";
 import type { RunFilterOptions } from "./select/selection-options.ts";
 import type { WorkspaceList } from "./state/backend/workspace-operations.ts";
 import type { StateMove } from "./state/instance-edits.ts";
+import type { DiscardJournalResult } from "./state/journal/discard-journal.ts";
 import type { ReadStateWithoutLockResult } from "./state/read-without-lock.ts";
 
 /**
@@ -80,6 +81,8 @@ export interface Engine {
    * or has a different lineage.
    */
   pushState(request: StateWriteRequest, text: string, force: boolean): Promise<StateCommandResult>;
+  /** Removes the journal of an interrupted run. Unless `force` is set, a journal that can be recovered is kept. */
+  discardJournal(request: StateWriteRequest, force: boolean): Promise<DiscardJournalResult>;
   /**
    * Releases a state lock that is held by another run. Returns undefined if the user declines the confirmation prompt.
    */

@@ -128,6 +128,20 @@ export async function runStatePush(
   return exitCode;
 }
 
+/** Runs `conn3x state discard-journal`, which removes the journal of an interrupted run. */
+export async function runStateDiscardJournal(
+  context: CommandContext<StateOption | LockOption | BooleanOptionSpec<"force">>,
+): Promise<ExitCode> {
+  const { terminal, options, engine } = context;
+  const request = { ...createStateRequest(context), lockTimeout: getLockTimeout(options) };
+  const { discarded, diagnostics } = await engine.discardJournal(request, options.flag("force"));
+  const exitCode = reportStateResult(terminal, { diagnostics });
+  if (discarded !== undefined)
+    terminal.out(`Discarded ${discarded}. Review the next plan, because commands may run again.\n`);
+  else if (exitCode === 0) terminal.out("The state has no journal.\n");
+  return exitCode;
+}
+
 /** Runs `conn3x state rm`, which removes resource instances from the state without changing anything on the hosts. */
 export async function runStateRm(context: CommandContext<StateEditCommandOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;

@@ -92,4 +92,17 @@ export const stateCommands: readonly CommandDefinition[] = [
     ],
     load: async () => (await import("../commands/state.ts")).runStatePush,
   }),
+  command({
+    name: "state discard-journal",
+    summary: "Discard the journal of an interrupted run",
+    description:
+      "Use this command if the journal is corrupt or no longer matches the state. The state and the hosts stay unchanged. Review the next plan, because commands from the interrupted run may run again.",
+    options: [
+      state,
+      stateEditEngine,
+      ...lockOptions,
+      flag("force", "Discard the journal even if it can be recovered"),
+    ],
+    load: async () => (await import("../commands/state.ts")).runStateDiscardJournal,
+  }),
 ];

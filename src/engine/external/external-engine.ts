@@ -125,6 +125,12 @@ export function createExternalEngine(program: string, selectingOptions: readonly
         input: text,
       }),
 
+    async discardJournal({ loadConfiguration, statePath, lockTimeout }, force) {
+      const { discardExternalJournal } = await import("./state/external-state.ts");
+      const where = { configuration: await loadConfiguration(), statePath };
+      return discardExternalJournal(where, lockTimeout, force);
+    },
+
     forceUnlock: (request) => forceUnlock(program, request),
 
     async listWorkspaces(request) {
@@ -141,7 +147,18 @@ export function createExternalEngine(program: string, selectingOptions: readonly
 
     async deleteWorkspace(request, name, force) {
       const args = ["delete", `-lock-timeout=${request.lockTimeout}ms`, `-force=${force}`, "--", name];
-      return (await runWorkspaceCommand(program, request, args)).diagnostics;
+      const { discardExternalJournal, findJournal, mergeJournal } = await import("./state/external-state.ts");
+      const where = {
+        configuration: await request.loadConfiguration(),
+        statePath: undefined,
+        workspace: name,
+      };
+      // The engine must count the objects in the journal of a killed run when it checks that the workspace is empty.
+      const merged = await mergeJournal(where, request.lockTimeout);
+      if (hasErrors(merged)) return merged;
+      const { diagnostics } = await runWorkspaceCommand(program, request, args);
+      if (hasErrors(diagnostics) || (await findJournal(where)).backend === undefined) return diagnostics;
+      return (await discardExternalJournal(where, request.lockTimeout, true)).diagnostics;
     },
   };
 }

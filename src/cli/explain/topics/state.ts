@@ -44,13 +44,13 @@ export const state: ExplanationTopic = {
       codes: ["state-journal-mismatch", "state-journal-corrupt"],
       title: "The journal of an interrupted run cannot be recovered",
       cause: [
-        "During an apply, Conn3x records each completed change in a journal file, so that the next run can recover from an interruption. The recovery failed because the journal is damaged, or because another program such as OpenTofu has written the state since the interruption. Conn3x did not change the journal or the state.",
+        "During an apply, Conn3x records each completed change in a journal, so that the next run can recover from an interruption. The recovery failed because the journal is damaged, or because another program such as OpenTofu has written the state since the interruption. Conn3x did not change the journal or the state.",
       ],
       fix: [
         "If another program overwrote the state, restore the older state so that Conn3x can recover the changes from the journal. If the journal is only partly damaged, the error message explains how to keep the intact entries.",
-        "If you cannot recover the journal, rename it. The error message shows its path. The next plan reads the hosts and adopts existing objects. Review that plan carefully, because commands from the interrupted run may run again:",
+        "If you cannot recover the journal, discard it. The next plan reads the hosts and adopts existing objects. Review that plan carefully, because commands from the interrupted run may run again:",
       ],
-      example: shell("mv .terraform.tfstate.journal journal.saved", "conn3x plan"),
+      example: shell("conn3x state discard-journal", "conn3x plan"),
       guide: "guides/state.md",
     },
     {

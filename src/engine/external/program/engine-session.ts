@@ -44,6 +44,8 @@ export interface EngineSessionOptions {
 export interface EngineSession {
   readonly engine: EngineCommandRunner;
   readonly attached: AttachedProvider;
+  /** The warnings from preparing the working directory. */
+  readonly warnings: readonly Diagnostic[];
   /** Returns the path of a file in the private temporary directory that holds plan files. */
   file(name: string): string;
   /** Stops the provider and deletes the temporary directory. SSH connections stay open. */
@@ -158,7 +160,9 @@ export async function openSession(
       await close();
       return { problems };
     }
-    return { session: { engine: runner, attached, file: (name) => join(directory, name), close } };
+    return {
+      session: { engine: runner, attached, warnings: prepared, file: (name) => join(directory, name), close },
+    };
   } catch (error) {
     await close();
     throw error;

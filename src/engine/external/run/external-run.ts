@@ -77,11 +77,19 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
   });
   if (session === undefined) return createRunWithoutPlan(problems);
   return closeOnFailure(session, async () =>
-    planInSession(session, options, known(), await resolveSelection(session, known(), options)),
+    planInSession(
+      session,
+      options,
+      known(),
+      await resolveSelection(session, known(), options),
+      session.warnings.filter(isJournalWarning),
+    ),
   );
 }
 
-/** @param warnings the warnings about instances that were dropped from `-replace` after a first plan */
+const isJournalWarning = ({ code }: Diagnostic): boolean => code === "state-journal-unchecked";
+
+/** @param warnings earlier warnings, such as those about instances that were dropped from `-replace` after a first plan */
 async function planInSession(
   session: EngineSession,
   requested: ExternalRunOptions,

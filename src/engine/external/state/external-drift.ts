@@ -28,7 +28,7 @@ import { type EngineSessionOptions, openSession } from "../program/engine-sessio
 import { writeCompiledFiles } from "../program/prepare-working-directory.ts";
 import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { runEnginePlan, type SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
-import { findBackendWithJournal, readStateText } from "./external-state.ts";
+import { findJournal, readStateText } from "./external-state.ts";
 import {
   createMoveResolver,
   createReadLoginResolver,
@@ -60,9 +60,9 @@ export interface ExternalDriftResult {
  */
 export async function detectDriftWithEngine(options: ExternalDriftOptions): Promise<ExternalDriftResult> {
   const { configuration, statePath } = options;
-  const journalBackend = await findBackendWithJournal({ configuration, statePath });
-  if (journalBackend !== undefined)
-    return { plan: undefined, diagnostics: [leftoverJournalError(journalBackend)] };
+  const { backend, diagnostics } = await findJournal({ configuration, statePath });
+  if (backend !== undefined) return { plan: undefined, diagnostics: [leftoverJournalError(backend)] };
+  if (hasErrors(diagnostics)) return { plan: undefined, diagnostics };
   const prepare = () => writeCompiledFiles(configuration, options.inputs);
   const log = createProviderLog();
   const reads = new Map<string, Value>();
@@ -231,5 +231,5 @@ const leftoverJournalError = ({ journal }: StateBackend): Diagnostic =>
   errorDiagnostic(
     "run-in-progress",
     "Another run is in progress or was interrupted",
-    `The journal ${journal.name} contains changes from another run that are not in the state yet, and external engines cannot read it. Wait for that run to finish. If it was interrupted, run "conn3x plan" with the same -engine option to merge the journal into the state.`,
+    `Another run has recorded changes in ${journal.name} that are not in the state yet, and external engines cannot read a journal. Wait for that run to finish. If it was interrupted, run "conn3x plan" with the same -engine option to merge the journal into the state.`,
   );

@@ -1,20 +1,25 @@
 /**
  * @module Reads the state through OpenTofu or Terraform, which handle backends, workspaces and encryption. It also
- * recovers unsaved state changes from the journal file of an interrupted embedded-engine run.
+ * recovers unsaved state changes from the journal of an interrupted embedded-engine run.
  */
 import type { Configuration } from "../../../compiler/index.ts";
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
-import { resolveConfiguredBackend } from "../../state/backend/configured-backend.ts";
-import { fileBackend } from "../../state/file-backend.ts";
+import { type DiscardJournalResult, discardJournal } from "../../state/journal/discard-journal.ts";
 import { openStore } from "../../state/open-store.ts";
 import { readState } from "../../state/read-state.ts";
 import type { ReadStateWithoutLockResult } from "../../state/read-without-lock.ts";
-import type { StateBackend } from "../../state/state-backend.ts";
+import {
+  BackendError,
+  diagnosticFromBackendError,
+  requestFailures,
+  type StateBackend,
+} from "../../state/state-backend.ts";
 import { readTextIfExists } from "../../state/state-file-text.ts";
 import { type EngineExecutable, findProgram, queryEnvironment } from "../program/engine-executable.ts";
 import { extractJson, runEngine } from "../program/engine-process.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
+import { resolveJournalBackend } from "./journal-backend.ts";
 
 export interface StatePullOptions {
   readonly program: EngineExecutable;
@@ -76,31 +81,47 @@ export interface RecoveryJournalLocation {
   readonly configuration: Pick<Configuration, "backend" | "incomplete">;
   /** The path of the state file, or undefined to use the configured backend. */
   readonly statePath: string | undefined;
+  /** Defaults to the selected workspace. */
+  readonly workspace?: string;
 }
 
-/**
- * Returns the state backend if it has a journal file, which holds changes that are not in the state yet. Otherwise
- * returns undefined.
- */
-export async function findBackendWithJournal({
-  configuration,
-  statePath,
-}: RecoveryJournalLocation): Promise<StateBackend | undefined> {
-  const backend =
-    statePath === undefined
-      ? (await resolveConfiguredBackend(configuration, process.env)).usable
-      : fileBackend(statePath);
-  // A journal that cannot be read counts as present, so that its recovery reports the error.
-  const lines = await backend?.journal.read().catch(() => []);
-  return lines === undefined ? undefined : backend;
+export interface JournalSearchResult {
+  /** The state backend, if it has a journal with changes that may not be in the state yet. */
+  readonly backend?: StateBackend;
+  /** The error for a journal that cannot be read, or a warning if its backend cannot be reached. */
+  readonly diagnostics: readonly Diagnostic[];
 }
+
+/** Checks whether the embedded engine has left a journal, without locking the state. */
+export async function findJournal(where: RecoveryJournalLocation): Promise<JournalSearchResult> {
+  const backend = await resolveJournalBackend(where);
+  if (backend === undefined) return { diagnostics: [] };
+  try {
+    return (await backend.journal.read()) === undefined ? { diagnostics: [] } : { backend, diagnostics: [] };
+  } catch (error) {
+    const { code, summary } = requestFailures.read;
+    const problem = diagnosticFromBackendError(error, code, summary, backend.journal.name);
+    // The engine may have credentials that the embedded engine cannot use. If not, it fails by itself.
+    const isUnreachable = error instanceof BackendError && problem.code === code;
+    return { diagnostics: [isUnreachable ? uncheckedJournalWarning(problem) : problem] };
+  } finally {
+    await backend.close();
+  }
+}
+
+const uncheckedJournalWarning = ({ detail }: Diagnostic): Diagnostic =>
+  warningDiagnostic(
+    "state-journal-unchecked",
+    "Failed to check for an interrupted run",
+    `${detail} If a run of the embedded engine was interrupted, this run may repeat its commands.`,
+  );
 
 const statePullError = (path: string, stderr: string): Diagnostic =>
   errorDiagnostic("state-read-failed", "Failed to read state", `${path} state pull failed:\n\n${stderr}`);
 
 /**
- * Merges unsaved changes into the state after the embedded engine was killed. These changes are in a journal file,
- * which OpenTofu and Terraform cannot read.
+ * Merges unsaved changes into the state after the embedded engine was killed. These changes are in a journal, which
+ * OpenTofu and Terraform cannot read.
  * @param timeout the time to wait for the state lock, in milliseconds
  * @returns any warnings, and the errors that prevented the merge
  */
@@ -108,8 +129,8 @@ export async function mergeJournal(
   where: RecoveryJournalLocation,
   timeout: number,
 ): Promise<readonly Diagnostic[]> {
-  const backend = await findBackendWithJournal(where);
-  if (backend === undefined) return [];
+  const { backend, diagnostics } = await findJournal(where);
+  if (backend === undefined) return diagnostics;
   try {
     const { lock, problem } = await backend.lock({ operation: "OperationTypeApply", timeout });
     if (lock === undefined) return [problem];
@@ -118,4 +139,14 @@ export async function mergeJournal(
   } finally {
     await backend.close();
   }
+}
+
+/** Removes the embedded engine's journal of an external engine's state. See {@link discardJournal}. */
+export async function discardExternalJournal(
+  where: RecoveryJournalLocation,
+  lockTimeout: number,
+  force: boolean,
+): Promise<DiscardJournalResult> {
+  const path = await resolveJournalBackend(where);
+  return path === undefined ? { diagnostics: [] } : discardJournal(path, lockTimeout, force);
 }
