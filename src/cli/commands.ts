@@ -45,6 +45,7 @@ const configurationCommands: readonly CommandDefinition[] = [
       flag("migrate-state", "Copy the existing state to the newly configured backend"),
       flag("reconfigure", "Switch to the newly configured backend without copying the existing state"),
       flag("upgrade", "Update conn3x.lock.json to match the installed plug-ins"),
+      ...variableOptions,
       ...lockOptions,
       engine("Engine to initialise. If you select OpenTofu or Terraform, Conn3x runs its init command"),
       input,
@@ -151,6 +152,7 @@ const stateAccessCommands: readonly CommandDefinition[] = [
     options: [
       state,
       stateEngine,
+      ...variableOptions,
       ...planDisplayOptions,
       flag("json", "Print JSON in the format of tofu show -json, including sensitive values"),
     ],
@@ -169,6 +171,7 @@ const stateAccessCommands: readonly CommandDefinition[] = [
     options: [
       state,
       stateEngine,
+      ...variableOptions,
       flag("json", "Print the outputs as JSON, including sensitive values"),
       flag("raw", "Print a string, number or boolean without quotes or a trailing newline"),
     ],
@@ -223,6 +226,7 @@ const stateAccessCommands: readonly CommandDefinition[] = [
     options: [
       state,
       engine("Engine to use for releasing the lock"),
+      ...variableOptions,
       flag("force", "Skip the confirmation prompt"),
     ],
     load: async () => (await import("./commands/force-unlock.ts")).runForceUnlock,

@@ -11,6 +11,7 @@ import type { CommandContext, ExitCode } from "./command.ts";
 import { type ParsedOptions, parseDuration } from "./command-line/option.ts";
 import type { LockOption, StateOption, TargetingOption } from "./command-line/shared-options.ts";
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
+import { collectVariables } from "./configuration/variables.ts";
 import { withSessions } from "./ssh-sessions.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
@@ -21,8 +22,17 @@ export const toProject = (
 ): Project => ({
   configuration,
   variables,
-  variableOptions: options.lists.filter(({ name }) => name === "var" || name === "var-file"),
+  variableOptions: listVariableOptions(options),
   statePath: options.value("state"),
+});
+
+const listVariableOptions = ({ lists }: ParsedOptions<never>) =>
+  lists.filter(({ name }) => name === "var" || name === "var-file");
+
+/** Creates the request fields that supply `-var` and `-var-file` to the `encryption` block. */
+export const createEncryptionVariables = (options: ParsedOptions<never>) => ({
+  variableOptions: listVariableOptions(options),
+  loadVariables: () => collectVariables(".", process.env, options.lists),
 });
 
 /** Returns `-lock-timeout` in milliseconds. The default is 0, which means that the command does not wait. */
@@ -59,16 +69,17 @@ export const createConnector =
     withSessions({ terminal, report }, work);
 
 /** Creates the request fields for an operation on the configured backend. */
-export const createBackendRequest = (terminal: Terminal) => ({
+export const createBackendRequest = ({ terminal, options }: CommandContext<never>) => ({
+  ...createEncryptionVariables(options),
   statePath: undefined,
   loadConfiguration: async () => (await readConfiguration({ lists: [] })).configuration,
   connect: createConnector(terminal),
 });
 
 /** Creates the request fields that all state operations share. */
-export const createStateRequest = ({ terminal, options }: CommandContext<StateOption>) => ({
-  ...createBackendRequest(terminal),
-  statePath: options.value("state"),
+export const createStateRequest = (context: CommandContext<StateOption>) => ({
+  ...createBackendRequest(context),
+  statePath: context.options.value("state"),
 });
 
 /** Prints the output and the diagnostics of a state operation, and returns the exit code. */

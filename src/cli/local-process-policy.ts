@@ -41,6 +41,6 @@ export function limitPrograms(
       `The ${flag} option cannot be used with the engine ${engine.name}, which is an external program that starts providers and can run local commands from the configuration. Use -engine=embedded instead.`,
     );
   if (isRefused || (!logsIn && !startsPrograms && !localHostCommands.includes(name)))
-    disableProgramExecution();
+    disableProgramExecution(isRefused);
   return undefined;
 }

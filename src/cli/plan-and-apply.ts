@@ -8,6 +8,7 @@ import type { CommandContext, ExitCode } from "./command.ts";
 import type { BooleanOptionSpec } from "./command-line/option.ts";
 import { checkSavedPlanOptions, checkSavedPlanVariables } from "./command-line/saved-plan-options.ts";
 import type { PlanModeOption, RunOption, RunSessionOption } from "./command-line/shared-options.ts";
+import { createStateRequest } from "./engine-requests.ts";
 import { wereAllHostsReachedByApply } from "./render/unrefreshed-hosts.ts";
 import { type PlannedRun, withPlan } from "./run-session.ts";
 import { type ApprovalPrompt, approvalRequiredError, promptForApproval } from "./terminal/approval.ts";
@@ -25,7 +26,7 @@ export async function applySavedPlan(
     context.terminal.report([misplaced]);
     return 1;
   }
-  const saved = await context.engine.openPlanFile(path);
+  const saved = await context.engine.openPlanFile(path, createStateRequest(context));
   const problem = "problem" in saved ? saved.problem : checkSavedPlanVariables(context.options, saved, path);
   if ("problem" in saved || problem !== undefined) {
     context.terminal.report(problem === undefined ? [] : [problem]);

@@ -9,6 +9,7 @@ import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import type { ApplyDescription, ApplyRecorder } from "../engine/history/index.ts";
 import {
   type ApplyOutcome,
+  hasEncryptionSettings,
   maskConfiguredSecrets,
   type Plan,
   type PlanFile,
@@ -25,7 +26,7 @@ import type { RunOption, RunSessionOption } from "./command-line/shared-options.
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
 import { selectProcedure } from "./configuration/procedures.ts";
 import { getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
-import { describeRun } from "./history/describe-run.ts";
+import { describeRun, locateHistory } from "./history/describe-run.ts";
 import { openMaintenanceStore } from "./history/open-maintenance-store.ts";
 import { preparePoolOptions, withSessions } from "./ssh-sessions.ts";
 import { concealVariables } from "./terminal/host-log.ts";
@@ -153,11 +154,18 @@ async function planWithSessions(
       },
     });
     const { interrupts, runId } = connections;
-    const applyAndRecord: PlannedRun["applyAndRecord"] = async (details) => {
+    const applyWithRecord: PlannedRun["applyAndRecord"] = async (details) => {
       if (!planHasChanges(run.plan!)) return run.apply();
       const { createApplyRecorder } = await import("../engine/history/index.ts");
       recorder = createApplyRecorder();
       return recorder.apply(run, describeRun(context, project, { id: runId, ...details }), interrupts.signal);
+    };
+    const applyAndRecord: PlannedRun["applyAndRecord"] = async (details) => {
+      const outcome = await applyWithRecord(details);
+      if (!hasEncryptionSettings(configuration)) return outcome;
+      const { reencryptHistory } = await import("../engine/history/index.ts");
+      const warnings = await reencryptHistory(locateHistory(context, project));
+      return { ...outcome, diagnostics: [...outcome.diagnostics, ...warnings] };
     };
     return withRunCleanup(run, view, () =>
       handlePlanResult(run, { configuration, view, interrupts, applyAndRecord }, callback),

@@ -26,6 +26,7 @@ import {
 import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import { type DirectoryDeclarations, declareAll } from "./declare/collect-declarations.ts";
 import type { CircuitHostsReference, KindRegistry } from "./declare/declaration.ts";
+import { orderEncryptionBlocks } from "./declare/encryption-blocks.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { listProcedures } from "./declare/procedure.ts";
 import { hostsLocalName } from "./generated-names.ts";
@@ -152,6 +153,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     removed: found.removed,
     imports: found.imports,
     backend: selectBackend(found.backends, report),
+    ...(found.encryption.length > 0 && { encryption: orderEncryptionBlocks(found.encryption, report) }),
     providers,
     providerSettings,
     diagnostics: sortByLocation(deduplicateDiagnostics(diagnostics), files),

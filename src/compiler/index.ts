@@ -82,7 +82,7 @@ export { getAttributeForm } from "./json/string-interpretation.ts";
 export { resourceName } from "./generated-names.ts";
 
 // A JSON parser that records source positions, used for variable files.
-export { duplicateAttributeError } from "./json/block-body.ts";
+export { duplicateAttributeError, parseJsonBlockBody } from "./json/block-body.ts";
 export { toNativeSyntax } from "./json/tree.ts";
 export { parseJson } from "./json/parse.ts";
 export { checkRequiredVersion } from "./source/required-version.ts";

@@ -53,6 +53,8 @@ export interface Configuration {
   readonly analyzers: readonly AnalyzerBlock[];
   /** The backend that stores the state. If it is absent, the state is stored in a local file. */
   readonly backend?: BackendBlock | undefined;
+  /** The `encryption` blocks in the order in which they are merged. Absent if there are none. */
+  readonly encryption?: readonly Block[];
   /** The `provider "conn3x"` blocks, including the arguments that the compiler has added. */
   readonly providers: readonly Block[];
   /**

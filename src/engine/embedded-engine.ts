@@ -10,6 +10,12 @@ import { createSessionPool } from "../host/ssh/index.ts";
 import { defaultWorkspace } from "../values/urn.ts";
 import { openConsole } from "./console.ts";
 import { detectDrift } from "./detect-drift.ts";
+import type { EncryptionInputs } from "./encryption/load-keyring.ts";
+import {
+  createPlanEncryption,
+  prepareStateEncryption,
+  validateEncryption,
+} from "./encryption/with-encryption.ts";
 import type {
   ConsoleRequest,
   Engine,
@@ -68,12 +74,12 @@ export const embeddedEngine: Engine = {
 
   init,
 
-  validate: async (request) => validate(request),
+  validate: async (request) => [...validate(request), ...(await validateEncryption(request.configuration))],
 
   startRun: (request) => startRequestedRun(request),
 
-  async openPlanFile(path) {
-    const { plan, problem } = await readSavedPlan(path);
+  async openPlanFile(path, source) {
+    const { plan, problem } = await readSavedPlan(path, createPlanEncryption(await loadSource(source)));
     if (plan === undefined) return { problem };
     return {
       mode: plan.options.mode,
@@ -146,13 +152,22 @@ export const embeddedEngine: Engine = {
     deleteWorkspace(await openSourceBackend(request, name), name, request.lockTimeout, force),
 };
 
-const openProjectBackend = ({ configuration, statePath }: Project): Promise<StateBackend> =>
-  resolveBackend(configuration, process.env, statePath);
-
-const openSourceBackend = async (
-  { loadConfiguration, statePath }: StateLocationOptions,
+async function openProjectBackend(
+  project: EncryptionInputs & Pick<Project, "configuration" | "statePath">,
   workspace?: string,
-): Promise<StateBackend> => resolveBackend(await loadConfiguration(), process.env, statePath, workspace);
+): Promise<StateBackend> {
+  const backend = await resolveBackend(project.configuration, process.env, project.statePath, workspace);
+  return (await prepareStateEncryption(project))(backend);
+}
+
+const loadSource = async ({ loadConfiguration, loadVariables, statePath }: StateLocationOptions) => ({
+  configuration: await loadConfiguration(),
+  variables: loadVariables,
+  statePath,
+});
+
+const openSourceBackend = async (source: StateLocationOptions, workspace?: string): Promise<StateBackend> =>
+  openProjectBackend(await loadSource(source), workspace);
 
 /** Checks the configuration and prepares the backend. The provider is built in, so nothing is downloaded. */
 async function init(request: InitRequest): Promise<InitResult> {
@@ -165,6 +180,7 @@ async function init(request: InitRequest): Promise<InitResult> {
     given: request.backendConfig,
     elsewhere: reconfigure ? "leave" : migrateState ? "migrate" : "refuse",
     lockTimeout: request.lockTimeout ?? 0,
+    withEncryption: await prepareStateEncryption({ configuration, variables: request.loadVariables }),
   });
   return { diagnostics, backend };
 }
@@ -219,7 +235,12 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
       : { ...normalizeSelection(selection), skipped: [] }),
     configuration: project.configuration,
     variables: project.variables,
-    statePath: await openProjectBackend(project),
+    // A key that is not supplied again may come from the variables of the saved plan.
+    statePath: await openProjectBackend({
+      ...project,
+      variables: [...(saved?.options.variables ?? []), ...project.variables],
+    }),
+    planEncryption: createPlanEncryption(project),
     provider,
     mode,
     refresh,

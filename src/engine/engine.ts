@@ -6,6 +6,7 @@ import type { Provider } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import type { ExpressionConsole } from "./console.ts";
+import type { VariableCollector } from "./encryption/static-scope.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import type { ProcedureMaintenanceStore } from "./maintenance/procedure-maintenance.ts";
@@ -54,7 +55,10 @@ export interface Engine {
    */
   startRun(request: RunRequest): Promise<RunAwaitingApply>;
   /** Opens a plan that {@link RunAwaitingApply.save} wrote. */
-  openPlanFile(path: string): Promise<PlanFile | { readonly problem: Diagnostic }>;
+  openPlanFile(
+    path: string,
+    source: StateLocationOptions,
+  ): Promise<PlanFile | { readonly problem: Diagnostic }>;
   /**
    * Reads a plan of OpenTofu or Terraform, either from a plan file or from the output of `show -json`. It does not
    * change the state or contact a host.
@@ -149,7 +153,7 @@ export interface HostConnections {
  */
 export type HostConnectionOpener = <T>(work: (connections: HostConnections) => Promise<T>) => Promise<T>;
 
-export interface InitRequest {
+export interface InitRequest extends EncryptionVariables {
   readonly configuration: Configuration;
   readonly connect: HostConnectionOpener;
   /** The values of `-backend-config`: `NAME=VALUE`, or the path of a file with settings. */
@@ -276,8 +280,13 @@ export interface ConsoleRequest {
   readonly prompt: (console: ExpressionConsole) => Promise<boolean>;
 }
 
-/** The options that determine where the state is stored. */
-export interface StateLocationOptions extends Pick<Project, "statePath"> {
+/** The input variables of a command that needs them only for the `encryption` block. */
+export interface EncryptionVariables extends Pick<Project, "variableOptions"> {
+  readonly loadVariables: VariableCollector;
+}
+
+/** The options that determine where the state is stored, and how it is encrypted. */
+export interface StateLocationOptions extends Pick<Project, "statePath">, EncryptionVariables {
   /** Loads the configuration. An engine calls it only if it needs the configuration to find the state. */
   readonly loadConfiguration: () => Promise<Configuration>;
 }

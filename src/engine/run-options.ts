@@ -8,7 +8,7 @@ import type { ProcedureMaintenanceStore } from "./maintenance/procedure-maintena
 import type { Plan, StreamedResourceChanges } from "./plan.ts";
 import type { CleanupOptions } from "./procedure/apply-procedure.ts";
 import { getInputsForDisplay, getInputsToSave, mergeEphemeralInputs } from "./saved/ephemeral-inputs.ts";
-import type { SavedPlan, SavedPlanOptions } from "./saved/saved-plan.ts";
+import type { PlanEncryption, SavedPlan, SavedPlanOptions } from "./saved/saved-plan.ts";
 import { normalizeSelection, type RunFilterOptions } from "./select/selection-options.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
@@ -46,6 +46,8 @@ export interface RunOptions extends RunFilterOptions {
   readonly saved?: SavedPlan;
   /** Whether to record provider responses during planning, so that the plan can be saved to a file. */
   readonly saves?: boolean;
+  /** Encrypts the plan when it is saved. */
+  readonly planEncryption?: PlanEncryption;
   /**
    * The signal that is aborted when the user first presses Ctrl-C. Running operations then finish, but new ones are not
    * started.

@@ -56,7 +56,7 @@ export interface RunAwaitingApply {
   /** Applies the plan, and saves the state as each instance completes. Call it at most once. */
   apply(): Promise<ApplyOutcome>;
   /**
-   * Writes the plan to a file. Only the owner can read the file, because it contains sensitive values in clear text.
+   * Writes the plan to a file. Only the owner can read the file, because it contains sensitive values.
    * This method is defined only if {@link RunOptions.saves} is set and planning succeeded.
    * @returns the errors, or an empty list on success
    */
@@ -228,15 +228,19 @@ const createPlanSaver =
     plan: Plan,
   ): NonNullable<RunAwaitingApply["save"]> =>
   (path) =>
-    writeSavedPlan(path, {
-      state: identity,
-      workspace: selectedWorkspace(process.env),
-      configuration: configurationDigest(options.configuration),
-      options: getOptionsToSave(options),
-      planTime,
-      answers: responses(plan.coverage),
-      fileDiffs: collectFileDiffs(plan),
-    });
+    writeSavedPlan(
+      path,
+      {
+        state: identity,
+        workspace: selectedWorkspace(process.env),
+        configuration: configurationDigest(options.configuration),
+        options: getOptionsToSave(options),
+        planTime,
+        answers: responses(plan.coverage),
+        fileDiffs: collectFileDiffs(plan),
+      },
+      options.planEncryption,
+    );
 
 /** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */
 const createMoveFilter =

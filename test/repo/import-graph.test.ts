@@ -82,6 +82,7 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
   graph: [],
   state: [],
   evaluate: ["graph", "state"],
+  encryption: ["state", "evaluate"],
   select: ["state", "evaluate"],
   maintenance: [],
   plan: ["graph", "state", "evaluate", "select", "maintenance"],

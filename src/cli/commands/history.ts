@@ -99,7 +99,7 @@ async function withHistory(
   );
   let store: HistoryStore | undefined;
   try {
-    store = await openHistory(locateHistory(context, toProject(options, read)), "read");
+    store = await openHistory(locateHistory(context, toProject(options, read)));
     // The history is useful while the configuration is broken, but an error may have hidden the `backend` block.
     if (errors.length === 0 || (await store.list()).length > 0) return await work(store);
     terminal.report(errors);
@@ -135,7 +135,7 @@ const unreadableTexts: Readonly<Record<UnreadableRecord["cause"], string>> = {
   damaged:
     "A part of each record is missing, damaged or not accessible, or was written by a newer version of Conn3x. Other records are not affected.",
   encrypted:
-    "The records are encrypted, and no available passphrase decrypts them. Provide the passphrase as you do for an apply, or set CONN3X_HISTORY_PASSPHRASE.",
+    "The records are encrypted, and no available key decrypts them. Provide the key as you do for an apply, or set CONN3X_HISTORY_PASSPHRASE if the records were written with it.",
 };
 
 const unreadableWarnings = (

@@ -9,7 +9,7 @@ import type { BooleanOptionSpec, RepeatableOptionSpec } from "../command-line/op
 import type { EngineOption, LockOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { exampleText } from "../configuration/example-configuration.ts";
-import { createConnector, getLockTimeout } from "../engine-requests.ts";
+import { createConnector, createEncryptionVariables, getLockTimeout } from "../engine-requests.ts";
 
 type InitOption =
   | LockOption
@@ -31,6 +31,7 @@ export async function runInit({ terminal, options, engine }: CommandContext<Init
     program,
   } = await engine.init({
     configuration,
+    ...createEncryptionVariables(options),
     connect: createConnector(terminal),
     backendConfig: options.list("backend-config"),
     migrateState: options.flag("migrate-state"),

@@ -57,7 +57,7 @@ const savedPlanRequiredError = errorDiagnostic(
 
 /** Reconstructs a plan from its file and prints it, without connecting to hosts. */
 async function showPlan(context: CommandContext<ShowCommandOption>, path: string): Promise<ExitCode> {
-  const saved = await context.engine.openPlanFile(path);
+  const saved = await context.engine.openPlanFile(path, createStateRequest(context));
   if ("problem" in saved) {
     context.terminal.report([saved.problem]);
     return 1;
@@ -78,7 +78,7 @@ async function renderSavedPlan(
       name === "state" || name === "format" || name === "out" ? options.value(name) : undefined,
     list: () => [],
     declaring: () => undefined,
-    lists: [],
+    lists: options.lists,
   };
   const json = options.flag("json");
   const shown = {

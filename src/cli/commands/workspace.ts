@@ -9,9 +9,10 @@ import type { LockOption } from "../command-line/shared-options.ts";
 import { createBackendRequest, getLockTimeout, reportStateResult } from "../engine-requests.ts";
 
 /** Runs `conn3x workspace list`. The output has the same format as OpenTofu's. */
-export async function runWorkspaceList({ terminal, engine }: CommandContext<never>): Promise<ExitCode> {
+export async function runWorkspaceList(context: CommandContext<never>): Promise<ExitCode> {
+  const { terminal, engine } = context;
   const { names, problem } = await engine.listWorkspaces({
-    ...createBackendRequest(terminal),
+    ...createBackendRequest(context),
     lockTimeout: 0,
   });
   if (problem !== undefined) return reportStateResult(terminal, { diagnostics: [problem] });
@@ -82,9 +83,9 @@ export async function runWorkspaceDelete(
   return exitCode;
 }
 
-const createRequest = ({ terminal, options }: CommandContext<LockOption>) => ({
-  ...createBackendRequest(terminal),
-  lockTimeout: getLockTimeout(options),
+const createRequest = (context: CommandContext<LockOption>) => ({
+  ...createBackendRequest(context),
+  lockTimeout: getLockTimeout(context.options),
 });
 
 const invalidNameError = (name: string): Diagnostic =>

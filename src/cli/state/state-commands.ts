@@ -15,7 +15,7 @@ const dryRun = flag("dry-run", "Show the changes without modifying the state");
 
 const stateEditEngine = engine("Engine to use for modifying the state");
 
-/** The options that select hosts. Variables are needed only if they determine the groups of the hosts. */
+/** The options that select hosts. Variables are needed only for the groups of the hosts and for encryption. */
 const hostOptions = [limit, ...variableOptions] as const;
 
 const address = {
@@ -76,7 +76,7 @@ export const stateCommands: readonly CommandDefinition[] = [
   command({
     name: "state pull",
     summary: "Print the raw state to standard output",
-    options: [state, stateEngine],
+    options: [state, stateEngine, ...variableOptions],
     load: async () => (await import("../commands/state.ts")).runStatePull,
   }),
   command({
@@ -88,6 +88,7 @@ export const stateCommands: readonly CommandDefinition[] = [
       state,
       stateEditEngine,
       ...lockOptions,
+      ...variableOptions,
       flag("force", "Push the state even if it has a different lineage or an older serial"),
     ],
     load: async () => (await import("../commands/state.ts")).runStatePush,
@@ -101,6 +102,7 @@ export const stateCommands: readonly CommandDefinition[] = [
       state,
       stateEditEngine,
       ...lockOptions,
+      ...variableOptions,
       flag("force", "Discard the journal even if it can be recovered"),
     ],
     load: async () => (await import("../commands/state.ts")).runStateDiscardJournal,

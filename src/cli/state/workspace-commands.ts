@@ -1,6 +1,6 @@
 /** @module Declares the `conn3x workspace` subcommands, which have the names and options of OpenTofu's. */
 import { type CommandDefinition, command } from "../command.ts";
-import { engine, flag, lockOptions } from "../command-line/shared-options.ts";
+import { engine, flag, lockOptions, variableOptions } from "../command-line/shared-options.ts";
 
 const workspaceEngine = engine("Engine to use for accessing the backend");
 
@@ -12,7 +12,7 @@ export const workspaceCommands: readonly CommandDefinition[] = [
   command({
     name: "workspace list",
     summary: "List the workspaces, and mark the selected one with an asterisk",
-    options: [workspaceEngine],
+    options: [workspaceEngine, ...variableOptions],
     load: async () => (await load()).runWorkspaceList,
   }),
   command({
@@ -25,7 +25,7 @@ export const workspaceCommands: readonly CommandDefinition[] = [
     name: "workspace new",
     summary: "Create a workspace with an empty state, and select it",
     args: [name],
-    options: [workspaceEngine, ...lockOptions],
+    options: [workspaceEngine, ...variableOptions, ...lockOptions],
     load: async () => (await load()).runWorkspaceNew,
   }),
   command({
@@ -35,6 +35,7 @@ export const workspaceCommands: readonly CommandDefinition[] = [
     args: [name],
     options: [
       workspaceEngine,
+      ...variableOptions,
       ...lockOptions,
       flag("or-create", "Create the workspace if it does not exist"),
     ],
@@ -47,6 +48,7 @@ export const workspaceCommands: readonly CommandDefinition[] = [
     args: [name],
     options: [
       workspaceEngine,
+      ...variableOptions,
       ...lockOptions,
       flag("force", "Delete the workspace even if its state contains resources"),
     ],

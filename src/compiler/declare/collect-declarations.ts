@@ -56,6 +56,7 @@ export interface DirectoryDeclarations {
   readonly checks: CheckBlock[];
   readonly analyzers: AnalyzerBlock[];
   readonly backends: BackendBlock[];
+  readonly encryption: Block[];
   readonly providers: Block[];
   readonly unsupportedBlocks: { readonly block: Block; readonly reason: string }[];
   /** The declarations that were skipped because of errors, all of which have been reported. */
@@ -95,6 +96,7 @@ export function declareAll(
     checks: [],
     analyzers: [],
     backends: [],
+    encryption: [],
     providers: [],
     unsupportedBlocks: [],
     skipped: { blocks: new Set(), members: new Set() },
@@ -178,8 +180,8 @@ const readerByBlockType: Readonly<Record<string, BlockReader>> = {
     checkInCircuitFile(block, "An analyzer", report);
     pushIfDefined(found.analyzers, declareAnalyzer(block, report));
   },
-  terraform: (block, found) => void found.backends.push(...findBackends(block)),
-  tofu: (block, found) => void found.backends.push(...findBackends(block)),
+  terraform: readSettings,
+  tofu: readSettings,
   data: (block, found, { kinds, report }) => {
     if (!pushIfDefined(found.resources, declareResource(block, kinds, report)))
       found.skipped.blocks.add("resource");
@@ -203,6 +205,12 @@ function addCircuit(circuit: CircuitDeclaration | undefined, found: DirectoryDec
   found.unsupportedBlocks.push(
     ...[...circuit.moves, ...circuit.calls].flatMap((inner) => findUnsupported(inner.block)),
   );
+}
+
+function readSettings(block: Block, found: DirectoryDeclarations): void {
+  found.backends.push(...findBackends(block));
+  for (const item of block.body.items)
+    if (item.kind === "block" && item.type === "encryption") found.encryption.push(item);
 }
 
 const findBackends = ({ body }: Block): readonly BackendBlock[] =>

@@ -19,9 +19,19 @@ import { getAttributeForm } from "./string-interpretation.ts";
 import type { JsonNode, JsonObjectProperty, JsonString } from "./tree.ts";
 
 /** Parses a configuration file in JSON syntax. After errors, the body contains only the items that could be parsed. */
-export function parseJsonFile(
+export const parseJsonFile = (file: SourceFile, kinds: KindRegistry) =>
+  parseBody(file, kinds, { type: "", path: [], shape: topLevelLayout });
+
+/** Parses a JSON document as the body of a nested block. `path` lists the types of the blocks, outermost first. */
+export function parseJsonBlockBody(file: SourceFile, path: readonly string[]) {
+  const [type, kinds] = [path.at(-1)!, new Map()];
+  return parseBody(file, kinds, { type, path, shape: getBlockLayout(type, path, kinds) });
+}
+
+function parseBody(
   file: SourceFile,
   kinds: KindRegistry,
+  owner: EnclosingJsonBlock,
 ): {
   readonly body: HclBody;
   /** Whether the file is invalid JSON, in which case its blocks could not be read. */
@@ -34,7 +44,7 @@ export function parseJsonFile(
     return { body: { items: [], ...whole }, unclear: true, diagnostics: [parsed.problem] };
   const diagnostics: Diagnostic[] = [];
   const context: JsonConversionContext = { kinds, report: (diagnostic) => void diagnostics.push(diagnostic) };
-  const items = convertItems(parsed.node, { type: "", path: [], shape: topLevelLayout }, context);
+  const items = convertItems(parsed.node, owner, context);
   return { body: { items, ...whole }, unclear: false, diagnostics };
 }
 

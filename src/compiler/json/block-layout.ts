@@ -59,6 +59,19 @@ const fixedLayouts: Readonly<Record<string, BlockLabelCountLookup>> = {
   dynamic: layoutFromLabelCounts({ content: 0 }),
 };
 
+const encryptionLayouts: Readonly<Record<string, BlockLabelCountLookup>> = {
+  encryption: layoutFromLabelCounts({
+    key_provider: 2,
+    method: 2,
+    state: 0,
+    plan: 0,
+    remote_state_data_sources: 0,
+  }),
+  state: layoutFromLabelCounts({ fallback: 0 }),
+  plan: layoutFromLabelCounts({ fallback: 0 }),
+  fallback: layoutFromLabelCounts({ fallback: 0 }),
+};
+
 const resourceBlocks = { lifecycle: 0, provisioner: 1, connection: 0, dynamic: 1 };
 
 /** The arguments of steps and handlers whose values may be objects. */
@@ -75,6 +88,8 @@ export function getBlockLayout(
   path: readonly string[],
   kinds: KindRegistry,
 ): BlockLabelCountLookup {
+  if ((path[0] === "terraform" || path[0] === "tofu") && path[1] === "encryption")
+    return encryptionLayouts[type] ?? argumentsOnly;
   switch (type) {
     case "circuit":
       return (name, value) => circuitBlocks.get(name) ?? sshBlockLayout(name, value);

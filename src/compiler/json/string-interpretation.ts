@@ -26,6 +26,9 @@ const referenceArguments: Readonly<Record<string, readonly string[]>> = {
   removed: ["from"],
   import: ["to", "provider"],
   variable: ["type"],
+  state: ["method"],
+  plan: ["method"],
+  fallback: ["method"],
 };
 
 /** The arguments whose JSON strings are literal text rather than templates, keyed by block type. */

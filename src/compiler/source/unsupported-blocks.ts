@@ -121,7 +121,7 @@ function explainUnsupportedSettings(block: Block): string | undefined {
   for (const item of block.body.items) {
     const name = item.kind === "block" ? item.type : item.name;
     if (name === "required_version" || name === "required_providers") continue;
-    if (item.kind === "block" && isBackend(item)) continue;
+    if (item.kind === "block" && (isBackend(item) || item.type === "encryption")) continue;
     return `"${name}" in a ${block.type} block is not supported by the embedded engine in this version.`;
   }
   return checkRequiredVersion(block);

@@ -81,6 +81,7 @@ export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
   const { mode, isPartial = false } = decided.plan;
   if (mode === "normal" || (mode === "destroy" && !isPartial)) storeOutputs(context);
   storeChecks(context);
+  store.reencrypt();
   const closed = await store.close();
   reportAll({ ...context, events: options.events }, [...closed, ...(await events.finish())]);
   const outcome = withPendingHandlers(

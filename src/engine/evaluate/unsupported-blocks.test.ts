@@ -25,8 +25,8 @@ describe("backends", () => {
   });
 
   test("recognises the backend next to an unsupported block", () => {
-    const text = 'terraform {\n  backend "http" {}\n  encryption {}\n}';
-    expect(listUnsupported(text)).toEqual([expect.stringContaining('"encryption"')]);
+    const text = 'terraform {\n  backend "http" {}\n  provider_meta "a" {}\n}';
+    expect(listUnsupported(text)).toEqual([expect.stringContaining('"provider_meta"')]);
     expect(compileText(text).backend?.type).toBe("http");
   });
 });

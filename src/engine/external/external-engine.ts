@@ -125,9 +125,9 @@ export function createExternalEngine(program: string, selectingOptions: readonly
         input: text,
       }),
 
-    async discardJournal({ loadConfiguration, statePath, lockTimeout }, force) {
+    async discardJournal({ loadConfiguration, loadVariables, statePath, lockTimeout }, force) {
       const { discardExternalJournal } = await import("./state/external-state.ts");
-      const where = { configuration: await loadConfiguration(), statePath };
+      const where = { configuration: await loadConfiguration(), variables: loadVariables, statePath };
       return discardExternalJournal(where, lockTimeout, force);
     },
 
@@ -150,6 +150,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
       const { discardExternalJournal, findJournal, mergeJournal } = await import("./state/external-state.ts");
       const where = {
         configuration: await request.loadConfiguration(),
+        variables: request.loadVariables,
         statePath: undefined,
         workspace: name,
       };

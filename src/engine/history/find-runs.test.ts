@@ -50,7 +50,7 @@ test.each([
   await recordRun(location, 4, "app/unit app1", `app/restart app2 ${result}`);
   expect(await listRuns(location, { hosts: ["app2"] })).toEqual(expected);
   expect(await listRuns(location, { steps: ["restart"] })).toEqual(expected);
-  expect((await findRuns(await openHistory(location, "read"), anyRun)).runs[0]!.hosts).toBe(hosts);
+  expect((await findRuns(await openHistory(location), anyRun)).runs[0]!.hosts).toBe(hosts);
   await recordRun(location, 4, "app/unit app2", "app/restart app1", `app/restart app2 ${result}`);
   expect(await listRuns(location, { hosts: ["app2"], steps: ["restart"] })).toEqual(expected);
 });
@@ -60,7 +60,7 @@ test.each<[Partial<RunQuery>, readonly string[]]>([
   [{ until: day(1) }, ["1 summary"]],
   [{ hosts: ["db1"] }, ["3 index", "2 index", "1 index", "1 summary"]],
 ])("the query %j reads only %j", async (query, expected) => {
-  const store = await openHistory(location, "read");
+  const store = await openHistory(location);
   const reads: string[] = [];
   const read: HistoryStore["read"] = (key, part) => {
     reads.push(`${key.at(-1)} ${part}`);
@@ -91,7 +91,7 @@ test("skips a record that cannot be opened, and ignores other files", async () =
 
 test("reads the summary of a record whose changes are missing", async () => {
   rmSync(secondFile("changes"));
-  const record = await readRun(await openHistory(location, "read"), secondKey, anyRun);
+  const record = await readRun(await openHistory(location), secondKey, anyRun);
   expect(record).toMatchObject({ summary: { hosts: 2 }, changes: undefined });
 });
 
@@ -99,6 +99,6 @@ test("stores identical changes of many hosts once, and keeps the summary small",
   const hosts = Array.from({ length: 10_000 }, (_, i) => `host${i}`);
   await recordRun(location, 2, ...hosts.map((host) => `web/config ${host}`));
   expect(readFileSync(secondFile("summary")).length).toBeLessThan(1000);
-  const record = await readRun(await openHistory(location, "read"), secondKey, anyRun);
+  const record = await readRun(await openHistory(location), secondKey, anyRun);
   expect(record).toMatchObject({ changes: [{ step: "web/config", hosts }] });
 });

@@ -5,11 +5,15 @@
 
 /**
  * The parts of a record. They are stored separately, so that listing and filtering read only the small ones.
- * `maintenance` is the only part of the record that `maintenance-store.ts` keeps for all runs.
+ * `maintenance` is the only part of the record that `maintenance-store.ts` keeps for all runs, and `key` is the only part
+ * of the records of `history-keys.ts`.
  */
-export const recordParts = ["summary", "index", "changes", "maintenance"] as const;
+export const recordParts = ["summary", "index", "changes", "maintenance", "key"] as const;
 
-export type RecordPart = (typeof recordParts)[number];
+type StoredPart = (typeof recordParts)[number];
+
+/** A part that describes runs or hosts. */
+export type RecordPart = Exclude<StoredPart, "key">;
 
 /** Stores the records of one workspace. All methods except `close` throw a `BackendError` or a system error. */
 export interface HistoryStore {
@@ -18,9 +22,9 @@ export interface HistoryStore {
   /** Returns the distinct keys of the records in any order. A store that does not exist yet has none. */
   list(): Promise<readonly string[]>;
   /** Returns a part of a record, or undefined if it does not exist. */
-  read(key: string, part: RecordPart): Promise<string | undefined>;
+  read(key: string, part: StoredPart): Promise<string | undefined>;
   /** Creates or atomically replaces a part of a record. It creates the store if necessary. */
-  write(key: string, part: RecordPart, text: string): Promise<void>;
+  write(key: string, part: StoredPart, text: string): Promise<void>;
   /** Deletes all parts of the records. */
   remove(keys: readonly string[]): Promise<void>;
   close(): Promise<void>;

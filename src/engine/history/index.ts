@@ -6,5 +6,6 @@ export { type HistoryStore, listRecordKeys } from "./history-store.ts";
 export { createMaintenanceStore } from "./maintenance-store.ts";
 export { type HistoryLocation, openHistory } from "./open-history.ts";
 export { describeStoreError } from "./record-format.ts";
+export { reencryptHistory } from "./reencrypt-history.ts";
 export type { ChangeGroup, RecordedChange, RunApproval, RunSummary } from "./run-record.ts";
 export { type RunDescription, startRecording } from "./run-recording.ts";

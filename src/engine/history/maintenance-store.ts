@@ -11,7 +11,7 @@ import { describeStoreError, formatPart, parsePart } from "./record-format.ts";
 import { withTimeout } from "./run-recording.ts";
 
 /** This is not the key of a run, so the record is not listed and does not expire. */
-const key = "procedures";
+export const maintenanceRecordKey = "procedures";
 
 /**
  * Creates the store, or returns undefined if the history is disabled or there are no procedures.
@@ -23,8 +23,8 @@ export function createMaintenanceStore(
   root: Configuration,
 ): ProcedureMaintenanceStore | undefined {
   if (location.settings.enabled === false || !root.procedures?.length) return undefined;
-  async function withHistory<T>(access: "read" | "write", work: (store: HistoryStore) => Promise<T>) {
-    const store = await openHistory(location, access);
+  async function withHistory<T>(work: (store: HistoryStore) => Promise<T>) {
+    const store = await openHistory(location);
     try {
       return await withTimeout(work(store));
     } finally {
@@ -32,10 +32,14 @@ export function createMaintenanceStore(
     }
   }
   return {
-    read: async () => selectDeclared(await withHistory("read", readAll).catch(() => []), root),
+    read: async () => selectDeclared(await withHistory(readAll).catch(() => []), root),
     update: (edit) =>
-      withHistory("write", async (store) =>
-        store.write(key, "maintenance", formatPart("maintenance", edit(await readAll(store)))),
+      withHistory(async (store) =>
+        store.write(
+          maintenanceRecordKey,
+          "maintenance",
+          formatPart("maintenance", edit(await readAll(store))),
+        ),
       ).then(
         () => undefined,
         (error: unknown) =>
@@ -50,11 +54,11 @@ export function createMaintenanceStore(
 
 /** Reads the record. A damaged one counts as empty, but an encrypted one is an error, so that it is not replaced. */
 async function readAll(store: HistoryStore): Promise<readonly HostInMaintenance[]> {
-  const text = (await store.read(key, "maintenance")) ?? "";
+  const text = (await store.read(maintenanceRecordKey, "maintenance")) ?? "";
   if (!isEncrypted(text)) return parsePart("maintenance", text) ?? [];
   throw new BackendError(
     "history-passphrase-missing",
     "Missing passphrase for the history",
-    `The record "${key}" in ${store.name} is encrypted with another passphrase. Set CONN3X_HISTORY_PASSPHRASE to that passphrase, or delete the record.`,
+    `The record "${maintenanceRecordKey}" in ${store.name} is encrypted with another key. Add that key in a fallback block, set CONN3X_HISTORY_PASSPHRASE if it was used, or delete the record.`,
   );
 }

@@ -7,16 +7,16 @@ import type { Engine, Project } from "../engine.ts";
 import { getLocalStatePath, localSpec } from "../state/backend/local-backend.ts";
 import { parsePgSettings, pgSpec } from "../state/backend/pg-settings.ts";
 import type { BackendSettingsSchema } from "../state/backend/settings.ts";
-import { hasSettingsBlock } from "../state/backend/state-restrictions.ts";
+import { hasCloudBlock } from "../state/backend/state-restrictions.ts";
 import { localDirectory } from "../state/backend/state-server.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { BackendError } from "../state/state-backend.ts";
 import { readBackendSettings } from "./backend-settings.ts";
 import { createDirectoryStore } from "./directory-store.ts";
 import { withEncryption } from "./encrypted-store.ts";
+import { openHistoryKeyring } from "./history-keyring.ts";
 import type { HistoryStore } from "./history-store.ts";
 import { createPgStore } from "./pg-store.ts";
-import { readStateEncryption } from "./state-encryption.ts";
 
 /** The inputs that determine where a history is stored, and for how long. */
 export interface HistoryLocation {
@@ -35,27 +35,13 @@ export interface HistoryLocation {
 
 /**
  * Opens the history of the selected workspace, without reading or creating it. The caller must close the store.
- * @param access `write` requires a passphrase if the state is encrypted, so that no record is stored in clear text
- * @throws BackendError if the backend settings are invalid or the passphrase is missing
+ * @throws BackendError if the backend settings are invalid
  */
-export async function openHistory(
-  location: HistoryLocation,
-  access: "read" | "write",
-): Promise<HistoryStore> {
-  const store = await selectStore(location, process.env);
-  const { isEnabled, current, passphrases } = readStateEncryption(location.project, process.env);
-  const passphrase = process.env.CONN3X_HISTORY_PASSPHRASE || current;
-  if (access === "read") return withEncryption(store, [...new Set([passphrase ?? [], passphrases].flat())]);
-  if (passphrase !== undefined) return withEncryption(store, [passphrase]);
-  if (!isEnabled) return store;
-  throw new BackendError(
-    "history-passphrase-missing",
-    "Missing passphrase for the history",
-    'The state is encrypted, so the history must be encrypted too, but Conn3x found no passphrase of a "pbkdf2" key provider. Set the environment variable CONN3X_HISTORY_PASSPHRASE.',
-  );
-}
+export const openHistory = async (location: HistoryLocation): Promise<HistoryStore> =>
+  withEncryption(await selectStore(location, process.env), await openHistoryKeyring(location.project));
 
-async function selectStore(
+/** Opens the store without encryption. */
+export async function selectStore(
   { project: { configuration, statePath }, engine, settings }: HistoryLocation,
   environment: NodeJS.ProcessEnv,
 ): Promise<HistoryStore> {
@@ -68,7 +54,7 @@ async function selectStore(
   const directory = environment.CONN3X_HISTORY_DIR || settings.directory;
   if (directory !== undefined) return inDirectory(directory);
   if (statePath !== undefined) return nextToState(statePath);
-  switch (configuration.backend?.type ?? (hasSettingsBlock(configuration, "cloud") ? "cloud" : "local")) {
+  switch (configuration.backend?.type ?? (hasCloudBlock(configuration) ? "cloud" : "local")) {
     case "local":
       return nextToState(getLocalStatePath(await readSettings(localSpec), workspace));
     case "pg":

@@ -1,6 +1,8 @@
-import { chmodSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { describe, expect, test, vi } from "vitest";
+import { aesMethod, target, unencrypted } from "../encryption/testing/settings.ts";
 import { createExternalEngine } from "../external/external-engine.ts";
+import { reencryptHistory } from "./reencrypt-history.ts";
 import { createProject, listRuns, recordRun, useTemporaryDirectory } from "./testing/history-project.ts";
 
 useTemporaryDirectory();
@@ -77,26 +79,45 @@ describe("encryption", { timeout: 60_000 }, () => {
   const isInClearText = (): boolean =>
     readdirSync(history).some((name) => readFileSync(`${history}/${name}`, "utf8").includes("web1"));
 
-  test("uses the passphrase of the state, and reads old records with the old key provider", async () => {
-    const variable = 'variable "key" { default = "the old passphrase" }\n';
-    const block = `encryption {\nkey_provider "pbkdf2" "a" { passphrase = var.key }\n${method("key_provider.pbkdf2.a")}}`;
-    await recordRun(await createProject({ ...backend(block), "variables.tf": variable }), 1, "web/a web1");
-    const location = await createProject(backend(""));
-    vi.stubEnv("TF_ENCRYPTION", provider("old") + provider("new") + method("key_provider.pbkdf2.new"));
+  test("stays readable when encryption is enabled, rotated and disabled", async () => {
+    const location = await createProject();
+    const use = (settings: string) => vi.stubEnv("TF_ENCRYPTION", settings);
+    await recordRun(location, 1, "web/a web1");
+    use(aesMethod("a") + unencrypted + target("aes_gcm.a", "unencrypted.clear"));
+    expect(await reencryptHistory(location)).toEqual([]);
     await recordRun(location, 2, "web/a web1");
     expect(isInClearText()).toBe(false);
-    expect(await listRuns(location, { hosts: ["web1"] })).toEqual([2, 1]);
-    vi.stubEnv("TF_ENCRYPTION", provider("new") + method("key_provider.pbkdf2.new"));
-    expect(await listRuns(location)).toEqual([2, "encrypted"]);
+    use(aesMethod("a") + aesMethod("b") + target("aes_gcm.b", "aes_gcm.a"));
+    expect(await reencryptHistory(location)).toEqual([]);
+    use(aesMethod("b") + target("aes_gcm.b"));
+    await recordRun(location, 3, "web/a web1");
+    expect(await listRuns(location, { hosts: ["web1"] })).toEqual([3, 2, 1]);
+    use("");
+    expect(await listRuns(location)).toEqual(["encrypted", "encrypted", "encrypted"]);
+    use(aesMethod("b") + unencrypted + target("unencrypted.clear", "aes_gcm.b"));
+    expect(await reencryptHistory(location)).toEqual([]);
+    use("");
+    expect(await listRuns(location, { hosts: ["web1"] })).toEqual([3, 2, 1]);
+  });
+
+  test("the previous key and an old copy of the history do not decrypt new records", async () => {
+    const location = await createProject();
+    vi.stubEnv("TF_ENCRYPTION", aesMethod("a") + target("aes_gcm.a"));
+    await recordRun(location, 1, "web/a web1");
+    cpSync(history, "copy", { recursive: true });
+    vi.stubEnv("TF_ENCRYPTION", aesMethod("a") + aesMethod("b") + target("aes_gcm.b", "aes_gcm.a"));
+    await recordRun(location, 2, "web/a web1");
+    cpSync("copy", history, { recursive: true });
+    vi.stubEnv("TF_ENCRYPTION", aesMethod("a") + target("aes_gcm.a"));
+    expect(await listRuns(location)).toEqual([1, "encrypted"]);
   });
 
   test.each<[string, string, Record<string, string>]>([
     ["another key provider", `key_provider "aws_kms" "a" {}\n${method("key_provider.aws_kms.a")}`, {}],
-    ["TF_ENCRYPTION in JSON syntax", '{"state": {"method": "method.aes_gcm.main"}}', {}],
     [
-      "a block in JSON syntax",
-      "",
-      { "main.tf.json": '{"terraform": {"encryption": {"state": {"enforced": true}}}}' },
+      "another method in JSON syntax",
+      '{"method": {"external": {"m": {}}}}',
+      { "main.tf.json": '{"terraform": {"encryption": {"state": {"method": "method.external.m"}}}}' },
     ],
   ])("with %s, records nothing until CONN3X_HISTORY_PASSPHRASE is set", async (_, settings, files) => {
     vi.stubEnv("TF_ENCRYPTION", settings);

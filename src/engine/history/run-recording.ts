@@ -58,7 +58,7 @@ export async function startRecording(
 ): Promise<RunRecording> {
   if (run.settings.enabled === false) return { update: () => undefined, finish: async () => [] };
   try {
-    return await startSaving(run, await openHistory(run, "write"), listChanges);
+    return await startSaving(run, await openHistory(run), listChanges);
   } catch (error) {
     return { update: () => undefined, finish: async () => [notRecordedWarning(error, "The history")] };
   }

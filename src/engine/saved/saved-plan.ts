@@ -3,7 +3,7 @@
  * the run, and the identity of the state and the configuration. Applying it recomputes the plan from those responses,
  * which reproduces the reviewed changes exactly. The plan is rejected if any of its inputs has changed.
  *
- * The file is gzip-compressed JSON. It contains sensitive values in clear text, so only its owner can read it.
+ * The file is gzip-compressed JSON. It contains sensitive values, so only its owner can read it, and it can be encrypted.
  */
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
@@ -17,6 +17,7 @@ import { replaceFile } from "../../platform/files/replace-file.ts";
 import type { FileDiffsByObject } from "../plan/sequenced-file-diffs.ts";
 import type { Plan } from "../plan.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";
+import { BackendError } from "../state/state-backend.ts";
 import type { StateVersionIdentity } from "../state/store.ts";
 import type { SavedPlanVariables } from "./ephemeral-inputs.ts";
 import { type RecordedResponse, stalePlanError } from "./provider-recording.ts";
@@ -64,16 +65,28 @@ export function configurationDigest(configuration: Configuration): string {
   return hash.update(pluginChecksums()).digest("hex");
 }
 
+/** Converts between the content of a plan and its file. Both functions throw a `BackendError`. */
+export interface PlanEncryption {
+  encrypt(content: Buffer): Promise<Buffer>;
+  decrypt(file: Buffer, path: string): Promise<Buffer>;
+}
+
 /** Writes a plan file. Returns the errors, or an empty list on success. */
-export async function writeSavedPlan(path: string, plan: SavedPlan): Promise<readonly Diagnostic[]> {
+export async function writeSavedPlan(
+  path: string,
+  plan: SavedPlan,
+  encryption?: PlanEncryption,
+): Promise<readonly Diagnostic[]> {
   const variables = plan.options.variables.map(({ range: _, ...variable }) => variable);
   const options = { ...plan.options, variables };
   const body = { ...plan, options, planTime: plan.planTime.toISOString() };
   const text = JSON.stringify({ conn3x_plan: formatVersion, sha256: computeChecksum(body), ...body });
   try {
-    await replaceFile(path, await promisify(gzip)(text), { mode: 0o600 });
+    const content = await promisify(gzip)(text);
+    await replaceFile(path, (await encryption?.encrypt(content)) ?? content, { mode: 0o600 });
     return [];
   } catch (error) {
+    if (error instanceof BackendError) return [error.diagnostic];
     return [
       errorDiagnostic(
         "plan-write-failed",
@@ -89,11 +102,13 @@ export type ReadSavedPlanResult =
   | { readonly plan?: undefined; readonly problem: Diagnostic };
 
 /** Reads a plan file and verifies its format version and checksum. Failures are returned as a diagnostic. */
-export async function readSavedPlan(path: string): Promise<ReadSavedPlanResult> {
+export async function readSavedPlan(path: string, encryption?: PlanEncryption): Promise<ReadSavedPlanResult> {
   let bytes: Buffer;
   try {
     bytes = await readRegular(path);
+    bytes = (await encryption?.decrypt(bytes, path)) ?? bytes;
   } catch (error) {
+    if (error instanceof BackendError) return { problem: error.diagnostic };
     return {
       problem: errorDiagnostic(
         "plan-read-failed",
@@ -112,6 +127,13 @@ export async function readSavedPlan(path: string): Promise<ReadSavedPlanResult> 
       problem: invalidPlanError(
         path,
         "The plan was created by OpenTofu or Terraform. Use -engine=tofu or -engine=terraform.",
+      ),
+    };
+  if (json === undefined && bytes.includes('"encrypted_data"'))
+    return {
+      problem: invalidPlanError(
+        path,
+        "The plan is encrypted, but no encryption settings for plans were found. Add the encryption block with which the plan was created, or set TF_ENCRYPTION.",
       ),
     };
   if (json?.conn3x_plan === undefined)

@@ -45,7 +45,7 @@ export function pushState(
   force: boolean,
 ): Promise<readonly Diagnostic[]> {
   return withStateLock(options, async (backend) => {
-    const pushed = readState(text, "The pushed state");
+    const pushed = readState((await backend.decrypt?.(text, "The pushed state")) ?? text, "The pushed state");
     if (pushed.problem !== undefined) return [pushed.problem];
     const { store, problem } = await openStore(backend);
     if (store === undefined) return [problem];

@@ -6,7 +6,7 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
-import { readState } from "./read-state.ts";
+import { asObject } from "../../values/json/json-tree.ts";
 import type { StateVersionIdentity } from "./store.ts";
 
 const path = "errored.tfstate";
@@ -29,8 +29,10 @@ export async function checkObsoleteErroredState({
   lineage,
   serial,
 }: StateVersionIdentity): Promise<readonly Diagnostic[]> {
-  const text = await readRegular(path).then(String, () => undefined);
-  const { state } = text === undefined ? { state: undefined } : readState(text, path);
+  // An encrypted state also has these two fields in clear text.
+  const state = await readRegular(path)
+    .then((bytes) => asObject(JSON.parse(String(bytes)) as unknown))
+    .catch(() => undefined);
   if (state === undefined || state.lineage !== lineage || state.serial !== serial) return [];
   return [
     warningDiagnostic(

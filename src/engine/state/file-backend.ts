@@ -40,8 +40,8 @@ export function fileBackend(path: string): StateBackend {
       text === undefined || text === "" ? "none" : createHash("sha256").update(text).digest("hex"),
     encode: encodeText,
     readCurrentHash: async () => (await hashFileIfExists(path)) ?? "none",
-    async backUp() {
-      const old = await readTextIfExists(path);
+    async backUp(content) {
+      const old = content?.bytes ?? (await readTextIfExists(path));
       if (old !== undefined && old !== "") await backUp(path, old);
     },
     write: ({ bytes }) => locked?.write(bytes) ?? replaceFile(path, bytes, { newFileMode: 0o600 }),
@@ -53,7 +53,7 @@ export const toBackend = (location: StateLocation): StateBackend =>
   typeof location === "string" ? fileBackend(location) : location;
 
 /** Writes the `.backup` file with the same permissions as the state file. */
-const backUp = (path: string, content: string | Uint8Array): Promise<void> =>
+const backUp = (path: string, content: string | Iterable<Uint8Array>): Promise<void> =>
   replaceFile(`${path}.backup`, content, { like: path, newFileMode: 0o600 });
 
 /** The default path of a state, as in OpenTofu's local backend. */

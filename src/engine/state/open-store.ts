@@ -48,7 +48,7 @@ async function open(
   backend: StateBackend,
   declaredSource: string | undefined,
 ): Promise<OpenStateStoreResult> {
-  const { text: content, problem: emptied } = await backend.read();
+  const { text: content, needsReencryption = false, problem: emptied } = await backend.read();
   if (emptied !== undefined) return { problem: emptied };
   const { state: file, problem } = readState(content ?? "", backend.name);
   if (problem !== undefined) return { problem };
@@ -57,14 +57,15 @@ async function open(
     declaredSource === undefined ? file : withProviderSource(file, declaredSource),
   );
   const journal = await backend.journal.read();
-  if (journal === undefined)
-    return { store: new StateStoreWriter(backend, file, state, hash, new UnfinishedChanges()), warnings: [] };
+  const createWriter = (begun: UnfinishedChanges) =>
+    Object.assign(new StateStoreWriter(backend, file, state, hash, begun), { needsReencryption });
+  if (journal === undefined) return { store: createWriter(new UnfinishedChanges()), warnings: [] };
   const read = readJournal(journal, hash);
   if (read.kind === "damaged") return { problem: corruptJournalError(backend, read) };
   if (read.kind === "misfit") return { problem: journalMismatchError(backend, file, read.base) };
   applyEntries(state, read.entries);
   const begun = dropCompletedChanges(read.begun, state);
-  const writer = new StateStoreWriter(backend, file, state, hash, begun);
+  const writer = createWriter(begun);
   const problems = await writer.recoverJournal(read.base.lineage, read.entries.length > 0);
   if (problems.length > 0) return { problem: problems[0]! };
   return {

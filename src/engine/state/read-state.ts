@@ -68,7 +68,7 @@ const encryptedStateError = (): StateError =>
   new StateError(
     "state-encrypted",
     "State file is encrypted",
-    'This state was encrypted by OpenTofu, and only OpenTofu can read it. Use -engine=tofu without -state, in the directory whose configuration defines the encryption keys. If the file belongs to another directory, run "tofu state pull" there to get a decrypted copy.',
+    'No encryption settings for the state were found. Add the encryption block with which the state was written, or set TF_ENCRYPTION. If the file belongs to another directory, run "conn3x state pull" there to get a decrypted copy. With -untrusted, only TF_ENCRYPTION is used.',
   );
 
 function checkVersion(version: unknown): void {

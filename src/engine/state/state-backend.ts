@@ -37,14 +37,19 @@ export interface StateBackend {
   forceUnlock(id: string): Promise<Diagnostic | undefined>;
   /** Reads the stored state. Throws a `BackendError` or a file system error on failure. */
   read(): Promise<ReadStateTextResult>;
+  /** Returns the clear text of a state file that may be encrypted. Only an encrypted backend has this method. */
+  decrypt?(text: string, name: string): Promise<string>;
   /** Returns a hexadecimal hash of a state's content, or `none` for a missing or empty state. */
   computeHash(text: string | undefined): string;
   /** Encodes a serialised state for writing, and computes its size and hash. */
   encode(parts: Iterable<LazyTextChunk>): Utf8Chunks;
   /** Returns the hash of the currently stored state. Throws the same errors as {@link read}. */
   readCurrentHash(): Promise<string>;
-  /** Backs up the stored state. Does nothing for remote backends. Throws the same errors as {@link read}. */
-  backUp(): Promise<void>;
+  /**
+   * Backs up the stored state. Does nothing for remote backends. Throws the same errors as {@link read}.
+   * @param content the stored state in another encoding, to back up instead of the stored bytes
+   */
+  backUp(content?: Utf8Chunks): Promise<void>;
   /** Replaces the stored state. Throws the same errors as {@link read}. */
   write(content: Utf8Chunks): Promise<void>;
   /** Closes any open connections. The caller must release the lock first. */

@@ -8,8 +8,13 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { readRegular, streamFile } from "../../platform/files/read-regular.ts";
 
 export type ReadStateTextResult =
-  | { readonly text: string | undefined; readonly problem?: undefined }
-  | { readonly text?: undefined; readonly problem: Diagnostic };
+  | {
+      readonly text: string | undefined;
+      /** Whether the state is stored with another encryption method than the one that the next write will use. */
+      readonly needsReencryption?: boolean;
+      readonly problem?: undefined;
+    }
+  | { readonly text?: undefined; readonly needsReencryption?: undefined; readonly problem: Diagnostic };
 
 /**
  * Reads a state file. The text is undefined if the file does not exist. An empty file with a non-empty backup is an

@@ -39,6 +39,8 @@ export class StateStoreWriter implements StateStore {
   readonly begun: UnfinishedChanges;
   readonly file: StateFile;
   problem: Diagnostic | undefined;
+  /** Whether the stored state still has a previous encryption method. */
+  needsReencryption = false;
   readonly #backend: StateBackend;
   #lineage: string;
   #serial: number;
@@ -127,6 +129,10 @@ export class StateStoreWriter implements StateStore {
   setCheckResults(text: string): void {
     this.state.setCheckResults(text);
     this.#changed = true;
+  }
+
+  reencrypt(): void {
+    this.#changed ||= this.needsReencryption;
   }
 
   async durable(): Promise<void> {
@@ -246,6 +252,7 @@ export class StateStoreWriter implements StateStore {
       await this.#backUp();
       await this.#backend.write(content);
       this.#serial = serial;
+      this.needsReencryption = false;
       this.#hash = content.hash;
       this.#unrecorded.clear();
     } catch (error) {

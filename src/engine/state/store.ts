@@ -42,6 +42,8 @@ export interface StateStore {
    * recomputes it.
    */
   setCheckResults(text: string): void;
+  /** Makes {@link close} write the state even without changes, if it is stored with a previous encryption method. */
+  reencrypt(): void;
   /** Whether the journal is stored in a remote backend, where a change survives a kill only after {@link durable}. */
   readonly hasRemoteJournal: boolean;
   /** Whether the stored state includes every change. */

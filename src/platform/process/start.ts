@@ -9,11 +9,19 @@ import { join } from "node:path";
 import { DisplayableError } from "../../diagnostics/internal-error.ts";
 
 let isDisabled = false;
+let isForbidden = false;
 
-/** Prevents this process from starting programs for the rest of its lifetime. */
-export function disableProgramExecution(): void {
+/**
+ * Prevents this process from starting programs for the rest of its lifetime.
+ * @param isRequested whether the user has passed `-no-exec` or `-untrusted`
+ */
+export function disableProgramExecution(isRequested = true): void {
   isDisabled = true;
+  isForbidden ||= isRequested;
 }
+
+/** Checks whether the user has forbidden programs, as opposed to a command that needs none by default. */
+export const isExecutionForbidden = (): boolean => isForbidden;
 
 /**
  * Checks whether starting programs is allowed. Callers can use this to report a more specific error before they try.
@@ -41,7 +49,8 @@ export const startProgram = ((program: string, ...rest: []) => {
 
 /**
  * Starts a plug-in with Node's `spawn`, even if starting other programs is disabled, because commands such as
- * `validate` need the plug-in's schema. Plug-ins are authorized separately in `src/plugins/plugin-opt-in.ts`.
+ * `validate` need the plug-in's schema. Plug-ins are authorized separately in `src/plugins/plugin-opt-in.ts`, and
+ * the programs of key providers in `src/engine/encryption/external-provider.ts`.
  */
 export const startPermittedPlugin = spawn;
 

@@ -8,7 +8,7 @@ import { loadConfiguration, parseJson, toNativeSyntax } from "../../compiler/ind
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { createApplyRecorder, createMaintenanceStore } from "../../engine/history/index.ts";
+import { createApplyRecorder, createMaintenanceStore, reencryptHistory } from "../../engine/history/index.ts";
 import {
   type ApplyOutcome,
   type EventSink,
@@ -158,8 +158,11 @@ async function openRun(
     return left;
   };
   const diagnostics = [...configuration.diagnostics, ...run.diagnostics, ...(run.plan?.diagnostics ?? [])];
-  const apply = () =>
-    recorder.apply(run, { ...history, id: sessions.attribution.id, command: [], approval: "api" }, signal);
+  const apply = async () => {
+    const description = { ...history, id: sessions.attribution.id, command: [], approval: "api" } as const;
+    const outcome = await recorder.apply(run, description, signal);
+    return { ...outcome, diagnostics: [...outcome.diagnostics, ...(await reencryptHistory(history))] };
+  };
   return { plan: run.plan, diagnostics, apply, close };
 }
 

@@ -83,7 +83,7 @@ describe("the documented table", () => {
     'required_version = ">= 99"',
     'backend "s3" {}',
     "required_providers {\n conn3x = { source = 1 }\n}",
-    "encryption {}",
+    "encryption {\n state { enforced = true }\n}",
     "cloud {}",
     'provider_meta "conn3x" {}',
     "experiments = []",
@@ -104,7 +104,7 @@ describe("the documented table", () => {
   });
 });
 
-describe("state encryption", () => {
+describe("state encryption without a method", () => {
   const encryption =
     'key_provider "pbkdf2" "k" { passphrase = "HUSH-HUSH-HUSH-HUSH" }\nstate { enforced = true }';
   const writing = ["apply -auto-approve", "state push -force copy", "state push -force -state=new copy"];
@@ -147,7 +147,7 @@ describe("state encryption", () => {
     }
   }
 
-  test("TF_ENCRYPTION stops every command that uses a state or a plan, before anything is written", () =>
+  test("TF_ENCRYPTION stops every command that uses a state, before anything is written", () =>
     expectRefusal([...writing, ...others], "variable"));
 
   test("an encryption block also stops the commands that do not evaluate the configuration", () =>
@@ -158,7 +158,7 @@ describe("state encryption", () => {
     await run("apply -auto-approve -state=copy");
     write("override.tf", settings(`encryption {\n${encryption}\n}`));
     const before = contents();
-    expect((await run("state push copy")).stderr).toContain("Unsupported state encryption");
+    expect((await run("state push copy")).stderr).toContain("Invalid encryption settings");
     expect(contents()).toEqual(before);
   });
 
@@ -184,7 +184,7 @@ describe("state encryption", () => {
       await close();
       expect([plan, diagnostics.map(({ summary }) => summary)]).toEqual([
         undefined,
-        ["Unsupported state encryption"],
+        ["Invalid encryption settings"],
       ]);
       expect(contents()).toHaveLength(1);
     } finally {

@@ -99,7 +99,7 @@ export function changeEngineState(
   const { configuration, statePath } = options;
   const prepare = needsInitialising(configuration)
     ? createPrepareStep({ configuration, statePath, lockTimeout })
-    : () => mergeJournal({ configuration, statePath }, lockTimeout);
+    : () => mergeJournal({ configuration, variables: [], statePath }, lockTimeout);
   const stateFlag = statePath === undefined ? [] : [`-state=${statePath}`];
   const files = input === undefined ? [] : ["-"];
   const command = ["state", ...words, `-lock-timeout=${lockTimeout}ms`, ...stateFlag, ...args, ...files];

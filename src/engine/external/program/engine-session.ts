@@ -14,7 +14,6 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import type { SessionPool } from "../../../host/ssh/index.ts";
 import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
 import { keepHeapSmallWhileWaiting } from "../../../platform/v8/flags.ts";
-import { hasSettingsBlock } from "../../state/backend/state-restrictions.ts";
 import { type AttachedProvider, attachProvider, type ProviderAttachOptions } from "../provider/attach.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { readStateText } from "../state/external-state.ts";
@@ -94,7 +93,7 @@ const ignoredEncryptionError = errorDiagnostic(
 
 /** Returns an error if the configuration may require encryption that Terraform would ignore. */
 function checkEncryption(configuration: Configuration): Diagnostic | undefined {
-  if (hasSettingsBlock(configuration, "encryption")) return ignoredEncryptionError;
+  if (configuration.encryption !== undefined) return ignoredEncryptionError;
   // A `.tofu` override file with errors could hide an `encryption` block. Return the error here, because the `state`
   // commands otherwise ignore configuration errors.
   const isTofuOverride = (name: string): boolean => isOverride(name) && /\.tofu(?:\.json)?$/.test(name);

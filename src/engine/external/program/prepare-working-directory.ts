@@ -52,7 +52,7 @@ export const createPrepareStep =
   ({ configuration, inputs, statePath, lockTimeout }: WorkingDirectoryOptions) =>
   async (): Promise<readonly Diagnostic[]> => [
     ...(await writeCompiledFiles(configuration, inputs)),
-    ...(await mergeJournal({ configuration, statePath }, lockTimeout)),
+    ...(await mergeJournal({ configuration, variables: inputs ?? [], statePath }, lockTimeout)),
   ];
 
 interface WorkingDirectoryOptions {

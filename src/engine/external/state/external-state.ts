@@ -5,6 +5,8 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
+import type { EncryptionInputs } from "../../encryption/load-keyring.ts";
+import { prepareStateEncryption } from "../../encryption/with-encryption.ts";
 import { type DiscardJournalResult, discardJournal } from "../../state/journal/discard-journal.ts";
 import { openStore } from "../../state/open-store.ts";
 import { readState } from "../../state/read-state.ts";
@@ -126,11 +128,12 @@ const statePullError = (path: string, stderr: string): Diagnostic =>
  * @returns any warnings, and the errors that prevented the merge
  */
 export async function mergeJournal(
-  where: RecoveryJournalLocation,
+  where: RecoveryJournalLocation & EncryptionInputs,
   timeout: number,
 ): Promise<readonly Diagnostic[]> {
-  const { backend, diagnostics } = await findJournal(where);
-  if (backend === undefined) return diagnostics;
+  const { backend: stored, diagnostics } = await findJournal(where);
+  if (stored === undefined) return diagnostics;
+  const backend = (await prepareStateEncryption(where))(stored);
   try {
     const { lock, problem } = await backend.lock({ operation: "OperationTypeApply", timeout });
     if (lock === undefined) return [problem];
@@ -143,10 +146,11 @@ export async function mergeJournal(
 
 /** Removes the embedded engine's journal of an external engine's state. See {@link discardJournal}. */
 export async function discardExternalJournal(
-  where: RecoveryJournalLocation,
+  where: RecoveryJournalLocation & EncryptionInputs,
   lockTimeout: number,
   force: boolean,
 ): Promise<DiscardJournalResult> {
   const path = await resolveJournalBackend(where);
-  return path === undefined ? { diagnostics: [] } : discardJournal(path, lockTimeout, force);
+  if (path === undefined) return { diagnostics: [] };
+  return discardJournal((await prepareStateEncryption(where))(path), lockTimeout, force);
 }

@@ -65,7 +65,7 @@ export const anyRun: RunQuery = { hosts: [], steps: [], since: -Infinity, until:
 
 /** Returns the days of the matching runs, and the causes of the unreadable records. */
 export async function listRuns(location: HistoryLocation, query: Partial<RunQuery> = {}) {
-  const store = await openHistory(location, "read");
+  const store = await openHistory(location);
   const { runs, unreadable } = await findRuns(store, { ...anyRun, ...query }).finally(store.close);
   return [...runs.map(({ id }) => Number(id)), ...unreadable.map(({ cause }) => cause)];
 }

@@ -51,6 +51,8 @@ export interface InitBackendOptions {
   readonly elsewhere: "refuse" | "migrate" | "leave";
   /** How long to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
+  /** Adds the configured encryption to a backend. */
+  readonly withEncryption: (backend: StateBackend) => StateBackend;
 }
 
 export interface InitBackendResult {
@@ -66,8 +68,7 @@ export interface InitBackendResult {
 /** Initialises the configured backend and records its settings for later commands. */
 export async function initBackend(options: InitBackendOptions): Promise<InitBackendResult> {
   const { configuration, environment, elsewhere } = options;
-  const restriction =
-    checkStateRestrictions(configuration, environment) ?? checkSelectedWorkspace(environment);
+  const restriction = checkStateRestrictions(configuration) ?? checkSelectedWorkspace(environment);
   if (restriction !== undefined) return { diagnostics: [restriction] };
   const problems: Diagnostic[] = [];
   const report: DiagnosticCallback = (diagnostic) => problems.push(diagnostic);
@@ -82,7 +83,7 @@ export async function initBackend(options: InitBackendOptions): Promise<InitBack
   const change =
     detectBackendChange(record, declaration) ??
     (areSettingsEqual(record?.given ?? {}, given) ? undefined : "other");
-  const { problem } = await peekState(usable);
+  const { problem } = await peekState(options.withEncryption(usable));
   if (problem !== undefined) return { diagnostics: [problem] };
   const previous = record ?? { type: "local", block: {}, given: {} };
   const moved =
@@ -171,7 +172,10 @@ async function migrateWorkspaces(
   let copied: number | undefined;
   for (const workspace of hasWorkspaces ? names : [defaultWorkspace]) {
     const [before, after] = [open(previous, workspace), open(next, workspace)];
-    const result = before && after && (await migrateState(before, after, options));
+    const result =
+      before &&
+      after &&
+      (await migrateState(options.withEncryption(before), options.withEncryption(after), options));
     diagnostics.push(...(result?.diagnostics ?? []));
     if (hasErrors(diagnostics)) return { diagnostics };
     if (result?.copied !== undefined) copied = (copied ?? 0) + result.copied;

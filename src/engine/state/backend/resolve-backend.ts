@@ -7,7 +7,7 @@ import type { StateBackend } from "../state-backend.ts";
 import { isSupportedBackend } from "./backends.ts";
 import { resolveConfiguredBackend } from "./configured-backend.ts";
 import { createFailingBackend } from "./failing-backend.ts";
-import { checkStateRestrictions, hasSettingsBlock } from "./state-restrictions.ts";
+import { checkStateRestrictions, hasCloudBlock } from "./state-restrictions.ts";
 import { checkSelectedWorkspace } from "./workspace.ts";
 
 /**
@@ -22,7 +22,7 @@ export async function resolveBackend(
   statePath?: string,
   workspace?: string,
 ): Promise<StateBackend> {
-  const restriction = checkStateRestrictions(configuration, environment);
+  const restriction = checkStateRestrictions(configuration);
   if (restriction !== undefined) return createFailingBackend(restriction);
   if (statePath !== undefined) return fileBackend(statePath);
   const problem =
@@ -41,7 +41,7 @@ function checkBackendSupport({
   backend,
   unsupportedBlocks,
 }: Pick<Configuration, "backend" | "unsupportedBlocks">): Diagnostic | undefined {
-  const isCloud = hasSettingsBlock({ unsupportedBlocks }, "cloud");
+  const isCloud = hasCloudBlock({ unsupportedBlocks });
   const isElsewhere = backend !== undefined && !isSupportedBackend(backend.type);
   if (!isCloud && !isElsewhere) return undefined;
   const name = isElsewhere ? `the ${quoted(backend.type)} backend` : "the cloud block";

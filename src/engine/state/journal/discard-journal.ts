@@ -25,7 +25,7 @@ export async function discardJournal(
   const diagnostics = await withStateLock(
     { path, operation: "state discard-journal", lockTimeout },
     async (backend) => {
-      const condition = await inspectJournal(backend);
+      const condition = await inspectJournal(backend, force);
       if (condition === "missing") return [];
       const { name } = backend.journal;
       if (condition === "recoverable" && !force) return [recoverableJournalError(name)];
@@ -37,7 +37,10 @@ export async function discardJournal(
   return { discarded, diagnostics };
 }
 
-async function inspectJournal(backend: StateBackend): Promise<"missing" | "recoverable" | "unusable"> {
+async function inspectJournal(
+  backend: StateBackend,
+  force: boolean,
+): Promise<"missing" | "recoverable" | "unusable"> {
   // Reading the state first ensures that a wrong encryption key is not mistaken for a corrupt journal.
   const hash = await backend.readCurrentHash();
   try {
@@ -45,7 +48,12 @@ async function inspectJournal(backend: StateBackend): Promise<"missing" | "recov
     if (lines === undefined) return "missing";
     return readJournal(lines, hash).kind === "fits" ? "recoverable" : "unusable";
   } catch (error) {
-    if (error instanceof BackendError && error.diagnostic.code === "state-journal-corrupt") return "unusable";
+    const code = error instanceof BackendError ? error.diagnostic.code : "";
+    // Other encryption settings might still recover the journal, so these errors require -force.
+    const needsOtherKey = ["state-decryption-failed", "unencrypted-data-refused", "state-encrypted"].includes(
+      code,
+    );
+    if (code === "state-journal-corrupt" || (force && needsOtherKey)) return "unusable";
     throw error;
   }
 }

@@ -29,7 +29,7 @@ import { JsonSyntaxError } from "../../../values/json/json-syntax-error.ts";
 import { StateError } from "../json-type-checks.ts";
 import { readInstance, readOutputs } from "../read-state.ts";
 import type { MutableState, StateInstance, StateOutput } from "../state.ts";
-import type { StateBackend } from "../state-backend.ts";
+import { BackendError, type StateBackend } from "../state-backend.ts";
 import { UnfinishedChanges } from "../unfinished-changes.ts";
 import { serializeInstance, serializeOutputs, toSingleLine } from "../write-state.ts";
 import type { JournalEntry } from "./journal-entry.ts";
@@ -97,6 +97,7 @@ export type ReadJournalResult =
  * Parses a journal and returns the entries that are not yet in the stored state.
  *
  * @param hash the hash of the stored state
+ * @throws BackendError if the journal is still encrypted
  */
 export function readJournal(lines: readonly string[], hash: string): ReadJournalResult {
   const [first, ...rest] = lines;
@@ -105,6 +106,7 @@ export function readJournal(lines: readonly string[], hash: string): ReadJournal
   if (first === undefined)
     return { kind: "fits", base: { lineage: "", serial: 0, hash }, entries: [], begun };
   const base = readHeader(first);
+  if (base === undefined && first.includes('"encrypted_data"')) throw encryptedJournalError();
   if (base === undefined) return { kind: "damaged", why: "its first line is not a journal header", whole: 0 };
   const start = findReplayStart(hash, base, rest);
   const entries: JournalEntry[] = [];
@@ -120,6 +122,13 @@ export function readJournal(lines: readonly string[], hash: string): ReadJournal
   if (start === undefined && entries.length > 0) return { kind: "misfit", base };
   return { kind: "fits", base, entries, begun };
 }
+
+const encryptedJournalError = (): BackendError =>
+  new BackendError(
+    "state-encrypted",
+    "State journal is encrypted",
+    "An interrupted run has left an encrypted journal, but no encryption settings for the state were found. Add the encryption block that the run used, or set TF_ENCRYPTION.",
+  );
 
 const changesState = ({ kind }: JournalEntry): boolean =>
   kind === "put" || kind === "remove" || kind === "outputs";

@@ -1,0 +1,113 @@
+/**
+ * @module The `external` key provider, which gets keys from a program. The program prints a header line, reads the stored
+ * metadata or `null` from standard input, and prints the keys and the new metadata.
+ * Source: https://opentofu.org/docs/language/state/encryption/#external-experimental
+ */
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { systemErrorText } from "../../diagnostics/system-error.ts";
+import { sanitizeText } from "../../diagnostics/terminal-text.ts";
+import {
+  isExecutionForbidden,
+  mayStartPrograms,
+  startPermittedPlugin,
+} from "../../platform/process/start.ts";
+import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
+import { maskIfSecret } from "../../values/secrets/secret-registry.ts";
+import type { BlockArguments } from "./block-arguments.ts";
+import { errorAt, isInEnvironment, KeyMismatchError, keyUnavailableError } from "./encryption-error.ts";
+import { decodeBase64, parseJsonOrUndefined } from "./envelope.ts";
+import type { KeyProvider } from "./key-provider.ts";
+
+const magic = "OpenTofu-External-Key-Provider";
+/** The time limit in milliseconds, which is the same as in OpenTofu. */
+const timeLimit = 60_000;
+const maxOutputLength = 1 << 20;
+const maxShownLength = 2000;
+
+export const externalProvider: KeyProvider = {
+  async createKey(settings) {
+    const { keys, meta } = await requestKeys(settings, null);
+    const key = decodeBase64(asObject(keys).encryption_key);
+    if (key?.length) return { key, metadata: { external_data: asObject(meta).external_data ?? null } };
+    throw keyUnavailableError(
+      settings.declaration.address,
+      "The response has no Base64 keys.encryption_key.",
+    );
+  },
+
+  async recoverKey(settings, metadata) {
+    const { external_data } = asObject(metadata);
+    const { keys } = await requestKeys(settings, isJsonObject(external_data) ? { external_data } : null);
+    const key = decodeBase64(asObject(keys).decryption_key);
+    if (key?.length) return { key };
+    throw new KeyMismatchError("the program returned no Base64 keys.decryption_key");
+  },
+};
+
+async function requestKeys(settings: BlockArguments, input: object | null) {
+  const [program, ...args] = settings.strings("command") ?? [];
+  if (!program) throw settings.error("command", "must list a program and its arguments");
+  checkPermission(settings);
+  const fail = (problem: string) =>
+    keyUnavailableError(settings.declaration.address, `The program ${maskIfSecret(program)} ${problem}`);
+  const output = await runProgram(program, args, JSON.stringify(input), fail);
+  // Standard output may contain a key, so it is never shown.
+  const [first = "", ...rest] = output.split("\n");
+  const header = asObject(parseJsonOrUndefined(first));
+  if (header.magic !== magic || header.version !== 1)
+    throw fail(`must first print the line {"magic":"${magic}","version":1}.`);
+  const response = parseJsonOrUndefined(rest.join("\n"));
+  if (!isJsonObject(response)) throw fail("did not print a JSON object after its header.");
+  return response;
+}
+
+/**
+ * Commands such as `output` and `init` never run a checkout's code without permission. A program that is named in
+ * `TF_ENCRYPTION` was chosen by the user, so only `-no-exec` forbids it.
+ */
+function checkPermission({ declaration: { address, attributes } }: BlockArguments): void {
+  const command = attributes.get("command")!;
+  const isTrusted = isInEnvironment(command) || process.env.CONN3X_PLUGINS === "allow";
+  if (mayStartPrograms() || (isTrusted && !isExecutionForbidden())) return;
+  const reason = isExecutionForbidden()
+    ? "-no-exec and -untrusted forbid that. Remove the option, or use the pbkdf2 or openbao key provider."
+    : "this command does not start programs from the configuration by default. If you trust the configuration, set CONN3X_PLUGINS=allow. Alternatively, set the argument in TF_ENCRYPTION.";
+  const detail = `${address} starts a program, but ${reason}`;
+  throw errorAt(
+    command.nameRange,
+    errorDiagnostic("key-program-refused", "Key provider not allowed", detail),
+  );
+}
+
+/** Runs the program and returns its standard output. `fail` creates an error from the end of a sentence. */
+function runProgram(program: string, args: string[], input: string, fail: (problem: string) => Error) {
+  return new Promise<string>((resolve, reject) => {
+    if ([program, ...args].some((word) => word.includes("\0")))
+      throw fail("has an argument with a NUL byte.");
+    const child = startPermittedPlugin(program, args);
+    const output = { stdout: "", stderr: "" };
+    const abort = (problem: string): void => {
+      clearTimeout(timer);
+      child.kill("SIGKILL");
+      // A process that the program started may keep the pipes open.
+      for (const stream of [child.stdout, child.stderr]) stream.destroy();
+      reject(fail(problem));
+    };
+    const timer = setTimeout(() => abort(`did not finish within ${timeLimit / 1000} seconds.`), timeLimit);
+    for (const name of ["stdout", "stderr"] as const)
+      child[name].setEncoding("utf8").on("data", (text: string) => {
+        output[name] += text;
+        if (output[name].length > maxOutputLength) abort("printed more than 1 MiB.");
+      });
+    // The program may exit without reading its input.
+    child.stdin.on("error", () => undefined).end(input);
+    child.on("error", (error) => abort(`could not be started: ${systemErrorText(error)}.`));
+    child.on("close", (status, signal) => {
+      clearTimeout(timer);
+      if (status === 0) return resolve(output.stdout);
+      const lines = sanitizeText(output.stderr).trim().split("\n").map(maskIfSecret);
+      const shown = lines.join("\n").slice(-maxShownLength);
+      reject(fail(`exited with ${signal ?? `status ${status}`}.${shown && `\n\n${shown}`}`));
+    });
+  });
+}

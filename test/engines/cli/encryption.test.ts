@@ -1,0 +1,111 @@
+/** Checks that the embedded engine and OpenTofu read each other's encrypted states. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { openSite } from "../../integration/cli/site.ts";
+import { bundleProgram, type Program } from "../../support/program.ts";
+import { findEngines, withTitles } from "../engine.ts";
+
+let program: Program;
+beforeAll(async () => {
+  program = await bundleProgram();
+});
+
+const timeout = 180_000;
+const passphrase = "a passphrase with ümlauts";
+const method = (keys: string, more = "") =>
+  `method "aes_gcm" "m" {\nkeys = key_provider.${keys}\n${more}\n}\nstate { method = method.aes_gcm.m }\n`;
+
+/** Stores a random key in its own metadata, so that the other engine can decrypt only if it passes the metadata back. */
+const keyProgram = `
+console.log(JSON.stringify({ magic: "OpenTofu-External-Key-Provider", version: 1 }));
+const input = JSON.parse(require("fs").readFileSync(0, "utf8"));
+const key = require("crypto").randomBytes(24).toString("base64");
+const keys = { encryption_key: key, decryption_key: input?.external_data.key };
+console.log(JSON.stringify({ keys, meta: { external_data: { key } } }));`;
+const external = `key_provider "external" "e" { command = ["${process.execPath}", "key.cjs"] }\n`;
+
+interface Settings {
+  readonly block?: string;
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+const common: Readonly<Record<string, Settings>> = {
+  "pbkdf2 with every argument, merged with TF_ENCRYPTION": {
+    block: `key_provider "pbkdf2" "k" {
+      passphrase               = "replaced by the environment"
+      encrypted_metadata_alias = "shared"
+      hash_function            = "sha256"
+      iterations               = 200001
+      key_length               = 16
+      salt_length              = 20
+    }\n${method("pbkdf2.k", "aad = [1, 2, 255]")}`,
+    env: {
+      TF_ENCRYPTION: `key_provider "pbkdf2" "k" {\npassphrase = "${passphrase}"\nencrypted_metadata_alias = "ignored"\n}`,
+    },
+  },
+  "external, chained to pbkdf2": {
+    block: `${external}key_provider "pbkdf2" "k" {\nchain = key_provider.external.e\niterations = 200000\n}\n${method("pbkdf2.k")}`,
+  },
+};
+
+const rare: Readonly<Record<string, Settings>> = {
+  external: { block: external + method("external.e") },
+  "pbkdf2 with its defaults, in JSON": {
+    env: {
+      TF_ENCRYPTION: JSON.stringify({
+        key_provider: { pbkdf2: { k: { passphrase } } },
+        method: { aes_gcm: { m: { keys: "key_provider.pbkdf2.k" } } },
+        state: { method: "method.aes_gcm.m", enforced: true },
+      }),
+    },
+  },
+};
+
+describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("%s", (_, tofu) => {
+  async function openProject({ block, env }: Settings) {
+    const site = await openSite();
+    onTestFinished(site.remove);
+    const path = (name: string) => join(site.directory, name);
+    writeFileSync(path("key.cjs"), keyProgram);
+    if (block !== undefined) writeFileSync(path("key.tf"), `terraform {\nencryption {\n${block}\n}\n}\n`);
+    const options = {
+      cwd: site.directory,
+      env: { TF_CLI_CONFIG_FILE: "/dev/null", CONN3X_PLUGINS: "allow", ...env },
+    };
+    const check = ({ status, stdout, stderr }: Awaited<ReturnType<Program["run"]>>) => {
+      expect(status, stdout + stderr).toBe(0);
+      return stdout + stderr;
+    };
+    return {
+      ...site,
+      path,
+      conn3x: async (command: string) => check(await program.run(command.split(" "), options)),
+      plain: async (command: string) => check(await program.spawn(tofu.program, command.split(" "), options)),
+    };
+  }
+
+  async function expectExchange(settings: Settings): Promise<void> {
+    const { conn3x, plain, write, path } = await openProject(settings);
+    write("");
+    const step = async (run: typeof plain, value: string) => {
+      writeFileSync(path("main.tf"), `output "o" { value = "${value}" }\n`);
+      const output = await run("apply -auto-approve -no-color");
+      expect(readFileSync(path("terraform.tfstate"), "utf8")).not.toContain(value);
+      return output;
+    };
+    await step(conn3x, "first-HUSH");
+    expect(await step(plain, "second-HUSH")).toContain('"first-HUSH" -> "second-HUSH"');
+    expect(await conn3x("output -raw o")).toBe("second-HUSH");
+  }
+
+  test.each(Object.keys(common))("each engine reads the other's state: %s", { timeout }, (name) =>
+    expectExchange(common[name]!),
+  );
+
+  test.each(Object.keys(rare))(
+    "each engine reads the other's state: %s",
+    { timeout, tags: ["exhaustive"] },
+    (name) => expectExchange(rare[name]!),
+  );
+});
