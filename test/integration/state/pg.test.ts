@@ -3,10 +3,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Client } from "pg";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { computeCreationLockId, createPgBackend } from "../../../src/engine/state/backend/pg-backend.ts";
 import { parsePgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
 import type { BackendSettingValues } from "../../../src/engine/state/backend/settings.ts";
+import { deleteWorkspace } from "../../../src/engine/state/backend/workspace-operations.ts";
 import { openStore } from "../../../src/engine/state/open-store.ts";
 import { peekState } from "../../../src/engine/state/read-without-lock.ts";
 import type { StateBackend } from "../../../src/engine/state/state-backend.ts";
@@ -125,6 +126,72 @@ describe.skipIf(programs === undefined)("with a server", () => {
     expect(await store(backend())).toEqual([]);
     expect(listInstanceKeys((await stored())!)).toEqual(["x", "y"]);
     expect(readdirSync(".conn3x")).toEqual([]);
+  });
+
+  describe("journal", () => {
+    const journalTable = "terraform_remote_state.states_conn3x_journal";
+    const countSegments = async (): Promise<number> =>
+      (await witness.query(`SELECT 1 FROM ${journalTable}`)).rowCount!;
+
+    /** Records an instance, ends the session without saving the state, and continues in an empty directory. */
+    async function killAfter(at: StateBackend, key: string): Promise<void> {
+      const { lock } = await at.lock(lockOptions);
+      const { store: opened } = await openStore(at);
+      vi.useFakeTimers({ toFake: ["setTimeout"] });
+      opened!.put("conn3x_file", "a", storedInstance(key));
+      vi.useRealTimers();
+      await opened!.durable();
+      await lock!.release();
+      await at.close();
+      process.chdir(mkdtempSync(join(folder, "runner-")));
+    }
+
+    /** Creates a role that may write the state but may not create tables, and returns its backend. */
+    async function createRole(name: string): Promise<() => StateBackend> {
+      await witness.query(`CREATE ROLE ${name} LOGIN PASSWORD 'x';
+        GRANT USAGE ON SCHEMA terraform_remote_state TO ${name};
+        GRANT USAGE ON SEQUENCE global_states_id_seq TO ${name};
+        GRANT SELECT, INSERT, UPDATE ON terraform_remote_state.states TO ${name}`);
+      const conn_str = `postgres://${name}:x@127.0.0.1:${server.port}/state?sslmode=disable`;
+      return () => backend({ conn_str, skip_table_creation: true, skip_index_creation: true });
+    }
+
+    test("belongs to one workspace, and is deleted with it", async () => {
+      const inWorkspace = (name: string) =>
+        createPgBackend(parsePgSettings({ conn_str: server.connection }, {}, refuse)!, name);
+      await killAfter(inWorkspace("staging"), "x");
+      expect(await store(backend(), "y")).toEqual([]);
+      expect(listInstanceKeys((await stored())!)).toEqual(["y"]);
+      expect(await countSegments()).toBe(1);
+      expect(await deleteWorkspace(inWorkspace("staging"), "staging", 0, false)).toMatchObject([
+        { code: "workspace-not-empty" },
+      ]);
+      await killAfter(inWorkspace("staging"), "z");
+      await deleteWorkspace(inWorkspace("staging"), "staging", 0, true);
+      expect(await countSegments()).toBe(0);
+    });
+
+    test("can be recovered by another role that may write the state", async () => {
+      await store(backend());
+      const colleague = await createRole("colleague");
+      await killAfter(backend(), "x");
+      expect(await store(colleague(), "y")).toEqual([]);
+      expect(listInstanceKeys((await stored())!)).toEqual(["x", "y"]);
+    });
+
+    test.each([
+      ["does not exist", "early", []],
+      ["belongs to another role", "late", ["w"]],
+    ])("stays local if its table %s, until the warning's statements have run", async (_, name, keys) => {
+      await store(backend(), ...keys);
+      const restricted = await createRole(name);
+      const warnings = await store(restricted(), "x");
+      expect(warnings).toMatchObject([{ severity: "warning", code: "state-journal-local" }]);
+      await witness.query(warnings[0]!.detail.replace(/^.*?\n/, "").replace("ROLE", name));
+      await killAfter(restricted(), "y");
+      expect(await store(restricted())).toEqual([]);
+      expect(listInstanceKeys((await stored())!)).toEqual([...keys, "x", "y"]);
+    });
   });
 
   test("supports custom table and index names in an existing schema", async () => {
