@@ -5,6 +5,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Client } from "pg";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findPostgres, type PostgresServer, startPostgres } from "../../../src/engine/testing/postgres.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
@@ -75,6 +76,7 @@ async function runKills(
   return faults;
 }
 
+const longTest = { tags: ["exhaustive"], timeout: 3_600_000 };
 const postgres = findPostgres();
 
 describeLab("runners that lose their disks", () => {
@@ -95,6 +97,24 @@ describeLab("runners that lose their disks", () => {
 
     test("recover from 3 kills", { timeout: 300_000 }, async () => {
       expect(await runKills(createState(), 3)).toEqual([]);
+    });
+
+    test("recover from 100 kills", longTest, async () => {
+      expect(await runKills(createState(), 100)).toEqual([]);
+    });
+
+    test("repeat commands and leave objects behind if the journal is local", longTest, async () => {
+      const { env } = createState();
+      const skips = "skip_table_creation = true";
+      const state = { settings: `backend "pg" {\nschema_name = "state${stateCount}"\n${skips}\n}`, env };
+      const client = new Client(server.connection);
+      await client.connect();
+      await client.query(`CREATE SCHEMA state${stateCount};
+        CREATE TABLE state${stateCount}.states (id bigserial PRIMARY KEY, name text UNIQUE, data text)`);
+      await client.end();
+      const faults = await runKills(state, 3, () => ({ after: /^apply_complete$/, count: 12, delay: 0 }));
+      expect(faults).toContainEqual(expect.stringContaining("repeated first"));
+      expect(faults).toContainEqual(expect.stringContaining("kept /srv/lost-runner/files/a"));
     });
   });
 });
