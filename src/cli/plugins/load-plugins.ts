@@ -2,12 +2,12 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
+import { lockFile } from "../../platform/files/dependency-lock.ts";
 import { loadPlugins } from "../../plugins/load-plugins.ts";
-import { lockFile } from "../../plugins/program/lock-file.ts";
 import { pinPrograms } from "../../plugins/program/pin-checksums.ts";
 import { readSettings, settingsFile } from "../../plugins/settings-file.ts";
 import type { CommandContext } from "../command.ts";
-import type { BooleanOptionSpec } from "../command-line/option.ts";
+import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 import { getNoExecFlag } from "../local-process-policy.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -19,10 +19,14 @@ export async function preparePlugins({ terminal, options }: CommandContext): Pro
   const flag = getNoExecFlag(options);
   const refused = flag && `${flag} is set`;
   const upgrade = options.declaring<BooleanOptionSpec<"upgrade">>("upgrade")?.flag("upgrade");
+  const isReadOnly =
+    options.declaring<SingleValueOptionSpec<"lockfile">>("lockfile")?.value("lockfile") !== undefined;
   const problem =
     upgrade === undefined
       ? undefined
-      : await pinAndReport(terminal, upgrade, refused).catch(internalErrorDiagnostic);
+      : await pinAndReport(terminal, upgrade && !isReadOnly, isReadOnly, refused).catch(
+          internalErrorDiagnostic,
+        );
   if (problem !== undefined) return [problem];
   return (await loadPlugins(".", process.env, refused)).problems;
 }
@@ -30,6 +34,7 @@ export async function preparePlugins({ terminal, options }: CommandContext): Pro
 async function pinAndReport(
   terminal: Terminal,
   upgrade: boolean,
+  isReadOnly: boolean,
   refused: string | undefined,
 ): Promise<Diagnostic | undefined> {
   const settings = readSettings(".");
@@ -38,6 +43,7 @@ async function pinAndReport(
     Object.keys(settings.programs),
     { directory: ".", environment: process.env, refused },
     upgrade,
+    isReadOnly,
   );
   for (const [name, { version, environment = [] }] of Object.entries(pins)) {
     terminal.out(`${name} ${version} is pinned in ${lockFile}.\n`);

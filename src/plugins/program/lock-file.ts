@@ -2,12 +2,10 @@
 import { resolve } from "node:path";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { replaceFile } from "../../platform/files/replace-file.ts";
+import { lockFile, writeLockSection } from "../../platform/files/dependency-lock.ts";
 import { isJsonObject, isStringArray } from "../../values/json/json-tree.ts";
 import { readJsonFile } from "../json-file.ts";
 import { PluginError } from "./plugin-error.ts";
-
-export const lockFile = "conn3x.lock.json";
 
 /** The current platform as it is named in the lock file, such as `linux_x64`. */
 export const platform = `${process.platform}_${process.arch}`;
@@ -64,23 +62,19 @@ const isPin = (json: unknown): boolean =>
   Object.values(json.checksums).every((checksum) => /^sha256:[0-9a-f]{64}$/.test(String(checksum)));
 
 /**
- * Writes the lock file, with sorted keys so that its content is deterministic.
+ * Writes the plug-in entries of the lock file.
  *
  * @throws PluginError if the file cannot be written
  */
 export async function writePins(directory: string, programs: PluginLockEntries): Promise<void> {
-  const sorted = (_: string, json: unknown) =>
-    isJsonObject(json) ? Object.fromEntries(Object.entries(json).sort(([a], [b]) => (a < b ? -1 : 1))) : json;
   const path = resolve(directory, lockFile);
-  await replaceFile(path, `${JSON.stringify({ format: 1, programs }, sorted, 2)}\n`).catch(
-    (error: unknown) => {
-      throw new PluginError(
-        errorDiagnostic(
-          "plugin-lock-file-write-failed",
-          `Failed to write ${lockFile}`,
-          `Could not write ${path}: ${systemErrorSentence(error)}`,
-        ),
-      );
-    },
-  );
+  await writeLockSection(directory, "programs", programs).catch((error: unknown) => {
+    throw new PluginError(
+      errorDiagnostic(
+        "plugin-lock-file-write-failed",
+        `Failed to write ${lockFile}`,
+        `Could not write ${path}: ${systemErrorSentence(error)}`,
+      ),
+    );
+  });
 }

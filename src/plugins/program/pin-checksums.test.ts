@@ -172,3 +172,14 @@ test.each([
   writeFileSync(at(file), text);
   await expect(resolvePinnedProgram(name, context)).rejects.toThrow(error);
 });
+
+test("keeps the module pins when it writes the lock file, and fails instead if the file is read-only", async () => {
+  const modules = { "https://example.com/a.zip": { name: "a", checksum: abcChecksum } };
+  writeFileSync(at("conn3x.lock.json"), JSON.stringify({ format: 1, modules, programs: {} }));
+  await pinOnOtherPlatform();
+  await expect(pinPrograms([], context, false, true)).rejects.toThrow("conn3x.lock.json is out of date");
+  expect(JSON.parse(readFileSync(at("conn3x.lock.json"), "utf8"))).toMatchObject({
+    modules,
+    programs: { [name]: {} },
+  });
+});

@@ -6,12 +6,13 @@
  * try { await plugin.call(method, request); } finally { await plugin.close(); }
  */
 import { isDeepStrictEqual } from "node:util";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { lockFile } from "../../platform/files/dependency-lock.ts";
 import { checkPluginsAllowed, type PluginLoadContext } from "../plugin-opt-in.ts";
 import { readSettings, settingsFile } from "../settings-file.ts";
 import { findProgram, type PluginExecutable } from "./discovery.ts";
 import { createLaunchOptions, type PluginLaunchOptions, restrictEnvironment } from "./launch-options.ts";
 import {
-  lockFile,
   matchesPin,
   type PluginLockEntries,
   type PluginLockEntry,
@@ -48,14 +49,24 @@ export async function resolvePinnedProgram(
  * find out their version and the environment variables that they need.
  *
  * @param upgrade whether to accept an executable that differs from its lock file entry
+ * @param isReadOnly whether to fail instead of changing the lock file
  * @throws PluginError if a plug-in cannot be pinned, in which case the lock file is unchanged
  */
 export async function pinPrograms(
   names: readonly string[],
   context: PluginLoadContext,
   upgrade: boolean,
+  isReadOnly = false,
 ): Promise<PluginLockEntries> {
   const before = readPins(context.directory);
+  if (isReadOnly && !isDeepStrictEqual(new Set(names), new Set(Object.keys(before))))
+    throw new PluginError(
+      errorDiagnostic(
+        "lock-file-outdated",
+        `${lockFile} is out of date`,
+        `The pinned plug-ins differ from those in ${settingsFile}, and -lockfile=readonly forbids changes. Run "conn3x init" without that option, and commit the lock file.`,
+      ),
+    );
   const pins: Record<string, PluginLockEntry> = {};
   for (const name of new Set(names))
     pins[name] = await resolvePin(await findAllowedProgram(name, context), before[name], upgrade);
