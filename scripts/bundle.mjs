@@ -62,6 +62,13 @@ const separateCertificateBundle = {
     })),
 };
 
+/** Keeps the tar parser out of the CLI's main bundle. Only `init` extracts archives. */
+const separateTarBundle = {
+  name: "tar-apart",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\.\/tar-library\.ts$/ }, () => ({ path: "./conn3x-tar.cjs", external: true })),
+};
+
 /** Embeds the bundle of the plug-in worker thread in a program as a string. */
 const withPluginThread = {
   name: "with-plugin-thread",
@@ -193,7 +200,13 @@ export async function buildCli(directory, version) {
     buildProgram("src/cli/main.ts", join(directory, "conn3x.cjs"), version),
     build({
       ...commands,
-      plugins: [separateAgeBundle, ...commands.plugins, separateProtobufBundle, separateCertificateBundle],
+      plugins: [
+        separateAgeBundle,
+        ...commands.plugins,
+        separateProtobufBundle,
+        separateCertificateBundle,
+        separateTarBundle,
+      ],
       outfile: join(directory, "conn3x-commands.cjs"),
     }),
     build({
@@ -215,6 +228,7 @@ export async function buildCli(directory, version) {
         "conn3x-analyzer": "src/analyzers/loaders/script-host.ts",
         "conn3x-typescript": "src/analyzers/loaders/typescript-hooks.ts",
         "conn3x-certificate": "src/platform/grpc/certificate.ts",
+        "conn3x-tar": "src/cli/modules/tar-library.ts",
         "conn3x-cel": "src/analyzers/loaders/cel-library.ts",
         "conn3x-charsets": "node_modules/iconv-lite/lib/index.js",
       },

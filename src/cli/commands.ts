@@ -33,7 +33,7 @@ const configurationCommands: readonly CommandDefinition[] = [
     name: "init",
     summary: "Prepare the working directory, or create an example configuration",
     description:
-      "This command is required if the configuration uses a backend other than local. It checks that the state is readable and saves the backend settings in .conn3x for the other commands. After you change the backend block, run the command again with -migrate-state or -reconfigure. If conn3x.json lists plug-in executables, the command records them in conn3x.lock.json. With the embedded engine, the command does not download anything.",
+      "This command is required if the configuration uses modules from Git repositories or HTTPS archives, or a backend other than local. It downloads the modules to .conn3x/modules and pins them in conn3x.lock.json. It checks that the state is readable and saves the backend settings in .conn3x for the other commands. After you change the backend block, run the command again with -migrate-state or -reconfigure. If conn3x.json lists plug-in executables, the command records them in conn3x.lock.json.",
     options: [
       flag("example", "Create an example circuit in main.circuit.hcl"),
       {
@@ -44,7 +44,18 @@ const configurationCommands: readonly CommandDefinition[] = [
       },
       flag("migrate-state", "Copy the existing state to the newly configured backend"),
       flag("reconfigure", "Switch to the newly configured backend without copying the existing state"),
-      flag("upgrade", "Update conn3x.lock.json to match the installed plug-ins"),
+      flag(
+        "upgrade",
+        "Update conn3x.lock.json to the current content of the module sources and the installed plug-ins",
+      ),
+      {
+        kind: "value",
+        name: "lockfile",
+        value: "readonly",
+        description: "Fail instead of changing conn3x.lock.json",
+        check: oneOf("readonly"),
+      },
+      flag("no-exec", "Do not start local programs. Modules from Git must already be installed"),
       ...variableOptions,
       ...lockOptions,
       engine("Engine to initialise. If you select OpenTofu or Terraform, Conn3x runs its init command"),

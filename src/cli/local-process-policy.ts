@@ -32,7 +32,9 @@ export function limitPrograms(
 ): Diagnostic | undefined {
   const { startsPrograms } = engine.capabilities;
   const flag = getNoExecFlag(options);
-  const [logsIn, isRefused] = [options.declaring<HostLogOption>("no-exec") !== undefined, flag !== undefined];
+  // `init` has the option only to forbid Git, which it starts as a permitted program.
+  const logsIn = options.declaring<HostLogOption>("no-exec") !== undefined && name !== "init";
+  const isRefused = flag !== undefined;
   // `lint -plan` starts the engine only for a binary plan file, and reports the conflict itself in that case.
   if (isRefused && startsPrograms && name !== "lint")
     return errorDiagnostic(

@@ -62,6 +62,8 @@ export interface CompileOptions {
   readonly incomplete?: boolean;
   /** The configurations of the local modules that the directory calls, keyed by `source` as written. */
   readonly modules?: ReadonlyMap<string, Configuration>;
+  /** The sources of the modules that could not be located. Their errors are in `diagnostics`. */
+  readonly missingModules?: ReadonlySet<string>;
   /** Whether the directory is a child module, which cannot configure the provider. */
   readonly isModule?: boolean;
   /** The values that differ between hosts, if the directory is compiled for a caller with per-host arguments. */
@@ -120,6 +122,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     specialiseCall(call, {
       ...context,
       directory: options.directory,
+      isMissing: (source) => options.missingModules?.has(source) === true,
       compile: (copy, own) =>
         compileSources(copy, { ...own, kinds: options.kinds, procedure: options.procedure, isModule: true }),
     }),

@@ -33,6 +33,24 @@ export {
 } from "./source/provider-requirement.ts";
 export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/module-source.ts";
 
+// The module packages that `conn3x init` downloads.
+export { computePackageChecksum } from "./packages/package-checksum.ts";
+export {
+  type PackagePin,
+  type PackagePins,
+  packagesDirectory,
+  readPackagePins,
+} from "./packages/package-pins.ts";
+export {
+  type GitPackage,
+  type HttpPackage,
+  type ModulePackage,
+  maskSourceCredentials,
+  parseRemoteSource,
+  toPathExpression,
+  withoutLogin,
+} from "./packages/remote-source.ts";
+
 // Output for OpenTofu and Terraform, as HCL or JSON files.
 export { emitHcl } from "./emit/hcl.ts";
 export { emitJson } from "./emit/json.ts";

@@ -30,11 +30,10 @@ export interface Configuration {
   readonly variables: ReadonlyMap<string, VariableBlock>;
   readonly locals: ReadonlyMap<string, NamedExpression>;
   readonly outputs: ReadonlyMap<string, OutputBlock>;
-  /**
-   * The module calls, keyed by name. A call inside a `circuit` block is keyed by its prefixed name, such as
-   * `web__nginx`.
-   */
+  /** The module calls, keyed by name. A call inside a `circuit` block has a prefixed name, such as `web__nginx`. */
   readonly modules: ReadonlyMap<string, ModuleCall>;
+  /** The directories of the called modules that `conn3x init` installed, keyed by `source`. Absent if there are none. */
+  readonly downloads?: ReadonlyMap<string, string>;
   /**
    * The compiled resources and module calls before override files changed them. The generated files contain this form,
    * because OpenTofu merges the override files itself. Absent if no override file changes them.
@@ -269,7 +268,7 @@ export interface ModuleCall {
   readonly name: string;
   /** The module source, or undefined if it is not a literal string. */
   readonly source: string | undefined;
-  /** The compiled configuration of the module, or undefined if the source is not local. */
+  /** The compiled configuration of the module, or undefined if the module is neither local nor installed. */
   readonly configuration: Configuration | undefined;
   readonly forEach: Expression | undefined;
   readonly count: Expression | undefined;

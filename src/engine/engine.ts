@@ -164,6 +164,8 @@ export interface InitRequest extends EncryptionVariables {
   readonly reconfigure: boolean;
   /** Whether to upgrade downloaded providers and modules. */
   readonly upgrade: boolean;
+  /** Whether an external engine must leave its dependency lock file unchanged. */
+  readonly isLockFileReadOnly?: boolean;
   /** The time to wait for the state lock, in milliseconds. If it is undefined, the engine's default applies. */
   readonly lockTimeout: number | undefined;
 }

@@ -47,7 +47,6 @@ const others = [
   "concise",
   "consolidate-errors",
   "consolidate-warnings",
-  "lockfile",
   "plugin-dir",
   "K",
   "J",

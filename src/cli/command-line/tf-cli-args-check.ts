@@ -23,7 +23,6 @@ const harmlessOptions: ReadonlySet<string> = new Set([
   "input",
   "lock",
   "lock-timeout",
-  "lockfile",
   "no-color",
   "plugin-dir",
   "upgrade",

@@ -17,6 +17,7 @@ import {
   type GeneratedFileChanges,
   type GeneratedFilesInDirectory,
   loadConfiguration,
+  packagesDirectory,
   planOutputs,
   relocateHeaderSource,
   removeOrphanedOutputs,
@@ -65,7 +66,9 @@ export async function runCompile({ terminal, options }: CommandContext<CompileOp
     failed ||= hasErrors(diagnostics);
     changed ||= actions.length > 0;
   };
-  for (const one of outputs) report(await writeOrCheckOutputs(one, base, check), join(base, one.directory));
+  // The installed packages are not committed, and `init` compiles them.
+  const wanted = outputs.filter(({ directory }) => !(check && directory.startsWith(`${packagesDirectory}/`)));
+  for (const one of wanted) report(await writeOrCheckOutputs(one, base, check), join(base, one.directory));
   const compiled = new Set(outputs.map(({ directory }) => directory));
   // Delete stale generated files only if the directory contains a configuration. Otherwise, the command may have been
   // run in the wrong place, such as a home directory.

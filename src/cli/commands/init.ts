@@ -5,26 +5,46 @@ import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { writeFileSync } from "../../platform/files/write.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import type { BooleanOptionSpec, RepeatableOptionSpec } from "../command-line/option.ts";
+import type {
+  BooleanOptionSpec,
+  RepeatableOptionSpec,
+  SingleValueOptionSpec,
+} from "../command-line/option.ts";
 import type { EngineOption, LockOption } from "../command-line/shared-options.ts";
-import { readConfiguration } from "../configuration/configuration.ts";
 import { exampleText } from "../configuration/example-configuration.ts";
 import { createConnector, createEncryptionVariables, getLockTimeout } from "../engine-requests.ts";
+import { getNoExecFlag } from "../local-process-policy.ts";
+import { compilePackages, installModules } from "../modules/install-modules.ts";
 
 type InitOption =
   | LockOption
   | EngineOption
   | RepeatableOptionSpec<"backend-config">
+  | SingleValueOptionSpec<"lockfile">
   | BooleanOptionSpec<"example" | "migrate-state" | "reconfigure" | "upgrade">;
 
 const exampleFileName = "main.circuit.hcl";
 
-/** Checks the configuration and initializes the engine. With `-example`, it first creates an example configuration. */
+/** Installs the modules, checks the configuration and initializes the engine. With `-example`, it first creates an example configuration. */
 export async function runInit({ terminal, options, engine }: CommandContext<InitOption>): Promise<ExitCode> {
   if (options.flag("example") && !writeExample(terminal)) return 1;
-  const { configuration } = await readConfiguration({ lists: [] });
-  terminal.report(configuration.diagnostics);
-  if (hasErrors(configuration.diagnostics)) return 1;
+  const [upgrade, isReadOnly] = [options.flag("upgrade"), options.value("lockfile") === "readonly"];
+  if (upgrade && isReadOnly) {
+    const detail =
+      "The -upgrade option changes the lock file, which -lockfile=readonly forbids. Remove one of the options.";
+    terminal.report([errorDiagnostic("conflicting-options", "Conflicting options", detail)]);
+    return 1;
+  }
+  const installed = await installModules({
+    terminal,
+    upgrade,
+    isReadOnly,
+    restriction: getNoExecFlag(options),
+  });
+  const { configuration, packages } = installed;
+  terminal.report(installed.diagnostics);
+  if (configuration === undefined || hasErrors(installed.diagnostics)) return 1;
+  if (packages > 0) terminal.report(await compilePackages(configuration));
   const {
     diagnostics,
     backend = {},
@@ -36,7 +56,8 @@ export async function runInit({ terminal, options, engine }: CommandContext<Init
     backendConfig: options.list("backend-config"),
     migrateState: options.flag("migrate-state"),
     reconfigure: options.flag("reconfigure"),
-    upgrade: options.flag("upgrade"),
+    upgrade,
+    isLockFileReadOnly: isReadOnly,
     lockTimeout: options.value("lock-timeout") === undefined ? undefined : getLockTimeout(options),
   });
   terminal.report(diagnostics);
@@ -52,7 +73,7 @@ export async function runInit({ terminal, options, engine }: CommandContext<Init
     `${bold(green("Conn3x is ready."))} Circuits: ${circuits.map(({ name }) => name).join(", ") || "none"}; ` +
       `${resources.length} ${resources.length === 1 ? "resource" : "resources"}.\n\n` +
       (program === undefined
-        ? 'No downloads were needed. Next, run "conn3x plan".\n'
+        ? `${packages === 0 ? "No downloads were needed. " : ""}Next, run "conn3x plan".\n`
         : `${program.product} ${program.version} is initialised. Next, run "conn3x plan -engine=${engine.name}".\n`),
   );
   return 0;

@@ -37,7 +37,7 @@ async function compileProcedure(
   { configuration: root, variables }: Omit<ConfigurationWithVariables, "diagnostics">,
   procedure: ProcedureSummary,
 ): Promise<ConfigurationWithVariables> {
-  const configuration = await loadProcedure(root, procedure, kinds);
+  const configuration = await loadProcedure(root, procedure, { kinds });
   return {
     configuration,
     // The procedure's configuration omits the variables that it does not use, so their values would be errors.

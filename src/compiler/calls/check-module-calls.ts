@@ -13,6 +13,7 @@ import { formatFileAndLine } from "../declare/labels.ts";
 import { readLiteralString } from "../declare/literal-arguments.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 import type { Configuration, ModuleCall } from "../model.ts";
+import { maskSourceCredentials } from "../packages/remote-source.ts";
 import { collectConfigurations } from "../source/collect-configurations.ts";
 
 /**
@@ -54,7 +55,7 @@ export function checkCallable(
     );
   }
   if (configuration.circuits.length === 0) {
-    const detail = `A module that is called in a circuit must contain a circuit without a "hosts" argument, but ${source} contains no circuit. Add one, or move the module block out of the circuit.`;
+    const detail = `A module that is called in a circuit must contain a circuit without a "hosts" argument, but ${maskSourceCredentials(source!)} contains no circuit. Add one, or move the module block out of the circuit.`;
     return fail("module-without-circuit", `Module "${name}" has no circuit`, detail, range);
   }
   const plain = directories.flatMap(({ resources }) => resources).find(({ origin }) => origin === undefined);
@@ -133,7 +134,7 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Diagnos
     const called = circuits.find(({ isCalled }) => isCalled);
     const sameNamedCall = members.get(name);
     if (called !== undefined) {
-      const detail = `The module's circuit "${called.name}" (${formatFileAndLine(called.range)}) has no hosts, so it can only run on the hosts of a calling circuit. Move this block into a circuit: circuit "NAME" { hosts = …  module "${name}" { source = "${source}" } }.`;
+      const detail = `The module's circuit "${called.name}" (${formatFileAndLine(called.range)}) has no hosts, so it can only run on the hosts of a calling circuit. Move this block into a circuit: circuit "NAME" { hosts = …  module "${name}" { source = "${maskSourceCredentials(source!)}" } }.`;
       report(
         errorDiagnostic(
           "module-call-outside-circuit",

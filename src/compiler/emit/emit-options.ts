@@ -9,4 +9,6 @@ export interface EmitOptions {
    * directory. If it is undefined, the generated files do not check whether they are up to date.
    */
   readonly sourceDirectory?: string | undefined;
+  /** The checksum of the downloaded package that contains the sources. The check requires it to be in the lock file. */
+  readonly packageChecksum?: string | undefined;
 }

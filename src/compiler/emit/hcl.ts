@@ -20,7 +20,8 @@ import {
 } from "./compiled-blocks.ts";
 import { rewriteConcealedReferencesInText } from "./concealed-references.ts";
 import type { EmitOptions } from "./emit-options.ts";
-import { getGeneratedProviderSource, getOverrideSource } from "./override-file.ts";
+import { getGeneratedProviderSource, getOverrideSource, listSourceOverrides } from "./override-file.ts";
+import { relocateBlock } from "./relocate-block.ts";
 import { wrapInBody } from "./resource-block.ts";
 import { printSourceCheck } from "./source-check.ts";
 import { attachComments } from "./source-comments.ts";
@@ -58,20 +59,27 @@ function emitOverride(configuration: Configuration, options: EmitOptions): strin
   if (providerSettings.length > 0) {
     blocks.push(printBody(wrapInBody(buildProviderBlock(...providerSettings))));
   }
+  for (const [name, path] of listSourceOverrides(configuration)) {
+    const build = buildAt(configuration.sources[0]!.body);
+    blocks.push(
+      `module "${name}" {\n${printBody(build.body([build.attribute("source", build.string(path))]))}}\n`,
+    );
+  }
   return formatText(blocks.join("\n"));
 }
 
 function emitFile(
   source: ParsedFile,
   configuration: Configuration,
-  { sourceDirectory }: EmitOptions,
+  { sourceDirectory, packageChecksum }: EmitOptions,
 ): string {
   const name = basename(source.file.name);
   const text =
     isJsonSource(name) || configuration.original !== undefined
       ? printSyntaxTree(source, configuration)
       : replaceCircuits(source, configuration);
-  const check = sourceDirectory === undefined ? "" : printSourceCheck(source.file, sourceDirectory);
+  const check =
+    sourceDirectory === undefined ? "" : printSourceCheck(source.file, sourceDirectory, packageChecksum);
   return withHeader(name, formatText(text + check));
 }
 
@@ -85,7 +93,7 @@ function replaceCircuits(source: ParsedFile, configuration: Configuration): stri
     written += text.slice(from, item.start);
     written += needsCompiling(item)
       ? emitCircuit(item, configuration, source.comments)
-      : rewriteCircuitHosts(item) === item
+      : rewriteCircuitHosts(item) === item && relocateBlock(item, configuration) === item
         ? rewriteConcealedReferencesInText(item)
         : printBlock(item, configuration);
     from = item.end;

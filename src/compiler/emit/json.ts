@@ -12,7 +12,7 @@ import {
 import type { EmitOptions } from "./emit-options.ts";
 import { BlockTree, blockToJson } from "./json-body.ts";
 import { expressionToJson } from "./json-expression.ts";
-import { getGeneratedProviderSource, getOverrideSource } from "./override-file.ts";
+import { getGeneratedProviderSource, getOverrideSource, listSourceOverrides } from "./override-file.ts";
 import { sourceCheckToJson } from "./source-check.ts";
 
 /**
@@ -39,7 +39,9 @@ export function emitJson(
       expressionToJson(expression),
     ]);
     const provider = settings.length === 0 ? {} : { provider: { conn3x: Object.fromEntries(settings) } };
-    outputs.set(`${overrideFileName}.json`, withJsonHeader(source, { terraform, ...provider }));
+    const calls = listSourceOverrides(configuration).map(([name, path]) => [name, { source: path }]);
+    const module = calls.length === 0 ? {} : { module: Object.fromEntries(calls) };
+    outputs.set(`${overrideFileName}.json`, withJsonHeader(source, { terraform, ...provider, ...module }));
   }
   return outputs;
 }
@@ -47,7 +49,7 @@ export function emitJson(
 function emitFile(
   source: ParsedFile,
   configuration: Configuration,
-  { sourceDirectory }: EmitOptions,
+  { sourceDirectory, packageChecksum }: EmitOptions,
 ): string {
   const tree = new BlockTree();
   for (const item of source.body.items) {
@@ -59,6 +61,7 @@ function emitFile(
       tree.add([block.type, ...block.labels.map((label) => label.value)], blockToJson(block, origin));
     }
   }
-  if (sourceDirectory !== undefined) tree.add(["locals"], sourceCheckToJson(source.file, sourceDirectory));
+  if (sourceDirectory !== undefined)
+    tree.add(["locals"], sourceCheckToJson(source.file, sourceDirectory, packageChecksum));
   return withJsonHeader(basename(source.file.name), tree.toJson());
 }

@@ -4,6 +4,7 @@
  */
 import { dirname, join, relative } from "node:path";
 import type { Configuration } from "../model.ts";
+import { findPackageChecksum } from "../packages/locate-module.ts";
 import { collectConfigurations } from "../source/collect-configurations.ts";
 import { findDeclaredProviderSource } from "../source/provider-requirement.ts";
 import type { EmitOptions } from "./emit-options.ts";
@@ -39,6 +40,7 @@ export function emitTree(
     const written = (one.original ?? one).directory;
     const hasSources = one.files.every(({ name }) => relative(written, dirname(name)) === "");
     const sourceDirectory = hasSources ? relative(join(outputRoot, directory), written) : undefined;
-    return { directory, outputs: emit(one, { providerSource, sourceDirectory }) };
+    const packageChecksum = findPackageChecksum(configuration.directory, written);
+    return { directory, outputs: emit(one, { providerSource, sourceDirectory, packageChecksum }) };
   });
 }

@@ -1,6 +1,7 @@
 /**
  * @module Adjusts the paths in the blocks that call a module's per-host copy or belong to one. The copy is compiled
- * into another directory than the original, but must find the same files and modules.
+ * into another directory than the original, but must find the same files and modules. The calls of downloaded
+ * modules are also redirected to their installed directories, so that OpenTofu uses the pinned content.
  */
 import { relative } from "node:path";
 import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
@@ -18,11 +19,22 @@ export function relocateBlock(block: Block, configuration: Configuration): Block
   return { ...moved, body: rewriteBody(moved.body, (expression) => relocateModulePath(expression, path)) };
 }
 
-function relocateSource(block: Block, { original, directory, modules }: Configuration): Block {
-  const called = modules.get(block.labels[0]!.value)?.configuration;
-  if (called === undefined || (original ?? called.original) === undefined) return block;
-  const path = relative(directory, called.directory);
-  const source = path.startsWith("../") ? path : `./${path}`;
+/** Returns the source that the named call needs in the generated files, or undefined if it keeps its own. */
+export function getRelocatedSource(
+  name: string,
+  { original, directory, modules, downloads }: Configuration,
+): string | undefined {
+  const { source = "", configuration: called } = modules.get(name) ?? {};
+  const target = (original ?? called?.original) === undefined ? undefined : called?.directory;
+  const installed = target ?? downloads?.get(source);
+  if (installed === undefined) return undefined;
+  const path = relative(directory, installed);
+  return path === ".." ? "../" : path.startsWith("../") ? path : `./${path}`;
+}
+
+function relocateSource(block: Block, configuration: Configuration): Block {
+  const source = getRelocatedSource(block.labels[0]!.value, configuration);
+  if (source === undefined) return block;
   const items = block.body.items.map((item) =>
     item.kind === "attribute" && item.name === "source"
       ? { ...item, expression: buildAt(item.expression).string(source) }

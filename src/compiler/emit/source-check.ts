@@ -10,6 +10,7 @@
 import { basename } from "node:path";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { escapeQuoted } from "../../lang/hcl/print/quote.ts";
+import { lockFile } from "../../platform/files/dependency-lock.ts";
 import { checksum } from "../outputs/generated-file-header.ts";
 import { isJsonSource } from "../source/configuration-files.ts";
 
@@ -25,19 +26,32 @@ interface SourceCheck {
  *
  * @param sourceDirectory the path from the directory of the compiled file to that of its source. It is empty if both
  *   are in the same directory.
+ * @param packageChecksum the pinned checksum, if the source is part of a downloaded package
  */
-export function printSourceCheck(source: SourceFile, sourceDirectory: string): string {
-  const { name, lines } = buildSourceCheck(source, sourceDirectory);
+export function printSourceCheck(
+  source: SourceFile,
+  sourceDirectory: string,
+  packageChecksum?: string,
+): string {
+  const { name, lines } = buildSourceCheck(source, sourceDirectory, packageChecksum);
   return `\n# Stops the plan if this file is out of date.\nlocals {\n${name} = ${lines.join("\n")}\n}\n`;
 }
 
 /** Returns the same `locals` block as {@link printSourceCheck}, as the body of a block in JSON syntax. */
-export function sourceCheckToJson(source: SourceFile, sourceDirectory: string): Record<string, string> {
-  const { name, lines } = buildSourceCheck(source, sourceDirectory);
+export function sourceCheckToJson(
+  source: SourceFile,
+  sourceDirectory: string,
+  packageChecksum?: string,
+): Record<string, string> {
+  const { name, lines } = buildSourceCheck(source, sourceDirectory, packageChecksum);
   return { [name]: `\${${lines.join(" ")}}` };
 }
 
-function buildSourceCheck(source: SourceFile, sourceDirectory: string): SourceCheck {
+function buildSourceCheck(
+  source: SourceFile,
+  sourceDirectory: string,
+  packageChecksum?: string,
+): SourceCheck {
   const fileName = basename(source.name);
   const directory = `\${path.module}${sourceDirectory === "" ? "" : `/${escapeQuoted(sourceDirectory)}`}`;
   const path = `${directory}/${escapeQuoted(fileName)}`;
@@ -62,10 +76,17 @@ function buildSourceCheck(source: SourceFile, sourceDirectory: string): SourceCh
       `[for name in ${circuitFiles} : name != "${otherSyntax}" &&`,
       `(fileexists(${compiled}") || fileexists(${compiled}.json")) ? true :`,
       `${fail(`${directory}/\${name} is new`)}],`,
+      ...(packageChecksum === undefined ? [] : buildPinCheck(packageChecksum)),
       "]",
     ],
   };
 }
+
+/** Fails if the lock file pins another version. It passes without a lock file, as in the output of `compile -out`. */
+const buildPinCheck = (packageChecksum: string): readonly string[] => [
+  `try(strcontains(file("\${path.root}/${lockFile}"), "${packageChecksum}"), true) ? true :`,
+  `tobool("The module in \${path.module} does not match ${lockFile}. Run 'conn3x init' and 'conn3x compile', and plan again."),`,
+];
 
 /**
  * Hashes a source as the generated expression does. The `file` function keeps a byte order mark and normalises the text

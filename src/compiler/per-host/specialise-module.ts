@@ -29,6 +29,8 @@ interface SpecialisationContext {
   readonly directory: string;
   readonly kinds: KindRegistry;
   readonly report: DiagnosticCallback;
+  /** Checks whether the loader has already reported that the module with this source is not available. */
+  readonly isMissing: (source: string) => boolean;
   /** Compiles the rewritten files of a module. */
   readonly compile: (
     parsed: ParsedSources,
@@ -42,14 +44,14 @@ interface SpecialisationContext {
 
 /**
  * Replaces the configuration of a call with a copy that accepts the call's per-host arguments. Other calls are returned
- * unchanged. Reports an error if the module is downloaded, because its sources are not available to the compiler.
+ * unchanged. Reports an error if the sources of the module are not available to the compiler.
  */
 export function specialiseCall(call: ModuleCall, context: SpecialisationContext): ModuleCall {
   const { configuration: original, member } = call;
   const names = member?.hostArguments ?? [];
   if (names.length === 0) return call;
   if (original === undefined) {
-    if (call.source === undefined || !isLocalSource(call.source))
+    if (call.source === undefined || !(isLocalSource(call.source) || context.isMissing(call.source)))
       for (const name of names) context.report(downloadedModuleError(call, name));
     return call;
   }
@@ -86,6 +88,7 @@ function compileCopy(
   return {
     ...copy,
     original,
+    ...(original.downloads && { downloads: original.downloads }),
     variables: withHostValidations(original.variables, circuit),
     locals: new Map(
       [...copy.locals].map(([name, local]) => [
@@ -149,6 +152,6 @@ const downloadedModuleError = ({ member, inputs }: ModuleCall, argument: string)
   errorDiagnostic(
     "unsupported-module-argument",
     `Unsupported per-host argument ${quoted(argument)} for a downloaded module`,
-    `Conn3x needs the sources of module "${member!.name}" to compile it for an argument that differs between hosts. Copy the module to a local directory and use a source that starts with ./ or ../, or pass the same value for all hosts.`,
+    `Conn3x needs the sources of module "${member!.name}" to compile it for an argument that differs between hosts. Use a local directory, a Git repository or an HTTPS archive that contains the .circuit.hcl files, or pass the same value for all hosts.`,
     { range: inputs.get(argument)! },
   );

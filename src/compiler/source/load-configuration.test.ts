@@ -209,9 +209,9 @@ describe("loading a directory", () => {
       expect(configuration.diagnostics[0]!.range!.file.name).toBe(join(directory, "m", "main.tf"));
     });
 
-    it("does not load or validate remote modules", async () => {
+    it("does not load or validate registry modules", async () => {
       const configuration = await load({
-        "main.tf": call("a", "git::https://example.org/a.git", "  x = 1\n"),
+        "main.tf": call("a", "example.org/a/b/c", "  x = 1\n"),
       });
       expect(configuration.diagnostics).toEqual([]);
       expect(configuration.modules.get("a")!.configuration).toBeUndefined();

@@ -17,6 +17,8 @@ import type { Configuration } from "../model.ts";
 import { mayBeOutput } from "../outputs/generated-file-changes.ts";
 import { type GeneratedFileHeader, readHeader } from "../outputs/generated-file-header.ts";
 import { mergeOverrideFiles } from "../overrides/merge-override-files.ts";
+import { checkInsidePackage, isPrecompiledDownload, locateRemoteModule } from "../packages/locate-module.ts";
+import { createPackageLocator, type PackageLocator } from "../packages/locate-package.ts";
 import type { ProcedureSummary } from "../procedure-model.ts";
 import { getShadowedName, getSourceType, selectSourceNames } from "./configuration-files.ts";
 import {
@@ -39,10 +41,12 @@ export interface ConfigurationLoadOptions {
   readonly mayBeEmpty?: boolean;
   /** Whether the directory is a child module, which must not configure the provider. The default is false. */
   readonly isModule?: boolean;
+  /** Finds the downloaded module packages. By default, they are looked up in the lock file and verified. */
+  readonly locatePackage?: PackageLocator;
 }
 
 /**
- * Reads and compiles a configuration directory and the local modules that it calls. It does not throw: all problems are
+ * Reads and compiles a configuration directory and the local and installed modules that it calls. It does not throw: all problems are
  * returned in the diagnostics of the result.
  *
  * @param directory the directory as the user specified it. File names in diagnostics start with this path.
@@ -51,7 +55,7 @@ export async function loadConfiguration(
   directory: string,
   options: ConfigurationLoadOptions,
 ): Promise<Configuration> {
-  const root = await loadDirectory(directory, [], { ...options, modules: new Map() });
+  const root = await loadDirectory(directory, [], createLoadContext(directory, options));
   const problems = root.gaps === undefined ? checkProviderRequirements(root) : [];
   return problems.length === 0 ? root : { ...root, diagnostics: [...root.diagnostics, ...problems] };
 }
@@ -65,7 +69,7 @@ export async function loadConfiguration(
 export async function loadProcedure(
   configuration: Configuration,
   procedure: ProcedureSummary,
-  kinds: KindRegistry,
+  options: ConfigurationLoadOptions,
 ): Promise<Configuration> {
   const { sources: written, directory, files, incomplete } = configuration;
   const { sources, block, diagnostics } = selectProcedureSources(
@@ -81,18 +85,27 @@ export async function loadProcedure(
   };
   const read = { files, diagnostics: [...diagnostics], incomplete };
   const compiled = await compileDirectory(directory, read, parsed, [], {
-    kinds,
+    ...createLoadContext(directory, options),
     procedure: { ...procedure, block },
-    modules: new Map(),
   });
   return { ...compiled, procedure: procedure.name };
 }
 
 interface ConfigurationLoadContext extends ConfigurationLoadOptions {
+  /** The directory of the root module. */
+  readonly root: string;
+  readonly locatePackage: PackageLocator;
   readonly procedure?: ProcedureSummary;
   /** The configurations that are loaded or loading, keyed by real path, so that each module is loaded only once. */
   readonly modules: Map<string, Promise<Configuration>>;
 }
+
+const createLoadContext = (root: string, options: ConfigurationLoadOptions): ConfigurationLoadContext => ({
+  ...options,
+  root,
+  locatePackage: options.locatePackage ?? createPackageLocator(root),
+  modules: new Map(),
+});
 
 /**
  * Loads one directory and, recursively, its local modules.
@@ -122,26 +135,98 @@ async function compileDirectory(
   const { kinds, procedure } = loader;
   const isModule = isChildModule(callers, loader);
   const trail = [...callers, await realpath(directory).catch(() => resolve(directory))];
-  const modules = new Map<string, Configuration>();
   const { sources, unmatched } = parsed.merged;
-  for (const block of findModuleBlocks(
+  const blocks = findModuleBlocks(
     [...sources.flatMap(({ body }) => body.items), ...unmatched],
     procedure?.block,
-  )) {
+  );
+  const { modules, downloads, precompiled, problems, missing } = await loadCalledModules(
+    blocks,
+    directory,
+    trail,
+    loader,
+  );
+  // A value that is passed to a module's sensitive variable must also be hidden in source excerpts of the calling file.
+  for (const file of files) for (const module of modules.values()) file.conceal(listSecretVariables(module));
+  const compiled = compileSources(parsed, {
+    directory,
+    kinds,
+    diagnostics: [...diagnostics, ...problems],
+    incomplete,
+    modules,
+    missingModules: missing,
+    isModule,
+    procedure,
+  });
+  if (downloads.size + precompiled.length === 0) return compiled;
+  const unsupported = precompiled.map((block) => ({ block, reason: precompiledReason }));
+  return { ...compiled, downloads, unsupportedBlocks: [...compiled.unsupportedBlocks, ...unsupported] };
+}
+
+const precompiledReason =
+  "The module was published without its .circuit.hcl files, and the embedded engine does not read compiled files.";
+
+interface CalledModules {
+  /** The loaded modules, keyed by `source` as written. */
+  readonly modules: Map<string, Configuration>;
+  /** See {@link Configuration.downloads}. */
+  readonly downloads: Map<string, string>;
+  /** The calls of downloaded modules that contain only compiled files. */
+  readonly precompiled: Block[];
+  /** The sources that could not be located. */
+  readonly missing: Set<string>;
+  readonly problems: Diagnostic[];
+}
+
+async function loadCalledModules(
+  blocks: readonly Block[],
+  directory: string,
+  trail: readonly string[],
+  loader: ConfigurationLoadContext,
+): Promise<CalledModules> {
+  const called: CalledModules = {
+    modules: new Map(),
+    downloads: new Map(),
+    precompiled: [],
+    missing: new Set(),
+    problems: [],
+  };
+  for (const block of blocks) {
     const source = readModuleSource(block);
-    if (source !== undefined && isUnprefixedPath(source))
-      diagnostics.push(unprefixedPathError(source, block));
-    if (source === undefined || !isLocalSource(source) || modules.has(source)) continue;
-    const [name, target] = [readyMadeName(source), join(directory, toCompiledSource(source))];
+    if (source === undefined) continue;
+    const target = locateModule(source, block, directory, loader);
+    if (typeof target === "object") {
+      called.missing.add(source);
+      called.problems.push(target);
+    }
+    if (typeof target !== "string" || called.modules.has(source)) continue;
+    if (!isLocalSource(source)) called.downloads.set(source, target);
+    const name = readyMadeName(source);
+    if (name === undefined && isPrecompiledDownload(loader.root, target)) {
+      called.precompiled.push(block);
+      continue;
+    }
     const loaded = await (name === undefined
       ? loadModule(target, block, trail, loader)
       : loadReadyMade(name, target, block, trail, loader));
-    if ("problem" in loaded) diagnostics.push(loaded.problem);
-    else modules.set(source, loaded.configuration);
+    if ("problem" in loaded) called.problems.push(loaded.problem);
+    else called.modules.set(source, loaded.configuration);
   }
-  // A value that is passed to a module's sensitive variable must also be hidden in source excerpts of the calling file.
-  for (const file of files) for (const module of modules.values()) file.conceal(listSecretVariables(module));
-  return compileSources(parsed, { directory, kinds, diagnostics, incomplete, modules, isModule, procedure });
+  return called;
+}
+
+/** Returns the directory of a called module, an error, or undefined if the source is left to an external engine. */
+function locateModule(
+  source: string,
+  block: Block,
+  caller: string,
+  { root, locatePackage, isModule }: ConfigurationLoadContext,
+): string | Diagnostic | undefined {
+  if (isUnprefixedPath(source)) return unprefixedPathError(source, block);
+  // A module that is compiled for publication keeps its remote sources, because the pins belong to its callers.
+  if (!isLocalSource(source)) return isModule ? undefined : locateRemoteModule(source, block, locatePackage);
+  const target = join(caller, toCompiledSource(source));
+  return checkInsidePackage(root, caller, target, block) ?? target;
 }
 
 const listSecretVariables = ({ variables }: Configuration): readonly string[] =>

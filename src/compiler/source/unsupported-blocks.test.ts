@@ -18,10 +18,10 @@ test.each([
 ])("accepts %s in the embedded engine", (text) => expect(explain(text)).toBe(undefined));
 
 test.each([
-  ['module "a" {\n source = "hashicorp/consul/aws"\n}', "does not download modules"],
+  ['module "a" {\n source = "hashicorp/consul/aws"\n}', "only from Git repositories and HTTPS archives"],
   [
-    'module "a" {\n source = "git::https://example.com/a.git"\n}',
-    '"git::https://example.com/a.git" is not a local path',
+    'module "a" {\n source = "git::http://token@example.com/a.git"\n}',
+    '"git::http://…@example.com/a.git" is not supported',
   ],
   [
     'module "a" {\n source = "./a"\n providers = { conn3x = conn3x.other }\n}',

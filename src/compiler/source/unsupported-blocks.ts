@@ -4,6 +4,7 @@
  */
 import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
+import { maskSourceCredentials, parseRemoteSource } from "../packages/remote-source.ts";
 import { findSourceExpression, isLocalSource, isUnprefixedPath, readModuleSource } from "./module-source.ts";
 import { checkRequiredVersion } from "./required-version.ts";
 
@@ -98,8 +99,11 @@ function explainUnsupportedModule(block: Block): string | undefined {
   }
   // The loader reports a path without the ./ prefix, because an external engine would reject it as well.
   if (source !== undefined && source !== "" && !isLocalSource(source) && !isUnprefixedPath(source)) {
+    const remote = parseRemoteSource(source);
     const hint = /^[\w-]+(\/[\w.-]+)+$/.test(source) ? ` (for a local directory, write "./${source}")` : "";
-    return `The module source "${source}" is not a local path that starts with ./ or ../, and the embedded engine does not download modules${hint}.`;
+    // The loader also reports invalid remote sources.
+    if ("reason" in remote && !remote.isInvalid)
+      return `The module source "${maskSourceCredentials(source)}" is not supported${hint}. ${remote.reason}`;
   }
   if (hasItem(block, "block", "lifecycle")) return notSupportedReason('"lifecycle" blocks in module calls');
   const providers = block.body.items.find((item) => item.kind === "attribute" && item.name === "providers");

@@ -9,7 +9,7 @@ import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import {
   isExecutionForbidden,
   mayStartPrograms,
-  startPermittedPlugin,
+  startPermittedProgram,
 } from "../../platform/process/start.ts";
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { maskIfSecret } from "../../values/secrets/secret-registry.ts";
@@ -84,7 +84,7 @@ function runProgram(program: string, args: string[], input: string, fail: (probl
   return new Promise<string>((resolve, reject) => {
     if ([program, ...args].some((word) => word.includes("\0")))
       throw fail("has an argument with a NUL byte.");
-    const child = startPermittedPlugin(program, args);
+    const child = startPermittedProgram(program, args);
     const output = { stdout: "", stderr: "" };
     const abort = (problem: string): void => {
       clearTimeout(timer);

@@ -231,6 +231,7 @@ async function init(program: string, request: InitRequest): Promise<InitResult> 
     ...(request.migrateState ? ["-migrate-state", "-force-copy"] : []),
     ...(request.reconfigure ? ["-reconfigure"] : []),
     ...(request.upgrade ? ["-upgrade"] : []),
+    ...(request.isLockFileReadOnly ? ["-lockfile=readonly"] : []),
     ...(lockTimeout === undefined ? [] : [`-lock-timeout=${lockTimeout}ms`]),
   ];
   const { prepareEngine } = await import("./program/engine-commands.ts");

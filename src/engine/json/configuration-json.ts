@@ -7,6 +7,7 @@ import {
   type Configuration,
   getProviderName,
   type ModuleCall,
+  maskSourceCredentials,
   type Resource,
   type VariableBlock,
 } from "../../compiler/index.ts";
@@ -106,7 +107,7 @@ function resourceJson({ address, mode, type, name, body, forEach, count, depends
 
 function callJson({ source, configuration, forEach, count, inputs, dependsOn }: ModuleCall): string {
   return objectJson({
-    source: source === undefined ? undefined : plainJson(source),
+    source: source === undefined ? undefined : plainJson(maskSourceCredentials(source)),
     expressions: mapJson(inputs, expressionJson),
     ...repetitionFields({ forEach, count }),
     module: configuration === undefined ? undefined : moduleJson(configuration),

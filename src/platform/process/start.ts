@@ -48,11 +48,12 @@ export const startProgram = ((program: string, ...rest: []) => {
 }) as typeof spawn;
 
 /**
- * Starts a plug-in with Node's `spawn`, even if starting other programs is disabled, because commands such as
- * `validate` need the plug-in's schema. Plug-ins are authorized separately in `src/plugins/plugin-opt-in.ts`, and
- * the programs of key providers in `src/engine/encryption/external-provider.ts`.
+ * Starts a program with Node's `spawn`, even if starting other programs is disabled, because commands such as
+ * `validate` need a plug-in's schema. Plug-ins are authorized separately in `src/plugins/plugin-opt-in.ts`,
+ * the programs of key providers in `src/engine/encryption/external-provider.ts`, and Git for `init` in
+ * `src/cli/modules/download-package.ts`.
  */
-export const startPermittedPlugin = spawn;
+export const startPermittedProgram = spawn;
 
 /** Runs a program like Node's `spawnSync`, but throws {@link ExecutionDisabledError} if execution is disabled. */
 export const runProgramSync = ((program: string, ...rest: []) => {

@@ -3,7 +3,7 @@
  * cooperate.
  */
 import { once } from "node:events";
-import { startPermittedPlugin } from "./start.ts";
+import { startPermittedProgram } from "./start.ts";
 
 /** The watchdog's shell script. It waits until standard input is closed, which also happens if Conn3x is killed. */
 const script = 'read -r _; kill -s KILL -- "-$1" || kill -KILL "-$1"; [ -z "$2" ] || rm -rf -- "$2"';
@@ -17,7 +17,7 @@ const script = 'read -r _; kill -s KILL -- "-$1" || kill -KILL "-$1"; [ -z "$2" 
  *   reused.
  */
 export function watchGroup(pid: number, directory = ""): () => Promise<void> {
-  const watchdog = startPermittedPlugin(
+  const watchdog = startPermittedProgram(
     "/bin/sh",
     ["-c", script, "conn3x-watchdog", String(pid), directory],
     {

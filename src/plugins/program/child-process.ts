@@ -9,7 +9,7 @@ import { dirname } from "node:path";
 import type { Readable } from "node:stream";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { createSocketDirectory } from "../../platform/grpc/socket.ts";
-import { startPermittedPlugin } from "../../platform/process/start.ts";
+import { startPermittedProgram } from "../../platform/process/start.ts";
 import { watchGroup } from "../../platform/process/watchdog.ts";
 import type { EnvironmentVariables } from "../plugin-opt-in.ts";
 import type { PluginLaunchOptions } from "./launch-options.ts";
@@ -77,7 +77,7 @@ async function spawnPlugin({ name, path, environment }: PluginLaunchOptions, pro
   });
   try {
     const directory = realpathSync(dirname(socket.path));
-    const program = startPermittedPlugin(path, [], {
+    const program = startPermittedProgram(path, [], {
       argv0: name,
       cwd: directory,
       env: { TMPDIR: directory, ...environment, ...protocol },

@@ -161,7 +161,7 @@ circuit "web" {
       expect(await events()).toEqual(["", "purge"]);
     });
 
-    // The embedded engine does not download modules.
+    // Only an external engine accepts an absolute path as a source.
     if (options.length > 0)
       test("plans no changes when the same module is published as JSON and downloaded", later, async () => {
         const published = join(directory, ".published");

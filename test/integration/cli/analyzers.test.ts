@@ -85,7 +85,7 @@ test("lint warns about blocks that an enforced analyzer cannot check", slow, asy
   const file = (name: string, more: string): string =>
     `resource "conn3x_file" "${name}" {\npath = "/${name}"\ncontent = ""\nssh {\naddress = "a"\n}\n${more}\n}`;
   const blocks = {
-    'Module "remote"': 'module "remote" {\nsource = "git::https://example.com/a"\n}',
+    'Module "remote"': 'module "remote" {\nsource = "example.com/a/b/c"\n}',
     'Module "computed"': 'locals {\npath = "./a"\n}\nmodule "computed" {\nsource = local.path\n}',
     'Resource "conn3x_file.a"': file("a", "provider = conn3x.other"),
     'Resource "conn3x_file.b"': file("b", 'provisioner "local-exec" {\ncommand = "true"\n}'),

@@ -2,7 +2,7 @@
  * @module Builds the tree of module instances from the root module and the `for_each` or `count` of each module call.
  */
 
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import type { Configuration, ModuleCall } from "../../../compiler/index.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type InstanceKey, inModule, withKey } from "../../../values/address.ts";
@@ -26,8 +26,8 @@ export interface ModuleInstance {
   /** The call that created this instance, or undefined for the root module. */
   readonly caller: ParentModuleCall | undefined;
   /**
-   * Returns the instances of the named module call, or undefined if the call does not exist or its source is not a
-   * local path.
+   * Returns the instances of the named module call, or undefined if the call does not exist or its module is not
+   * loaded.
    */
   called(name: string): ModuleCallInstances | undefined;
 }
@@ -107,7 +107,12 @@ export function createRootModule(
     called: Configuration,
     expansion: InstanceExpansion | "unknown",
   ): ModuleCallInstances {
-    const directory = relativeDirectory(module.directory, call.source ?? ".");
+    const source = call.source ?? ".";
+    const installed = module.configuration.downloads?.get(source);
+    const directory =
+      installed === undefined
+        ? relativeDirectory(module.directory, source)
+        : relative(configuration.directory, installed);
     const instances = new Map<InstanceKey, ModuleInstance>();
     for (const key of expansion === "unknown" ? [undefined] : listInstanceKeys(expansion)) {
       const address = inModule(module.address, `module.${withKey(call.name, key)}`);

@@ -1,0 +1,46 @@
+/** @module Computes the checksum that the lock file records for the files of a module package. */
+import { createHash } from "node:crypto";
+import { lstatSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { readRegularSync } from "../../platform/files/read-regular.ts";
+import { mayBeOutput } from "../outputs/generated-file-changes.ts";
+import { readHeader } from "../outputs/generated-file-header.ts";
+import { getSourceType } from "../source/configuration-files.ts";
+import { generatedModulesDirectory } from "../source/module-source.ts";
+
+/** Checks whether the files of a directory are those of a module that was published compiled, without its sources. */
+export const isPrecompiled = (names: readonly string[]): boolean =>
+  names.some((name) => /\.circuit\.tf(\.json)?$/.test(name)) &&
+  !names.some((name) => getSourceType(name) === "circuit");
+
+const sha256 = (content: Buffer | string): string => createHash("sha256").update(content).digest("hex");
+
+/**
+ * Returns `sha256:` and the hash of the lines that `sha256sum` prints for the package's files, sorted by path.
+ * The files that the compiler generates are left out, because Conn3x rewrites them before an external engine runs and
+ * never reads them. They count in a precompiled module, which Conn3x does not compile.
+ *
+ * @returns undefined if the package contains anything other than directories and regular files
+ * @throws a file system error, for example if the directory does not exist
+ */
+export function computePackageChecksum(directory: string): string | undefined {
+  const hashes = new Map<string, string>();
+  /** @param inherited in the compiled dependencies of a module, whether that module is precompiled */
+  const visit = (folder: string, inherited?: boolean): boolean => {
+    const entries = readdirSync(join(directory, folder), { withFileTypes: true });
+    const keepsGenerated = inherited ?? isPrecompiled(entries.map(({ name }) => name));
+    return entries.every((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory())
+        return visit(path, entry.name === generatedModulesDirectory ? keepsGenerated : inherited);
+      if (!entry.isFile() || path.includes("\n")) return false;
+      const content = readRegularSync(join(directory, path));
+      const isGenerated = mayBeOutput(entry.name) && readHeader(String(content)) !== undefined;
+      if (keepsGenerated || !isGenerated) hashes.set(path, sha256(content));
+      return true;
+    });
+  };
+  if (!lstatSync(directory).isDirectory() || !visit("")) return undefined;
+  const lines = [...hashes.keys()].sort().map((path) => `${hashes.get(path)}  ${path}\n`);
+  return `sha256:${sha256(lines.join(""))}`;
+}
