@@ -79,7 +79,7 @@ export function withConflictChecksPerWalk(provider: Provider): Provider {
 function toConflictEntry(
   { schema }: Provider,
   { type, config }: PlanRequest,
-  { planned, currentFiles }: PlanResponse,
+  { planned, currentFiles, addSecrets }: PlanResponse,
   realNames: RealNames | undefined,
 ) {
   const kind = schema.resources.get(type)!;
@@ -98,6 +98,7 @@ function toConflictEntry(
     subject: { address: `${type} "${String(id)}" (${settings.join(", ")})` },
     wanted,
     currentFiles,
+    addSecrets,
     ...(realNames === undefined ? {} : { realNames }),
   };
 }

@@ -12,6 +12,7 @@ import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { EditedFiles } from "../resources/framework/text/file-diffs.ts";
 import type { Decision, DependencyChange, PropertyChange } from "../revision/plan-decision.ts";
 import type { Path } from "../values/path.ts";
+import type { PlainObject } from "../values/plain-data.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 
@@ -179,6 +180,11 @@ export interface PlanResponse {
    * must never be shown or saved.
    */
   readonly currentFiles?: EditedFiles | undefined;
+  /**
+   * Adds the value of the step's secret form, such as `secret_line`, to its planned object. The result is only used to
+   * compare the edits of one file. It is a function so that the secret cannot be serialized by accident.
+   */
+  readonly addSecrets?: ((planned: PlainObject) => PlainObject) | undefined;
   /** Whether the change was planned without reading the host because the host was unreachable. Defaults to false. */
   readonly unseen?: boolean;
   /**

@@ -181,8 +181,8 @@ function findEquivalentEdits(
   // Moving a secret between a write-only setting and its regular counterpart does not change the host. Also ignore the
   // bookkeeping attributes that change with it: the secret's drift flag and its content hash (`twin`).
   const secretAttributes = [...sameSecrets].flatMap((name) => {
-    const { writeOnly, twin } = schema.attributes[name]!;
-    return [name, writeOnly, twin].filter((one) => one !== undefined);
+    const { writeOnly, twin, secretFormOf } = schema.attributes[name]!;
+    return [name, writeOnly, twin, secretFormOf].filter((one) => one !== undefined);
   });
   return new Set([...names, ...secretAttributes]);
 }

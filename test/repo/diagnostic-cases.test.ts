@@ -15,6 +15,7 @@ const impossible: readonly (readonly [code: string, kinds: readonly string[], re
     "They have neither insert_after nor insert_before.",
   ],
   ["file-not-found", ["hosts_entry"], "It creates a missing /etc/hosts."],
+  ["secret-in-readable-file", ["hosts_entry"], "It has no secret form."],
   ["missing-security-repository", ["package"], "It has no security_only."],
   ["lines-removed", ["replace"], 'It has no state = "absent".'],
   ["unsafe-file-overwrite", ["download"], "It has no unsafe_write."],

@@ -18,9 +18,10 @@ import { hostsLocalName, resourceName } from "../generated-names.ts";
 import { literalKeys } from "../hosts/literal-expressions.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
 import { buildRunCondition } from "../per-host/run-condition.ts";
+import { buildLaterEdits } from "./edits/later-edits.ts";
+import { buildHiddenValidation } from "./edits/secret-edits.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
-import { buildLaterEdits } from "./later-edits.ts";
 import { buildManagedPaths } from "./managed-paths.ts";
 import { buildMemberLogin } from "./member-login.ts";
 import { buildPackagePins, buildPackageRemovals } from "./package-removals.ts";
@@ -116,7 +117,10 @@ export function lowerStep(
     report,
   );
   const edits = buildLaterEdits(step, scope, circuit, drift);
-  const withEdits = edits === undefined ? resolved : withAttribute(resolved, edits);
+  const withEdits = [edits, buildHiddenValidation(step, circuit)].reduce(
+    (extended, argument) => (argument === undefined ? extended : withAttribute(extended, argument)),
+    resolved,
+  );
   const resolveOptional = (written: Expression | undefined) =>
     written && resolveExpression(written, scope, report);
   return {

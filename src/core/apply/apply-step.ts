@@ -24,7 +24,12 @@ import { getSession, type ProviderContext, toDiagnostic } from "../provider-cont
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, encodePrivate, type PrivateData } from "../stored/private-data.ts";
-import { hashAppliedSecrets, setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
+import {
+  hashAppliedSecrets,
+  hasSecretForm,
+  setsWriteOnly,
+  withWriteOnly,
+} from "../stored/write-only-settings.ts";
 import { plainField, plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import {
@@ -91,7 +96,11 @@ export function createStepApply(
   const progress = {
     done: 0,
     stopping: context.stopping,
-    isQuiet: request.sensitive === true || setsWriteOnly(kind, request.config),
+    isQuiet:
+      request.sensitive === true ||
+      setsWriteOnly(kind, request.config) ||
+      hasSecretForm(kind, request.prior) ||
+      getFields(request.planned)?.get("hide_validation_output")?.data === true,
     instance: request.instance,
     logChange: createChangeLogger(context, request),
     onOutput: request.onOutput,

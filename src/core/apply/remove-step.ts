@@ -31,7 +31,7 @@ import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { isAnotherMachine } from "../stored/machine-id.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
-import { withIntactFlags } from "../stored/write-only-settings.ts";
+import { hasSecretForm, withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./apply-response.ts";
@@ -69,7 +69,7 @@ export async function removeStep(
   const progress = {
     done: 0,
     stopping: context.stopping,
-    isQuiet: request.sensitive === true,
+    isQuiet: request.sensitive === true || hasSecretForm(kind, request.prior),
     note,
     logChange,
     onOutput: request.onOutput,
@@ -131,7 +131,7 @@ async function removeLocked(
     const found = await context.facts.read(session, kind, prior, "act");
     const now =
       found.state === "present"
-        ? await withIntactFlags(context.hashes, kind, applied, found.facts, data)
+        ? await withRecoveredSecrets(context.hashes, kind, applied, found.facts, data)
         : applied;
     const removal = kind.remove(
       withRemovableMembers(scope, withExplicitSettingsOnly(kind, now, data), data, request.shared),

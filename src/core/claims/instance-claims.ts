@@ -14,7 +14,7 @@ import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
 /** An instance whose claims can be compared with those of other instances. */
-export type Claimant = InstanceObjectIdentity & Pick<PlannedInstance, "wanted">;
+export type Claimant = InstanceObjectIdentity & Pick<PlannedInstance, "wanted" | "addSecrets">;
 
 /** The host of an instance. */
 interface ClaimHost {
@@ -108,7 +108,8 @@ export function getFileEditors<I extends Claimant>(instance: I): readonly FileEd
   const host = getClaimHost(kind, instance);
   const { mode, ignore } = parseDriftPolicy(getFields(instance.planned) ?? new Map());
   if (host === undefined || mode !== "enabled" || ignore.size > 0) return [];
-  const object = plainObject(instance.planned);
+  const planned = plainObject(instance.planned);
+  const object = instance.addSecrets?.(planned) ?? planned;
   const path = kind.fileEdit.getPath(object);
   const file = `${removeExtraSlashes(instance.realNames?.[path] ?? path)} ${host.host}`;
   return [{ ...host, instance, kind, object, path, file }];

@@ -27,6 +27,8 @@ import { isOrphanedEdit } from "./removed-prerequisites.ts";
 export interface EditChange extends PlannedObjectChange {
   /** See `PlanResponse.currentFiles`. */
   readonly currentFiles: EditedFiles;
+  /** See `PlanResponse.addSecrets`. */
+  readonly addSecrets?: ((planned: PlainObject) => PlainObject) | undefined;
   /** The private data of the stored object. */
   readonly priorPrivate: Uint8Array;
   /** Whether an update leaves its previous object to another step. */
@@ -111,7 +113,11 @@ function toRemoval<C extends EditChange>(change: C): readonly Edit<C>[] {
     return {
       ...edit,
       isRemoval: true,
-      object: withExplicitSettingsOnly(kind, plainObject(lastApplied(change.before, data)), data),
+      object: {
+        ...withExplicitSettingsOnly(kind, plainObject(lastApplied(change.before, data)), data),
+        // The removal of a secret line depends on whether the refresh has found it unchanged.
+        secret_intact: edit.object.secret_intact ?? null,
+      },
       getOperations: (known, facts) =>
         kind.remove(known, { state: "present", facts }, data.holderMade, undefined, data.parents),
     };
@@ -124,6 +130,7 @@ function toWrite<C extends EditChange>(change: C): readonly Edit<C>[] {
   return locateEdit(change, after).map((edit) => ({
     ...edit,
     isRemoval: false,
+    object: change.addSecrets?.(edit.object) ?? edit.object,
     getOperations: (known, facts) =>
       edit.kind.operate(known, { state: "present", facts }, hasPrior ? plainObject(before) : undefined),
   }));

@@ -23,7 +23,7 @@ import type { PlanRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
-import { setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
+import { hasSecretForm, setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { warnAboutUnconfirmedChange } from "./abandoned-change.ts";
 import { findGuardedChange, type GuardedStep } from "./find-guarded-change.ts";
@@ -58,7 +58,9 @@ export async function checkGuardedPlan(
   const { prior, config } = request;
   const stored = isNull(prior) || wasSkipped(getFields(prior)) ? undefined : plainObject(prior);
   const isQuiet =
-    (request.sensitivePaths?.length ?? 0) > 0 || (!isNull(config) && setsWriteOnly(kind, config));
+    (request.sensitivePaths?.length ?? 0) > 0 ||
+    hasSecretForm(kind, prior) ||
+    (!isNull(config) && setsWriteOnly(kind, config));
   const check = (ssh: Value | undefined, proposal: Proposal) =>
     checkProposal(context, kind, ssh, { ...proposal, isQuiet, mayFollow: request.mayFollow === true });
   const checks: Promise<GuardPlanResult>[] = [];

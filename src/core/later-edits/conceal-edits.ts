@@ -11,7 +11,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
-import { getDeliveredName } from "../../values/schema/file-roles.ts";
+import { getDeliveredName, secretEditMarker } from "../../values/schema/file-roles.ts";
 import type { Value } from "../../values/value.ts";
 import { findPeer } from "../objects/object-peers.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -113,6 +113,28 @@ export function concealInFacts<F>(
   }
   // The cast is safe because the hook returns facts of the same kind.
   return { ...found, facts: facts as F };
+}
+
+/** The hash that the state records for a changed file that may contain the secret of another step. */
+const withheldHash = "0".repeat(64);
+
+/**
+ * Returns the facts of a refresh without the content and the hash of a file into which another step writes a secret.
+ * The rest of the file is known, so the secret could be guessed from an unsalted hash.
+ */
+export function withholdSecretEdits<F>(
+  kind: AnyStepImplementation,
+  settings: PlainObject,
+  found: ReadResult<F>,
+): ReadResult<F> {
+  const { later_edits: edits } = settings;
+  if (found.state !== "present" || !Array.isArray(edits) || !edits.includes(secretEditMarker)) return found;
+  const { getHash, getDesiredHash, withHash } = kind.delivery!;
+  const file = { facts: found.facts, name: "" };
+  const actual = getHash(file);
+  if (actual === undefined || actual === getDesiredHash({ ...file, settings })) return found;
+  // The cast is safe because the hook returns facts of the same kind.
+  return { ...found, facts: withHash({ ...file, sha256: withheldHash, status: undefined }) as F };
 }
 
 /**

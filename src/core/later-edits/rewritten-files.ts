@@ -10,15 +10,19 @@ import type { Value } from "../../values/value.ts";
 import { lockKey } from "../apply/apply-lock.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
+import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
 /** Checks whether the steps of a resource type can undo a later edit without conflicting with it. */
 export const rewritesText = (type: string): boolean => type === "conn3x_replace";
 
 /** Returns the key of the file that an enabled step edits, and a function that applies the edit. */
-function locateEdit(context: ProviderContext, kind: Kind, planned: Value) {
+function locateEdit(context: ProviderContext, kind: Kind, planned: Value, config = planned) {
   if (kind.role !== "step" || kind.fileEdit === undefined) return undefined;
-  const [session, object] = [findSession(context, getSshBlock(planned)), plainObject(planned)];
+  const [session, object] = [
+    findSession(context, getSshBlock(planned)),
+    withWriteOnly(kind.schema, plainObject(planned), config),
+  ];
   const file = session && typeof object.path === "string" && lockKey(context, session, kind, object);
   return file ? { file, apply: (content: Buffer) => kind.fileEdit!.apply(object, content) } : undefined;
 }
@@ -39,8 +43,13 @@ export function recordRewrite(context: ProviderContext, kind: Kind, planned: Val
 }
 
 /** Checks whether a step has to repeat its edit after the `replace` steps that were planned before it. */
-export function isUndoneByRewrite(context: ProviderContext, kind: Kind, planned: Value): boolean {
-  const edit = context.rewrittenFiles.size === 0 ? undefined : locateEdit(context, kind, planned);
+export function isUndoneByRewrite(
+  context: ProviderContext,
+  kind: Kind,
+  planned: Value,
+  config: Value,
+): boolean {
+  const edit = context.rewrittenFiles.size === 0 ? undefined : locateEdit(context, kind, planned, config);
   const content = edit && context.rewrittenFiles.get(edit.file);
   return content !== undefined && edit!.apply(content)?.equals(content) === false;
 }

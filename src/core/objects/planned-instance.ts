@@ -8,6 +8,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
 import { displayName, type StepIdentity, stepName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -47,6 +48,8 @@ export interface PlannedInstance {
   readonly wanted?: ReadonlySet<string>;
   /** See `PlanResponse.currentFiles`. */
   readonly currentFiles?: EditedFiles | undefined;
+  /** See `PlanResponse.addSecrets`. */
+  readonly addSecrets?: ((planned: PlainObject) => PlainObject) | undefined;
   /** See `Provider.listDeliveredFiles`. It is only set if another instance may replace one of the files. */
   readonly deliveredFiles?: ReadonlySet<string> | undefined;
 }

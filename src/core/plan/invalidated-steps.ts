@@ -104,6 +104,7 @@ export function findInvalidatedAspect(
   context: ProviderContext,
   kind: Kind,
   { decision: { action }, planned }: PlannedValuesAndAction,
+  config: Value,
 ): InvalidatedAspect | undefined {
   if (kind.role !== "step" || (action !== "none" && action !== "update")) return undefined;
   if (!context.plannedChanges.hasAltered() || !isEnabled(planned) || changesHost(planned)) return undefined;
@@ -111,7 +112,7 @@ export function findInvalidatedAspect(
   const { mode, ignore } = parseDriftPolicy(getFields(planned)!);
   const session = findSession(context, getSshBlock(planned));
   if (mode !== "enabled" || ignore.size > 0 || session === undefined) return undefined;
-  if (isUndoneByRewrite(context, kind, planned)) return "file";
+  if (isUndoneByRewrite(context, kind, planned, config)) return "file";
   const altered = context.plannedChanges.altered(getHostIdentity(session));
   return altered.size === 0
     ? undefined

@@ -49,7 +49,13 @@ import {
   privateDataForDelete,
 } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
-import { findUnchangedSecrets, planIntactFlags, writeOnlyEdits } from "../stored/write-only-settings.ts";
+import {
+  findUnchangedSecrets,
+  hasSecretForm,
+  planIntactFlags,
+  withWriteOnly,
+  writeOnlyEdits,
+} from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { findInvalidatedAspect, recordInvalidations } from "./invalidated-steps.ts";
 import { checkPlan } from "./plan-check.ts";
@@ -65,7 +71,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
       : await inspectLocalFiles(kind, request.config);
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);
-    const aspect = findInvalidatedAspect(context, kind, own);
+    const aspect = findInvalidatedAspect(context, kind, own, request.config);
     const decided = aspect
       ? asInvalidated(await decideChange(context, kind, { ...request, unsettled: true }, data, local), aspect)
       : own;
@@ -102,7 +108,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
     // Hide existing contents with `-untrusted`. Otherwise, a malicious configuration could target /etc/shadow and read
     // it from the diff.
     const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
-    const fileDiffs = getVisibleFileDiffs(request, [removalResult, checkResult]);
+    const fileDiffs = getVisibleFileDiffs(kind, request, planned, [removalResult, checkResult]);
     const ownPrivate =
       decision.action === "delete" && isBeforeAction(request.prior)
         ? planBeforeActionDeletion(context, request)
@@ -138,6 +144,9 @@ export async function planResource(context: ProviderContext, request: PlanReques
         (decision.action === "delete" ? removalResult : checkResult)?.besides?.removes,
       ),
       ...getCurrentFiles(kind, [request.prior, removalResult?.facts], [planned, checkResult.facts]),
+      ...(hasSecretForm(kind, planned) && {
+        addSecrets: (object) => withWriteOnly(kind.schema, object, request.config),
+      }),
       ...(checkResult.deferredErrors?.length ? { deferredErrors: checkResult.deferredErrors } : {}),
       ...(removalResult?.removalErrors?.length ? { removalErrors: removalResult.removalErrors } : {}),
       ...(checkResult.unseen ? { unseen: true } : {}),
@@ -171,14 +180,19 @@ function withInheritedValues(
  * lines reveals something about a file.
  */
 function getVisibleFileDiffs(
-  { sensitivePaths = [] }: PlanRequest,
+  kind: Kind,
+  { prior, sensitivePaths = [] }: PlanRequest,
+  planned: Value,
   results: readonly (PlanCheckResult | undefined)[],
 ): readonly FileDiff[] {
   if (isCheckoutUntrusted()) return [];
   const diffs = results.flatMap((result) => result?.fileDiffs ?? []);
-  const hasSecret = sensitivePaths.some(
-    ([first]) => first === undefined || ("attribute" in first && isContentAttribute(first.attribute)),
-  );
+  const hasSecret =
+    hasSecretForm(kind, prior) ||
+    hasSecretForm(kind, planned) ||
+    sensitivePaths.some(
+      ([first]) => first === undefined || ("attribute" in first && isContentAttribute(first.attribute)),
+    );
   return hasSecret ? diffs.map((diff) => hideFileDiff(diff, "sensitive")) : diffs;
 }
 

@@ -24,6 +24,7 @@ import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
+import { withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { describeRemoval } from "./describe-removal.ts";
 import {
@@ -104,7 +105,8 @@ async function diffRemoval(
   if (kind.diffFiles === undefined) return {};
   const found = await context.facts.read(session, kind, plainObject(prior), "plan_check");
   if (found.state !== "present") return {};
-  const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
+  const stored = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
+  const applied = await withRecoveredSecrets(context.hashes, kind, stored, found.facts, data);
   const removed = withRemovableMembers({ context, session, kind }, applied, data);
   let needsNoOperation = false;
   const fileDiffs = kind.diffFiles(found.facts, removed, (known) => {

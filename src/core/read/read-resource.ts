@@ -21,7 +21,7 @@ import { getSshBlock } from "../apply/apply-response.ts";
 import { shareDirectories } from "../claims/created-directories.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
-import { concealInFacts, refreshRecords } from "../later-edits/conceal-edits.ts";
+import { concealInFacts, refreshRecords, withholdSecretEdits } from "../later-edits/conceal-edits.ts";
 import { recordRefresh } from "../members/track-list-items.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
@@ -206,8 +206,9 @@ async function buildConcealedResponse(
   found: ReadResult<unknown>,
 ): Promise<ReadResponse> {
   const { applied, data, session } = known;
-  if (data.editedFiles === undefined) return buildReadResponse(context, request, kind, known, found);
   const object = plainObject(applied);
+  if (data.editedFiles === undefined)
+    return buildReadResponse(context, request, kind, known, withholdSecretEdits(kind, object, found));
   const records = await refreshRecords(context, { session, kind, object }, found, data.editedFiles);
   const edits = object.later_edits ?? null;
   const concealed = concealInFacts(kind, object, found, { before: edits, after: edits, records });

@@ -3,29 +3,23 @@
  * The private state holds a salted scrypt hash of each value's SHA-256 digest. The host reports the same digest, so a
  * refresh can detect drift without transferring the secret.
  */
-import { createHash } from "node:crypto";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
-import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
+import { type PlainObject, toPlain } from "../../values/plain-data.ts";
+import { listSecretForms, writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { PrivateData } from "./private-data.ts";
+import { computeFingerprint, readFingerprint } from "./secret-fingerprint.ts";
 import type { SecretHasher } from "./secret-hash.ts";
 
 /** The hashes of write-only values, keyed by setting name. */
 export type SecretHashes = ReadonlyMap<string, string>;
-
-/** Returns the lower-case hexadecimal SHA-256 hash of a UTF-8 string, or of the sorted entries of a map. */
-const computeFingerprint = (value: Plain): string =>
-  createHash("sha256")
-    .update(isPlainObject(value) ? JSON.stringify(Object.entries(value).sort()) : String(value))
-    .digest("hex");
 
 /**
  * Returns the private state key for secrets that the host stores in a derived form, such as a password hash. The entry
@@ -53,6 +47,12 @@ export function setsWriteOnly({ schema }: Pick<Kind, "schema">, config: Value): 
   return fields !== undefined && writeOnlySettings(schema).some(({ name }) => !isNull(fields.get(name)!));
 }
 
+/** Checks whether a planned or stored object uses the secret form of a setting, such as `secret_line`. */
+export const hasSecretForm = ({ schema }: Pick<Kind, "schema">, object: Value): boolean =>
+  listSecretForms(schema.attributes).some(
+    ({ intact }) => (getFields(object)?.get(intact)?.data ?? null) !== null,
+  );
+
 /**
  * Returns an edit for each write-only setting whose value is unknown or differs from the last applied value. The edits
  * reveal no values: `before` and `after` are null or unknown.
@@ -76,7 +76,10 @@ export async function writeOnlyEdits(
     const isRotated = stored !== undefined && !isNull(value) && isWhollyKnown(value);
     if (isRotated && schema.attributes[name]!.hostEffect === false) continue;
     if (!isWhollyKnown(value)) edits.push({ path: at(name), before, after: unknownValue(value.type) });
-    else if (stored === undefined || !(await hashes.matches(stored, computeFingerprint(toPlain(value))))) {
+    else if (
+      stored === undefined ||
+      !(await hashes.matches(stored, computeFingerprint(schema.attributes[name]!, toPlain(value))))
+    ) {
       edits.push({ path: at(name), before, after: before });
     }
   }
@@ -97,17 +100,22 @@ export async function findUnchangedSecrets(
   { secrets }: PrivateData,
 ): Promise<ReadonlySet<string>> {
   const same = new Set<string>();
-  const hashIn = (object: Value, name: string): unknown => getFields(object)?.get(name)?.data;
   for (const { name, intact } of writeOnlySettings(schema)) {
-    const twin = schema.attributes[name]?.twin;
+    const attribute = schema.attributes[name]!;
+    const twin = attribute.twin ?? attribute.secretFormOf;
     const value = getFields(config)?.get(name);
     if (twin === undefined || value === undefined || !isWhollyKnown(value)) continue;
+    const hashIn = (object: Value): unknown => {
+      const other = getFields(object)?.get(twin);
+      if (other === undefined || isNull(other) || !isWhollyKnown(other)) return undefined;
+      return attribute.twin === undefined ? computeFingerprint(attribute, toPlain(other)) : other.data;
+    };
     const stored = secrets.get(name);
     if (stored === undefined && !isNull(value)) {
-      const hash = computeFingerprint(toPlain(value));
-      if (hash === hashIn(applied, twin) && hash === hashIn(prior, twin)) same.add(name);
-    } else if (stored !== undefined && isNull(value) && hashIn(prior, intact) === true) {
-      const hash = hashIn(planned, twin);
+      const hash = computeFingerprint(attribute, toPlain(value));
+      if (hash === hashIn(applied) && hash === hashIn(prior)) same.add(name);
+    } else if (stored !== undefined && isNull(value) && getFields(prior)?.get(intact)?.data === true) {
+      const hash = hashIn(planned);
       if (typeof hash === "string" && (await hashes.matches(stored, hash))) same.add(name);
     }
   }
@@ -144,7 +152,8 @@ export async function hashAppliedSecrets(
     if (ignored.has(name)) {
       for (const [key, hash] of secrets) if (key === name || key === hostHashKey(name)) result.set(key, hash);
     } else if (value !== null) {
-      const [written, found] = [computeFingerprint(value), kind.fingerprint?.(facts, name)];
+      const written = computeFingerprint(kind.schema.attributes[name]!, value);
+      const found = readFingerprint(kind, desired, facts, name);
       result.set(name, await hashes.of(written));
       if (found !== undefined && found !== written) result.set(hostHashKey(name), await hashes.of(found));
     }
@@ -185,8 +194,33 @@ export async function withIntactFlags(
     // Some secrets are only used for authentication and are not stored on the host, so they cannot be checked for
     // drift.
     if (kind.schema.attributes[intact]?.observed !== true) continue;
-    const found = kind.fingerprint?.(facts, name);
+    const found = readFingerprint(kind, object, facts, name);
     reported[intact] = found !== undefined && (await hashes.matches(stored, found));
   }
   return Object.keys(reported).length === 0 ? object : { ...object, ...reported };
+}
+
+/** The number of values on the host that are compared with a stored hash. Each comparison takes about 30 ms. */
+const maxCandidates = 16;
+
+/**
+ * Prepares a stored object for its removal. In addition to {@link withIntactFlags}, each secret form receives its value
+ * again if the host still has it, even if another value is now in effect. The result must never be stored or displayed.
+ */
+export async function withRecoveredSecrets(
+  hashes: SecretHasher,
+  kind: AnyStepImplementation,
+  object: PlainObject,
+  facts: unknown,
+  data: PrivateData,
+): Promise<PlainObject> {
+  const checked = await withIntactFlags(hashes, kind, object, facts, data);
+  for (const { name, intact } of listSecretForms(kind.schema.attributes)) {
+    const stored = data.secrets.get(name);
+    if (stored === undefined || checked[intact] !== false) continue;
+    for (const value of kind.secretCandidates!(facts, object).slice(1, maxCandidates))
+      if (await hashes.matches(stored, computeFingerprint(kind.schema.attributes[name]!, value)))
+        return { ...checked, [name]: value, [intact]: true };
+  }
+  return checked;
 }

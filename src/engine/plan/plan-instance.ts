@@ -190,6 +190,7 @@ function toPlannedInstance(
     ...((first.currentFiles ?? final.currentFiles) && {
       currentFiles: { ...first.currentFiles, ...final.currentFiles },
     }),
+    ...(final.addSecrets && { addSecrets: final.addSecrets }),
     ...(final.deferredErrors && { deferredErrors: final.deferredErrors }),
     ...(first.removalErrors && { removalErrors: first.removalErrors }),
     ...(existing === undefined && final.unseen ? { unseen: true } : {}),

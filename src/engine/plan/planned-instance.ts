@@ -66,6 +66,8 @@ export interface PlannedInstance {
   readonly wanted?: ReadonlySet<string>;
   /** See `PlanResponse.currentFiles`. */
   readonly currentFiles?: PlanResponse["currentFiles"];
+  /** See `PlanResponse.addSecrets`. */
+  readonly addSecrets?: PlanResponse["addSecrets"];
   /** See `PlanResponse.deferredErrors`. */
   readonly deferredErrors?: readonly DeferredError[];
   /** See `PlanResponse.removalErrors`. */

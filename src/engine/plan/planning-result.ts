@@ -28,7 +28,7 @@ import {
   toPlannedChange,
 } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
-import { hideSensitiveFileDiffs } from "./sensitive-file-diffs.ts";
+import { hideSensitiveFileDiffs, quotesExistingContent } from "./sensitive-file-diffs.ts";
 import { sequenceFileDiffs } from "./sequenced-file-diffs.ts";
 import type { MovedInstancesByAddress } from "./stored/moved-blocks.ts";
 import { isLeftUntouched } from "./stored/plan-deletions.ts";
@@ -174,7 +174,8 @@ export function assemblePlan(
 
 /**
  * Converts newly planned instances to changes that can be displayed while planning is still in progress. Replacements
- * are omitted, and so are edits of files and maintenance actions, whose description can depend on an instance that is planned later.
+ * are omitted, and so are edits of files, adoptions and maintenance actions, whose description can depend on an
+ * instance that is planned later.
  */
 export function toPlanPart(
   planning: PlannerWorkingState,
@@ -185,6 +186,7 @@ export function toPlanPart(
       decision.action !== "replace" &&
       !decision.fileDiffs &&
       !currentFiles &&
+      !quotesExistingContent({ decision }) &&
       !loaded?.resource.origin?.maintenance,
   );
   const referred = new Set(settled.flatMap(({ accesses }) => accesses.map(({ resource }) => resource)));

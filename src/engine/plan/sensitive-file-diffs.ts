@@ -7,10 +7,10 @@ import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
-import { containsAnyMark } from "../../values/marks.ts";
-import { isElements } from "../../values/nested-values.ts";
+import { containsAnyMark, withMark } from "../../values/marks.ts";
+import { isElements, rebuild } from "../../values/nested-values.ts";
 import { fillPath } from "../../values/schema/attribute-flags.ts";
-import type { Value } from "../../values/value.ts";
+import { nullValue, type Value } from "../../values/value.ts";
 import type { PlannedChange, SelectedStepAndHostCounts } from "../plan.ts";
 
 /** The parts of a planned change that determine whether its diffs are shown. */
@@ -24,9 +24,10 @@ export type DiffedChange = Pick<PlannedChange, "type" | "before" | "after" | "de
  * @param coverage the selection of a partial run. An unselected step is not evaluated, so it might write a secret to any file.
  */
 export function hideSensitiveFileDiffs<C extends DiffedChange>(
-  changes: readonly C[],
+  planned: readonly C[],
   coverage: SelectedStepAndHostCounts | undefined,
 ): readonly C[] {
+  const changes = withholdExistingContent(planned);
   if (changes.every(({ decision }) => decision.fileDiffs === undefined)) return changes;
   const omitsSteps =
     coverage !== undefined &&
@@ -61,10 +62,42 @@ export function hideSensitiveFileDiffs<C extends DiffedChange>(
   });
 }
 
+/** The attributes in which a step reports the content of its file, a part of that content or its hash. */
+const contentAttributes = new Set(["content", "content_base64", "sha256", "line", "value", "values"]);
+
+/** Checks whether a change includes content that the plan has read from the host, apart from its diffs. */
+export const quotesExistingContent = ({ decision }: Pick<DiffedChange, "decision">): boolean =>
+  decision.existing !== undefined || decision.contents !== undefined;
+
+/** Removes the existing content from each change to a file into which another step writes, or wrote, a write-only value. */
+function withholdExistingContent<C extends DiffedChange>(changes: readonly C[]): readonly C[] {
+  if (!changes.some(quotesExistingContent)) return changes;
+  const files = new Set(
+    changes.filter(({ before, after }) => [before, after].some(hasWriteOnlyContent)).flatMap(listPaths),
+  );
+  if (files.size === 0) return changes;
+  return changes.map((change) => {
+    if (!quotesExistingContent(change) || !listPaths(change).some((path) => files.has(path))) return change;
+    const { existing, contents: _, ...decision } = change.decision;
+    const withheld =
+      existing &&
+      rebuild(existing, (value, step) =>
+        "attribute" in step && contentAttributes.has(step.attribute) && value.data !== null
+          ? withMark(nullValue(value.type), "sensitive")
+          : value,
+      );
+    return { ...change, decision: { ...decision, ...(withheld && { existing: withheld }) } };
+  });
+}
+
+/** Checks whether a planned or stored object has write-only content. */
+const hasWriteOnlyContent = (object: Value): boolean =>
+  (getFields(object)?.get("secret_intact")?.data ?? null) !== null;
+
 const listAttributes = ({ before, after }: DiffedChange): readonly (readonly [string, Value])[] =>
   [before, after].flatMap((object) => [...(getFields(object) ?? [])]);
 
-/** Returns the sensitive values of a step. The flag `secret_intact` stands for the write-only content of a file. */
+/** Returns the sensitive values of a step. The flag `secret_intact` stands for write-only content. */
 const listSecrets = (change: DiffedChange): readonly Value[] =>
   listAttributes(change)
     .filter(
@@ -99,4 +132,4 @@ function listLines({ data }: Value): readonly string[] {
 
 /** Checks whether a change has a diff, or a secret that another change's diff could quote. */
 export const affectsFileDiffs = (change: DiffedChange): boolean =>
-  change.decision.fileDiffs !== undefined || listSecrets(change).length > 0;
+  change.decision.fileDiffs !== undefined || quotesExistingContent(change) || listSecrets(change).length > 0;

@@ -21,12 +21,12 @@ export function sequenceFileDiffs(
   getKeptParts: (instance: PlannedInstance) => KeptParts | undefined,
 ): readonly PlannedInstance[] {
   const changes = instances.flatMap((instance) => {
-    const { currentFiles, priorPrivate, existing, realNames } = instance;
+    const { currentFiles, addSecrets, priorPrivate, existing, realNames } = instance;
     if (currentFiles === undefined) return [];
     const leavesPrior = getKeptParts(instance)?.shared.isWhole === true;
     return {
       ...toObjectChange(instance),
-      ...{ instance, currentFiles, priorPrivate, leavesPrior },
+      ...{ instance, currentFiles, addSecrets, priorPrivate, leavesPrior },
       realNames: { ...existing?.realNames, ...realNames },
     };
   });

@@ -265,6 +265,7 @@ const serializePlanResponse = ({
   private: privateData,
   decision,
   currentFiles: _,
+  addSecrets: _addSecrets,
   ...rest
 }: PlanResponse) => ({
   ...rest,

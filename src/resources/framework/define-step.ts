@@ -6,7 +6,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
-import { settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
+import { listSecretForms, settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { type ClaimKey, serializeClaimKey } from "./claim.ts";
 import {
@@ -29,6 +29,7 @@ import type { BatchStep, PreparedBatchStep, UntypedStepBatchHooks } from "./step
 import type { BatchHooks, ReadFailureRequest, ReadHooks, StepDefinition } from "./step-definition.ts";
 import { diffEditedFiles } from "./text/file-diffs.ts";
 import { type FileEdit, getContentAfter } from "./text/file-edit.ts";
+import { withholdSecrets } from "./text/secret-form.ts";
 import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } from "./typed-settings.ts";
 
 /**
@@ -181,7 +182,7 @@ const withUnknownAsNull = (object: PlainObject): PlainObject =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, hasUnknown(value) ? null : value]));
 
 function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
-  { read, delivery, import: importHooks }: StepDefinition<S, F, Q, A>,
+  { settings, read, delivery, import: importHooks }: StepDefinition<S, F, Q, A>,
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
   const { query, followUp, exists, isPresent, hasRemains, values, exactNames, fingerprint, isUnconfirmed } =
@@ -213,7 +214,14 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     },
     isPresent: isPresent && ((facts) => isPresent({ facts })),
     hasRemains: hasRemains && ((facts) => hasRemains({ facts })),
-    observe: (facts, object) => requests.settings.merge(object, values(readRequest(facts, object))),
+    observe: (facts, object) =>
+      withholdSecrets(
+        listSecretForms(settings),
+        object,
+        requests.settings.merge(object, values(readRequest(facts, object))),
+      ),
+    secretCandidates:
+      read.secretCandidates && ((facts, object) => read.secretCandidates!(readRequest(facts, object))),
     refreshWarnings: read.warnings && ((facts, object) => read.warnings!(readRequest(facts, object)) ?? []),
     differences: read.differences && differenceHooks(read.differences, requests),
     exact:

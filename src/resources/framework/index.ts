@@ -234,3 +234,10 @@ export {
   describeLostPrograms,
   describeLostSshdSettings,
 } from "./system/protections.ts";
+export {
+  getDefaultCreateMode,
+  secretForm,
+  secretIntact,
+  warnAboutReadableSecret,
+} from "./text/secret-form.ts";
+export { editWriteSettings } from "./text/edit-settings.ts";

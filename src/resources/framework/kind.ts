@@ -184,6 +184,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * value is sufficient. A refresh compares the result with the one from the last apply.
    */
   readonly fingerprint?: (facts: F, name: string) => string | undefined;
+  /** See `ReadHooks.secretCandidates`. */
+  readonly secretCandidates?: (facts: F, object: PlainObject) => readonly Plain[];
   /**
    * Returns whether the object found on the host is the managed resource. For example, a directory at the path of a
    * managed file is not. Defaults to true.

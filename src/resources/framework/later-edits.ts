@@ -19,7 +19,7 @@ export const laterEdits = stringList({
   optional: true,
   hostEffect: false,
   description:
-    "The later steps that edit a file that this step delivers, each encoded as JSON. This step applies their edits again whenever it writes the file, and does not report them as drift. Conn3x sets this value automatically.",
+    'The later steps that edit a file that this step delivers, each encoded as JSON. This step applies their edits again whenever it writes the file, and does not report them as drift. The element `{"secret":true}` states that another step writes a secret into the file. Conn3x sets this value automatically.',
 });
 
 /** One element of `later_edits`: an instance of a later step that changes part of a file. */

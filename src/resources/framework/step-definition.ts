@@ -248,6 +248,14 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
     readonly setting: SettingName<S>;
   }) => string | undefined;
   /**
+   * Returns the values on the host that may be the one that the step's secret form wrote, starting with the value that is
+   * in effect. A kind with a secret form defines it instead of {@link fingerprint}.
+   */
+  readonly secretCandidates?: (request: {
+    readonly settings: Stored<S>;
+    readonly facts: NoInfer<F>;
+  }) => readonly Plain[];
+  /**
    * Returns whether the host may have an unconfirmed change that it is about to roll back automatically. If so, a
    * refresh leaves the state unchanged.
    */

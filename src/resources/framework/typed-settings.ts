@@ -14,6 +14,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "../../values/plain-data.ts";
+import { listSecretForms } from "../../values/schema/attribute-flags.ts";
 import type { Attribute, AttributeSchema, References } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import { hasUnknown, knownStrings, type WithoutUnknowns } from "./known-setting-values.ts";
@@ -177,8 +178,15 @@ export class TypedSettingsConverter<S> {
     return merged;
   }
 
+  /** Fills in the defaults, and passes the value of each secret form as that of its regular setting. */
   #withDefaults(object: PlainObject): PlainObject {
     let filled: Record<string, Plain> | undefined;
+    for (const { name, intact, regular } of listSecretForms(this.#attributes)) {
+      // A planned flag is false only if the drift of the secret is tolerated.
+      if ((object[name] ?? null) === null || object[intact] === false) continue;
+      filled ??= { ...object };
+      filled[regular] ??= object[name]!;
+    }
     for (const [name, value] of this.#defaults) {
       if (object[name] !== null && object[name] !== undefined) continue;
       filled ??= { ...object };

@@ -43,6 +43,18 @@ export const writeOnlySettings = memoize((schema: BlockSchema): readonly WriteOn
   ),
 );
 
+/** A write-only setting that supplies the value of a regular setting. See `AttributeOptions.secretFormOf`. */
+export interface SecretForm extends WriteOnlySetting {
+  readonly regular: string;
+}
+
+/** Returns the secret forms among a kind's settings. */
+export const listSecretForms = memoize((attributes: BlockSchema["attributes"]): readonly SecretForm[] =>
+  Object.entries(attributes).flatMap(([name, { writeOnly, secretFormOf }]) =>
+    secretFormOf === undefined ? [] : [{ name, intact: writeOnly!, regular: secretFormOf }],
+  ),
+);
+
 /** Sets the write-only settings of an object to null, so that the object can be stored, displayed and compared. */
 export function withoutWriteOnly(schema: BlockSchema, object: Value): Value {
   const settings = writeOnlySettings(schema);

@@ -16,3 +16,9 @@ export function getDeliveredName(root: string, path: string): string | undefined
   const prefix = root.endsWith("/") ? root : `${root}/`;
   return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;
 }
+
+/**
+ * The element of `later_edits` that states that another step writes a secret into the delivered file. A refresh then
+ * stores neither the content of the file nor its hash.
+ */
+export const secretEditMarker = '{"secret":true}';

@@ -121,6 +121,11 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly twin?: string;
   /**
+   * Names the regular setting of which this write-only setting is the secret form. Hooks receive the secret as the value
+   * of that setting, and the value that they read from the host is discarded. See `secretForm`.
+   */
+  readonly secretFormOf?: string;
+  /**
    * For a path setting, describes the file, directory or link that the step manages at that path. Conn3x uses this to
    * detect conflicts between steps.
    */

@@ -10,6 +10,7 @@ export const contract = partContract({
     [{ section: "[log]" }, "section"],
     [{ key: "a=b" }, "key"],
     [{ value: "a\n[other]" }, "value"],
+    [{ value: null, secret_value: "a\n[other]" }, "secret_value"],
     [{ value: null, values: [] }, "values"],
     [{ separator: "->" }, "separator"],
   ],

@@ -6,6 +6,11 @@ export const contract: KindContract = {
   invalid: [
     [{ path: "relative" }, "path"],
     [{ line: "a\nb" }, "line"],
+    [{ line: null, regexp: "a", secret_line: "a\nb" }, "secret_line"],
+    [{ line: null, secret_line: "a" }, "secret_line"],
+    [{ line: null, regexp: "a", secret_line: "a", state: "absent" }, "secret_line"],
+    [{ line: null, regexp: "a", secret_line: "a", backrefs: true }, "backrefs"],
+    [{ line: null, regexp: "b", secret_line: "a" }, "regexp"],
     [{ regexp: "(" }, "regexp"],
     [{ insert_after: "(" }, "insert_after"],
     [{ insert_before: "(" }, "insert_before"],

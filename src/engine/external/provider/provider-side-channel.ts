@@ -132,7 +132,7 @@ export interface ProviderSideChannel {
  * the same object.
  */
 export type DesiredObjectSettings = Pick<PlannedInstance, "wanted" | "realNames" | "currentFiles"> &
-  Pick<PlanResponse, "deferredErrors">;
+  Pick<PlanResponse, "deferredErrors" | "addSecrets">;
 
 /**
  * The results of plan-time provider calls that are stored in a saved plan file, so that they are available at apply
@@ -247,6 +247,7 @@ export function createProviderLog(
             wanted: enforcedSettings(schema, request.config),
             ...(real === undefined ? {} : { realNames: real }),
             ...(response.currentFiles && { currentFiles: response.currentFiles }),
+            ...(response.addSecrets && { addSecrets: response.addSecrets }),
             ...(response.deferredErrors && { deferredErrors: response.deferredErrors }),
           });
         }

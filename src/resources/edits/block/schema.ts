@@ -7,11 +7,13 @@ import {
   anchorSettings,
   checkEntryName,
   createSettings,
+  editWriteSettings,
   occupiesFilePart,
   onRemove,
   partPresence,
+  secretForm,
+  secretIntact,
   string,
-  writeSettings,
 } from "../../framework/index.ts";
 import { blockPart, defaultMarker, isSameContent } from "./edit.ts";
 
@@ -28,10 +30,12 @@ export const blockSettings = {
   content: string({
     optional: true,
     observed: true,
+    oneOf: "content",
     equivalent: isSameContent,
     description:
-      "The lines between the markers. They are written with the file's existing line endings. This setting is required unless `state` is `absent`.",
+      "The lines between the markers. They are written with the file's existing line endings. This setting or `secret_content` is required unless `state` is `absent`.",
   }),
+  secret_content: string(secretForm("content")),
   marker: string({
     optional: true,
     default: defaultMarker,
@@ -44,6 +48,7 @@ export const blockSettings = {
   ...anchorSettings("block"),
   state: partPresence(),
   ...createSettings,
-  ...writeSettings,
+  ...editWriteSettings,
+  secret_intact: secretIntact("secret_content"),
   on_remove: onRemove,
 };

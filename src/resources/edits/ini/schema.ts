@@ -7,13 +7,15 @@ import {
   bool,
   checkEntryName,
   createSettings,
+  editWriteSettings,
   hasLineBreak,
   occupiesFilePart,
   onRemove,
   partPresence,
+  secretForm,
+  secretIntact,
   string,
   stringList,
-  writeSettings,
 } from "../../framework/index.ts";
 import { iniPart } from "./edit.ts";
 
@@ -59,6 +61,7 @@ export const iniSettings = {
       "The value exactly as it should appear in the file, including any quotes. Duplicate occurrences of the key are removed. Some programs split long lines when they read the file, so Conn3x limits the line length. The limit is 4000 bytes in MySQL option files and 900 bytes in `login.defs`.",
     check: checkValue,
   }),
+  secret_value: string({ ...secretForm("value"), check: checkValue }),
   values: stringList({
     optional: true,
     observed: true,
@@ -93,6 +96,7 @@ export const iniSettings = {
   }),
   state: partPresence(),
   ...createSettings,
-  ...writeSettings,
+  ...editWriteSettings,
+  secret_intact: secretIntact("secret_value"),
   on_remove: onRemove,
 };

@@ -14,11 +14,44 @@ import type { LineSettings } from "./schema.ts";
 
 /** Validates the settings of a line step. Warnings are only returned if there are no errors. */
 export function checkLine(config: Config<LineSettings>): readonly Diagnostic[] {
+  const secretErrors = checkSecretLine(config);
   const errors = [
-    ...findSettingErrors(config),
+    ...(secretErrors.length > 0 ? secretErrors : findSettingErrors(config)),
     ...(typeof config.line === "string" ? checkLineLength(config, "line", config.line) : []),
   ];
   return errors.length > 0 ? errors : warnIfRegexpMissesLine(config);
+}
+
+/** Checks that `regexp` alone identifies a secret line, because a refresh and a removal do not receive the secret. */
+function checkSecretLine({
+  secret_line: line,
+  regexp,
+  state,
+  backrefs,
+}: Config<LineSettings>): readonly Diagnostic[] {
+  // An unknown value may turn out to be null.
+  if (typeof line !== "string") return [];
+  const invalid = (attribute: string, detail: string) => [
+    errorDiagnostic("invalid-secret-line", "Invalid settings for a secret line", detail, {
+      attribute: at(attribute),
+    }),
+  ];
+  if (state === "absent")
+    return invalid(
+      "secret_line",
+      'With state = "absent", "regexp" selects the lines to remove. Remove "secret_line".',
+    );
+  if (backrefs === true)
+    return invalid(
+      "backrefs",
+      'The setting "secret_line" cannot contain backreferences. Remove "backrefs", and specify the whole line.',
+    );
+  const isMissed = typeof regexp === "string" && !compileRegexp(regexp).test(line);
+  if (regexp !== null && !isMissed) return [];
+  return invalid(
+    regexp === null ? "secret_line" : "regexp",
+    'Conn3x does not store "secret_line", so it needs "regexp" to find the line again. Set "regexp" to a pattern that matches the line without containing the secret, such as "^DB_PASSWORD=".',
+  );
 }
 
 /**

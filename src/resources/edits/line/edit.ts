@@ -54,7 +54,7 @@ function searchLines(lines: readonly TextLine[], settings: LineEditSettings): Li
     // Backreferences cannot be expanded without a match, so the file is left unchanged.
     if (settings.backrefs === true) return { state: "up_to_date" };
   }
-  return lines.some(({ text }) => text === line) ? { state: "up_to_date" } : { state: "missing" };
+  return lines.some(({ text }) => text === settings.line) ? { state: "up_to_date" } : { state: "missing" };
 }
 
 /**
@@ -74,6 +74,18 @@ function listReplacements(
     if (regexp.test(wanted)) break;
   }
   return replacements;
+}
+
+/** Returns the distinct lines that match a pattern, starting with the last one, which is the line that a step manages. */
+export function listMatchingLines(content: Buffer, pattern: string): readonly string[] {
+  const regexp = compileRegexp(pattern);
+  return [
+    ...new Set(
+      splitLines(content)
+        .flatMap(({ text }) => (regexp.test(text) ? [text] : []))
+        .reverse(),
+    ),
+  ];
 }
 
 /** Checks whether applying the line settings would change the file. */

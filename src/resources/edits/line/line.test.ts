@@ -14,6 +14,7 @@ import { lineKind } from "./line.ts";
 const lineObject = (settings: PlainObject): PlainObject => ({
   path: "/etc/conf",
   line: null,
+  secret_line: null,
   regexp: null,
   backrefs: null,
   insert_after: null,

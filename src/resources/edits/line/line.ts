@@ -21,6 +21,7 @@ import {
   EditError,
   editBatch,
   errorDiagnostic,
+  getDefaultCreateMode,
   importByRegexp,
   type JsonObject,
   type ModifyRequest,
@@ -33,11 +34,12 @@ import {
   type Stored,
   type TextFile,
   toWriteOptions,
+  warnAboutReadableSecret,
   writeRemainder,
   writeText,
 } from "../../framework/index.ts";
 import { checkLine } from "./check.ts";
-import { findLine, hasUnwantedLine, removeUnwantedLines, withLine } from "./edit.ts";
+import { findLine, hasUnwantedLine, listMatchingLines, removeUnwantedLines, withLine } from "./edit.ts";
 import { checkEdit } from "./edit-warnings.ts";
 import { type LineSettings, lineSettings } from "./schema.ts";
 
@@ -58,11 +60,11 @@ export const lineKind = defineStep({
     id: {
       // The resource ID is the path plus `regexp`, or the path plus a hash of `line` if `regexp` is not set.
       from: ["path", "regexp", "line"],
-      format: ({ settings }) => formatId(settings),
+      format: ({ settings, isSet }) => formatId(isSet("line") ? settings : { ...settings, line: null }),
       // Treat two steps with the same `line` text as duplicates even if their `regexp` differs, because destroying
       // either one would delete that line.
-      equivalent: ({ settings: { path, line, state, backrefs } }) =>
-        typeof line === "string" && state !== "absent" && backrefs !== true
+      equivalent: ({ settings: { path, line, state, backrefs }, isSet }) =>
+        isSet("line") && typeof line === "string" && state !== "absent" && backrefs !== true
           ? formatId({ path, line, regexp: null })
           : undefined,
     },
@@ -76,6 +78,7 @@ export const lineKind = defineStep({
       settings.state === "absent" ||
       (content !== undefined && findLine(content, settings).state !== "missing"),
     values: readValues,
+    secretCandidates: ({ settings, facts }) => listCandidates(settings, facts),
     onFailure: (request) =>
       request.phase === "delete" && request.failure.state === "absent"
         ? []
@@ -84,7 +87,10 @@ export const lineKind = defineStep({
   },
   plan: {
     modify: replaceIfLineIsAbandoned,
-    check: checkPlan,
+    check: (request) => [
+      ...checkPlan(request),
+      ...warnAboutReadableSecret(request.planned, request.planned.path, request.facts),
+    ],
     editedFiles: ({ settings, facts }) => ({ [settings.path]: facts }),
   },
   apply: ({ desired, facts, prior }) => writeLine(desired, facts, prior),
@@ -131,12 +137,17 @@ function readValues({
   return found.state === "other" ? { line: found.text } : {};
 }
 
+const listCandidates = ({ regexp }: Stored<LineSettings>, { content }: TextFile): readonly string[] =>
+  content === undefined || regexp === null ? [] : listMatchingLines(content, regexp);
+
 /**
  * Forces replacement if a new `regexp` no longer finds the line of the last apply. An update would leave that line in
  * the file and attribute its origin to the new line.
  */
 function replaceIfLineIsAbandoned({ diff }: ModifyRequest<LineSettings>): void {
   const [previous, regexp] = [diff.lastApplied("line"), diff.get("regexp")];
+  // The previous secret is not available, so the new pattern cannot be tested against it.
+  if (diff.lastApplied("secret_intact") !== null && diff.hasChange("regexp")) diff.forceReplace("regexp");
   if (previous === null || diff.lastApplied("state") === "absent") return;
   if (regexp === null || !diff.hasChange("regexp") || diff.get("line") === previous) return;
   // With `backrefs`, `line` is a template that does not appear in the file.
@@ -163,7 +174,8 @@ function checkPlan({
     const operations = isKnown ? writeLine(planned, facts) : undefined;
     if (operations?.every((operation) => operation.do !== "put"))
       return checkWrite(planned, facts, operations);
-    return checkEdit(planned, content, file, isKnown, prior?.line);
+    const priorLine = prior?.secret_intact === true ? listCandidates(prior, facts)[0] : prior?.line;
+    return checkEdit(planned, content, file, isKnown, priorLine);
   }
   if (planned.state === "absent" || planned.create === true) return [];
   const { code, summary, detail } = describeMissingFile(planned.path);
@@ -189,7 +201,10 @@ function writeLine(
   const previous = desired.regexp === null ? (prior?.line ?? undefined) : undefined;
   const edited = withLine(content ?? Buffer.alloc(0), desired, previous);
   if (findLine(edited, desired).state === "up_to_date")
-    return writeText(facts, edited, { ...toWriteOptions(desired), parents: content === undefined });
+    return writeText(facts, edited, {
+      ...toWriteOptions(desired),
+      ...(content === undefined && { parents: true, mode: getDefaultCreateMode(desired) }),
+    });
   const reason =
     'would change again on every run because "regexp" also matches the result of the replacement. Use a more specific pattern, for example by anchoring it with ^ and $';
   return [refuseEdit(desired.path, new EditError(reason))];
@@ -205,7 +220,8 @@ function deleteLine({
   createdContainer,
 }: DeleteRequest<LineSettings, TextFile>): readonly Operation[] {
   const { content } = facts;
-  const byText = { ...prior, regexp: null };
+  const line = prior.line ?? (prior.secret_intact === true ? listCandidates(prior, facts)[0] : undefined);
+  const byText = { ...prior, line: line ?? null, regexp: null };
   if (
     prior.state === "absent" ||
     prior.backrefs ||

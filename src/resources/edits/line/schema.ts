@@ -7,14 +7,16 @@ import {
   anchorSettings,
   bool,
   checkRegexp,
+  editWriteSettings,
   hideValues,
   type Occupant,
   type Occupies,
   onRemove,
   partPresence,
   type SettingReader,
+  secretForm,
+  secretIntact,
   string,
-  writeSettings,
 } from "../../framework/index.ts";
 import { type LineEditSettings, wouldChange } from "./edit.ts";
 
@@ -26,8 +28,9 @@ type LineEditSettingName = (typeof editSettings)[number];
  * Describes how a line step uses its file, so that conflicts with other steps on the same path can be detected. With
  * `state = "absent"`, the file does not have to exist.
  */
-const describeOccupiedFile: Occupies<LineEditSettingName | "follow"> = (known) => {
-  const edits = createChangeTest(known);
+const describeOccupiedFile: Occupies<LineEditSettingName | "follow" | "secret_intact"> = (known) => {
+  // The secret is not available here, and the content of another step is not expected to contain it.
+  const edits = known("secret_intact") === true ? () => true : createChangeTest(known);
   const fileType = known("state") === "absent" ? "nothing" : "file";
   return { fileType, followsLinks: known("follow") === true, amends: "content", ...(edits && { edits }) };
 };
@@ -47,6 +50,11 @@ function createChangeTest(known: SettingReader<LineEditSettingName>): Occupant["
   return (content) => wouldChange(Buffer.from(content), settings);
 }
 
+const checkSingleLine = (line: string): string | undefined =>
+  /[\r\n]/.test(line)
+    ? "must be a single line. For multiple lines, use a block step, a file step or one step per line"
+    : undefined;
+
 export type LineSettings = typeof lineSettings;
 
 export const lineSettings = {
@@ -55,12 +63,17 @@ export const lineSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
+    oneOf: "line",
     description:
-      "The text of the line, without a line ending. This setting is required unless `state` is `absent` and `regexp` is set.",
-    check: (line) =>
-      /[\r\n]/.test(line)
-        ? "must be a single line. For multiple lines, use a block step, a file step or one step per line"
-        : undefined,
+      "The text of the line, without a line ending. This setting or `secret_line` is required unless `state` is `absent` and `regexp` is set.",
+    check: checkSingleLine,
+  }),
+  secret_line: string({
+    ...secretForm(
+      "line",
+      "It requires a `regexp` that matches the line without containing the secret, such as `^DB_PASSWORD=`. Changing that pattern forces replacement. ",
+    ),
+    check: checkSingleLine,
   }),
   regexp: string({
     optional: true,
@@ -80,8 +93,9 @@ export const lineSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to create the file with mode `0644` if it does not exist, along with missing parent directories. A file created this way is deleted when the line is removed, unless it has other content. Defaults to `false`, which makes a missing file an error.",
+      "Whether to create the file if it does not exist, along with missing parent directories. Its mode is `0644`, or `0600` with `secret_line`. A file created this way is deleted when the line is removed, unless it has other content. Defaults to `false`, which makes a missing file an error.",
   }),
-  ...writeSettings,
+  ...editWriteSettings,
+  secret_intact: secretIntact("secret_line"),
   on_remove: onRemove,
 };

@@ -5,11 +5,11 @@
 import {
   absolutePath,
   checkRegexp,
+  editWriteSettings,
   hideValues,
   number,
   type Occupies,
   string,
-  writeSettings,
 } from "../../framework/index.ts";
 import { getKnownReplacement, replaceAll } from "./edit.ts";
 
@@ -53,7 +53,7 @@ export const replaceSettings = {
     description:
       "A regular expression that marks the end of the search. The search stops at its first match that follows `after`. If it does not match, the file is left unchanged.",
   }),
-  ...writeSettings,
+  ...editWriteSettings,
   pending: number({
     computed: true,
     observed: true,

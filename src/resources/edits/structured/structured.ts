@@ -21,6 +21,7 @@ import {
   defineStep,
   definiteValue,
   dynamic,
+  editWriteSettings,
   type FilePart,
   filePartHooks,
   type MaybeUnknown,
@@ -30,10 +31,11 @@ import {
   onRemove,
   type Plain,
   partPresence,
+  secretForm,
+  secretIntact,
   splitImportId,
   stringList,
   wholeNumber,
-  writeSettings,
 } from "../../framework/index.ts";
 import { createValuePart } from "./edit.ts";
 import type { DocumentParser } from "./editable-document.ts";
@@ -72,13 +74,16 @@ const valueSettings = <N extends string>(occupies: Occupies<N>) => ({
   value: dynamic({
     optional: true,
     observed: true,
+    oneOf: "value",
     equivalent: isDeepStrictEqual,
     description:
-      'The value, which can be a string, number, boolean, list or object. The type matters, so `80` and `"80"` are different values. Integers are exact, and fractions are rounded to 64-bit floating-point numbers, which keep at least 15 significant digits. An object replaces the existing object as a whole, which removes any other keys from it. This setting is required unless `state` is `absent`.',
+      'The value, which can be a string, number, boolean, list or object. The type matters, so `80` and `"80"` are different values. Integers are exact, and fractions are rounded to 64-bit floating-point numbers, which keep at least 15 significant digits. An object replaces the existing object as a whole, which removes any other keys from it. This setting or `secret_value` is required unless `state` is `absent`.',
   }),
+  secret_value: dynamic(secretForm("value")),
   state: partPresence(),
   ...createSettings,
-  ...writeSettings,
+  ...editWriteSettings,
+  secret_intact: secretIntact("secret_value"),
   on_remove: onRemove,
 });
 

@@ -23,6 +23,17 @@ export const writeSettings = {
   unsafe_write: unsafeWrite,
 };
 
+/** The write settings of a kind that edits part of a file. The rest of that file may contain secrets. */
+export const editWriteSettings = {
+  ...writeSettings,
+  hide_validation_output: bool({
+    optional: true,
+    hostEffect: false,
+    description:
+      "Whether to hide the output of `validate`, which could quote a secret from another part of the file. Defaults to `true` if another step of the same circuit may write a secret into the file, and otherwise to `false`. The output of a step that has a secret of its own is always hidden.",
+  }),
+};
+
 const newFileSetting = ({ check }: AttributeSchema, description: string) =>
   string({ optional: true, hostEffect: false, description, ...(check && { check }) });
 
@@ -35,7 +46,7 @@ export const createSettings = {
   }),
   create_mode: newFileSetting(
     fileMode("0644"),
-    "The permissions of a newly created file, in octal. Defaults to `0644`.",
+    "The permissions of a newly created file, in octal. Defaults to `0644`, or to `0600` if the step writes a secret.",
   ),
   create_owner: newFileSetting(owner, "The owner of a newly created file. Defaults to the effective user."),
   create_group: newFileSetting(

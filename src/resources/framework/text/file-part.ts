@@ -27,6 +27,7 @@ import {
 } from "./insert-position.ts";
 import { splitLines } from "./lines.ts";
 import { defineTextFileQuery } from "./read.ts";
+import { getDefaultCreateMode, type SecretFormSettings, warnAboutReadableSecret } from "./secret-form.ts";
 import type { TextFile } from "./text-file.ts";
 import { EditError, tryEdit } from "./text-file.ts";
 import {
@@ -48,6 +49,7 @@ import {
  */
 export interface FilePart<L, V> {
   readonly locatedBy: readonly (keyof L & string)[];
+  /** The settings that specify the content. Only the first one can have a secret form. */
   readonly holds: readonly (keyof V & string)[];
   /**
    * Returns the part's current values from the file, or undefined if the part is missing. Values that are equivalent to
@@ -86,7 +88,8 @@ export interface FilePartParent {
  * the same file (see {@link FilePart.file}).
  */
 type CommonFilePartSettings = Partial<WriteSettings> &
-  InsertPositionSettings & {
+  InsertPositionSettings &
+  SecretFormSettings & {
     readonly state: MaybeUnknown<"present" | "absent">;
     readonly create?: MaybeUnknown<boolean> | null;
     readonly create_mode?: MaybeUnknown<string> | null;
@@ -136,6 +139,15 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
           readonly isImport: boolean;
         }>,
       ) => readValues(part, request.settings, request.facts, request.isImport),
+      secretCandidates: ({
+        settings,
+        facts: { content = empty },
+      }: RequestWithFileFacts<{ readonly settings: KnownFilePartSettings<L, V> }>): readonly Plain[] => {
+        const found = tryEdit(() => part.find(content, settings));
+        const value = found instanceof EditError ? undefined : found?.[part.holds[0]!];
+        // Every setting is plain data, which TypeScript cannot derive for type parameters.
+        return value === undefined ? [] : [value as Plain];
+      },
       onFailure: (
         request: { readonly settings: CommonFilePartSettings } & Pick<
           ReadFailureRequest<unknown>,
@@ -270,7 +282,9 @@ function writePart<L, V>(
   if (facts.content !== undefined) return writeText(facts, result, target);
   if (desired.create !== true && part.file === undefined) return [noSuchFile(target.path)];
   const { create_mode, create_owner, create_group }: CommonFilePartSettings = desired;
-  const [mode, owner, group] = [create_mode, create_owner, create_group].map(definiteValue);
+  const [mode = getDefaultCreateMode(desired), owner, group] = [create_mode, create_owner, create_group].map(
+    definiteValue,
+  );
   return writeText(facts, result, { ...target, mode, owner, group, parents: true });
 }
 
@@ -295,6 +309,7 @@ function checkPlan<L, V>(
   const { path } = writeOptions(part, planned);
   const operations = writePart(part, planned, facts);
   const problems = [...checkWrite({ path, unsafe_write: planned.unsafe_write === true }, facts, operations)];
+  if (operations[0]?.do !== "refuse") problems.push(...warnAboutReadableSecret(planned, path, facts));
   const { content } = facts;
   const isWritten = operations[0]?.do === "put" && content !== undefined;
   if (part.anchoredAs && isWritten && part.find(content, planned) === undefined) {
@@ -397,14 +412,19 @@ export const occupiesSystemFilePart =
  * steps. For a fixed path, use {@link occupiesSystemFilePart}.
  */
 export const occupiesFilePart =
-  <L, V>(part: FilePart<L, V>): Occupies<FilePartSettingName<L, V> | "follow"> =>
+  <L, V>(part: FilePart<L, V>): Occupies<FilePartSettingName<L, V> | "follow" | "secret_intact"> =>
   (known) => ({
     ...occupiesSystemFilePart(part)(known),
+    // The secret is not available here, and the content of another step is not expected to contain it.
+    ...(known("secret_intact") === true && { edits: () => true }),
     followsLinks: known("follow") === true,
     amends: "content",
   });
 
-/** Returns an error if `state` is `present` and none of the named settings is set. */
+/**
+ * Returns an error if `state` is `present` and none of the named settings is set. A secret form counts as its regular
+ * setting.
+ */
 export function checkPresence<C extends Pick<CommonFilePartSettings, "state">>(
   config: C,
   names: readonly (keyof C & string)[],

@@ -5,18 +5,19 @@
  * then rejects the pair.
  */
 
-import type { SourceRange } from "../../diagnostics/source.ts";
-import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
-import { removeExtraSlashes } from "../../values/host-path.ts";
-import { getDeliveredName, getPathOccupant } from "../../values/schema/file-roles.ts";
-import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
-import { literalString } from "../hosts/literal-expressions.ts";
-import { buildFirstHost } from "./host-order.ts";
-import { bindLaterStepEach, keyVariable, valueVariable } from "./later-step-each.ts";
-import { resolveExpression } from "./resolve-references.ts";
-import { rewriteExpression } from "./rewrite-expression.ts";
-import type { CircuitNameScope } from "./scope.ts";
-import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
+import { type Attribute, type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
+import { removeExtraSlashes } from "../../../values/host-path.ts";
+import { getDeliveredName, getPathOccupant, secretEditMarker } from "../../../values/schema/file-roles.ts";
+import type { CircuitDeclaration, StepDeclaration } from "../../declare/declaration.ts";
+import { literalString } from "../../hosts/literal-expressions.ts";
+import { buildFirstHost } from "../host-order.ts";
+import { bindLaterStepEach, keyVariable, valueVariable } from "../later-step-each.ts";
+import { resolveExpression } from "../resolve-references.ts";
+import { rewriteExpression } from "../rewrite-expression.ts";
+import type { CircuitNameScope } from "../scope.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../syntax-builder.ts";
+import { getText, spell } from "./path-spelling.ts";
+import { maySharePathWithSecret } from "./secret-edits.ts";
 
 const editVariable = "conn3x_edit";
 
@@ -37,7 +38,8 @@ interface DeliveringStep {
  *
  * @param scope the scope of the step's own settings
  * @param drift the step's `drift` block, including the settings in `ignore_changes`
- * @returns undefined if the step delivers no files, ignores their content, or no later step can edit them
+ * @returns undefined if the step delivers no files or no later step can edit them. If the step ignores the content of its
+ *   file, the list has at most the element {@link secretEditMarker}.
  */
 export function buildLaterEdits(
   step: StepDeclaration,
@@ -48,14 +50,15 @@ export function buildLaterEdits(
   const occupant = step.kind && getPathOccupant(step.kind.schema);
   if (occupant?.delivers === undefined || circuit.isInProcedure) return undefined;
   const path = findArgument(step.settings, "path");
-  if (
-    path === undefined ||
-    toleratesDrift(drift, occupant.delivers) ||
-    setsWriteOnly(step, occupant.delivers)
-  )
-    return undefined;
+  if (path === undefined || setsWriteOnly(step, occupant.delivers)) return undefined;
   const build = buildAt(step.settings!);
   const isDirectory = occupant.fills === true;
+  if (toleratesDrift(drift, occupant.delivers)) {
+    const mayHaveSecret = !isDirectory && maySharePathWithSecret(step, circuit);
+    return mayHaveSecret
+      ? build.attribute("later_edits", build.tuple([build.string(secretEditMarker)]))
+      : undefined;
+  }
   const deliversModes = isDirectory && occupant.entries === undefined;
   const delivering = { step, path, isDirectory, deliversModes, scope, build };
   const lists = circuit.steps
@@ -170,9 +173,6 @@ function findEditedPath(
   return findArgument(settings, "path");
 }
 
-const getText = (range: SourceRange | undefined): string | undefined =>
-  range?.file.text.slice(range.start, range.end).replace(/\s+/g, " ");
-
 /** Replaces references to the delivering step's own arguments, such as `step.code.path`, with their expressions. */
 const inlineSettings = (expression: Expression, step: StepDeclaration): Expression =>
   step.forEach !== undefined
@@ -198,22 +198,6 @@ function isDelivered(
   const name = getDeliveredName(outer, inner);
   if (name !== "") return name !== undefined && isDirectory;
   return !isDirectory || findArgument(settings, "recurse") !== undefined;
-}
-
-/** Returns the literal text of a path, with the source code of each other part between NUL characters. */
-function spell(expression: Expression): string {
-  if (expression.kind === "parentheses") return spell(expression.inner);
-  const code = (range: SourceRange) => `\0${getText(range)}\0`;
-  if (expression.kind !== "template") return code(expression);
-  return expression.parts
-    .map((part) =>
-      part.kind === "literal"
-        ? part.value
-        : part.kind === "interpolation"
-          ? spell(part.expression)
-          : code(part),
-    )
-    .join("");
 }
 
 /** Builds one element of `later_edits`, in the format that `parseLaterEdits` reads. */

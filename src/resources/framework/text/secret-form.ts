@@ -1,0 +1,90 @@
+/**
+ * @module Gives a kind that edits part of a file a write-only form of its value, such as `secret_line` for `line`.
+ *
+ * The kind's hooks receive the secret as the value of the regular setting, so they edit the file as usual. A refresh and a
+ * removal have no configuration. There the regular setting is null, and the core compares the values that
+ * `read.secretCandidates` finds on the host with a salted hash.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { MaybeUnknown, Plain, PlainObject } from "../../../values/plain-data.ts";
+import type { SecretForm } from "../../../values/schema/attribute-flags.ts";
+import { bool } from "../../../values/schema/schema.ts";
+import { warningAt } from "../setting-diagnostics.ts";
+import type { TextFile } from "./text-file.ts";
+
+/**
+ * Returns the options of the write-only form of a setting. The regular setting must be in the `oneOf` group that has its
+ * own name, and the kind must also declare {@link secretIntact} as `secret_intact`.
+ *
+ * @param notes sentences to append to the description
+ */
+export const secretForm = (regular: string, notes = "") =>
+  ({
+    optional: true,
+    sensitive: true,
+    writeOnly: "secret_intact",
+    secretFormOf: regular,
+    oneOf: regular,
+    description: `The write-only form of \`${regular}\`, which accepts ephemeral values. It is never stored in a plan or in the state, and Conn3x detects changes using a salted scrypt hash. A file that the step creates gets mode \`0600\` by default. ${notes}With an external engine, this setting requires OpenTofu or Terraform 1.11 or later.`,
+  }) as const;
+
+/** Declares the attribute `secret_intact`, which reports the drift of a {@link secretForm}. */
+export const secretIntact = <const N extends string>(secret: N) =>
+  bool({
+    computed: true,
+    observed: true,
+    follows: [secret],
+    description: `Whether the file still contains the \`${secret}\` that Conn3x wrote. It is false if the value was changed outside Conn3x, and null if \`${secret}\` is not set.`,
+  });
+
+/** The settings of a step whose kind may have a secret form. */
+export type SecretFormSettings = { readonly secret_intact?: MaybeUnknown<boolean> | null };
+
+/** Checks whether a planned or stored step uses the secret form of its value. */
+const usesSecretForm = ({ secret_intact: intact = null }: SecretFormSettings): boolean => intact !== null;
+
+/** Returns the mode for a file that a step creates, or undefined for the usual default. */
+export const getDefaultCreateMode = (settings: SecretFormSettings): string | undefined =>
+  usesSecretForm(settings) ? "0600" : undefined;
+
+/**
+ * Removes the host's value from the attributes that a kind has read, for each secret form that is in use. If the secret
+ * is available, the result of the comparison is reported in the form's flag instead.
+ */
+export function withholdSecrets(
+  forms: readonly SecretForm[],
+  object: PlainObject,
+  observed: PlainObject,
+): PlainObject {
+  const result: Record<string, Plain> = { ...observed };
+  for (const { name, intact, regular } of forms) {
+    const secret = object[name] ?? null;
+    if (secret !== null) result[intact] = isDeepStrictEqual(observed[regular] ?? secret, secret);
+    if ((result[intact] ?? null) !== null) result[regular] = null;
+  }
+  return result;
+}
+
+/** Returns a warning if a step writes a secret to a file that every user of the host can read. */
+export function warnAboutReadableSecret(
+  settings: SecretFormSettings & { readonly create_mode?: MaybeUnknown<string> | null },
+  path: string,
+  { file }: TextFile,
+): readonly Diagnostic[] {
+  const { create_mode: createMode } = settings;
+  const mode = file?.mode ?? (typeof createMode === "string" ? Number.parseInt(createMode, 8) : 0);
+  if (!usesSecretForm(settings) || (mode & 0o004) === 0 || file?.enclosed === true) return [];
+  const advice =
+    file === undefined
+      ? 'Remove "create_mode", or set it to a mode such as "0640".'
+      : 'Restrict its mode with an earlier permissions step, for example to "0640".';
+  return [
+    warningAt(
+      "path",
+      "secret-in-readable-file",
+      "Secret is written to a world-readable file",
+      `Every user of the host can read ${path}, to which this step writes a secret. ${advice}`,
+    ),
+  ];
+}

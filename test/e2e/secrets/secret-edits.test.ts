@@ -1,0 +1,285 @@
+/** Tests the write-only forms of `line`, `block`, `ini`, `json_value`, `yaml_value` and `toml_value`. */
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeEach, describe, expect, test } from "vitest";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
+import { findEngines } from "../../engines/engine.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+import { conn3xWithEnvironment } from "../conn3x.ts";
+import { step } from "../diagnostics/diagnostic-cases.ts";
+import { createKindFixture } from "../kind-fixture.ts";
+import { collectFiles, type Evidence, findLeaks } from "./secret-traces.ts";
+
+const secrets = { first: "Fir5t/pw+4711", second: "Sec0nd/pw+4712", manual: "Manua1/pw+4713" };
+
+/** For each kind: the setting, its value, the other settings, and the file before and after the edit. */
+const edits = {
+  line: ["line", '"PW=${var.pw}"', 'regexp = "^PW="', "A=1\n", "A=1\nPW=@\n"],
+  block: [
+    "content",
+    '"PW=${var.pw}"',
+    'name = "db"; marker = "# {mark} {name}"',
+    "A=1\n",
+    "A=1\n# BEGIN db\nPW=@\n# END db\n",
+  ],
+  ini: ["value", "var.pw", 'section = "db"; key = "pw"', "[a]\nb = 1\n", "[a]\nb = 1\n\n[db]\npw = @\n"],
+  json_value: ["value", "var.pw", 'key = ["pw"]', '{\n  "a": 1\n}\n', '{\n  "a": 1,\n  "pw": "@"\n}\n'],
+  yaml_value: ["value", "var.pw", 'key = ["db", "pw"]', "a: 1\n", "a: 1\ndb:\n  pw: @\n"],
+  toml_value: ["value", "var.pw", 'key = ["pw"]', "a = 1\n", 'a = 1\npw = "@"\n'],
+} as const;
+const kinds = Object.keys(edits) as (keyof typeof edits)[];
+
+const renderEdits = (prefix: "secret_" | ""): string =>
+  kinds
+    .map((kind) => {
+      const [setting, value, others] = edits[kind];
+      const settings = `path = "/srv/s/${kind}"; ${others}; ${prefix}${setting} = ${value}`;
+      return step(kind, kind, settings).replace(/}\n$/, "notify = [handler.count]\n}\n");
+    })
+    .concat('handler "count" {\ncommand {\nrun = "echo run >>/srv/s/runs"\n}\n}\n')
+    .join("");
+
+const withDrift = (text: string, policy: string) => text.replace(/}\n$/, `drift {\n${policy}\n}\n}\n`);
+
+describeLab("secret forms of edits", () => {
+  const { lab, host, cat, made, settled, apply, again, driver, planProblems } = createKindFixture();
+  const write = (name: string, text: string) => host().must(`umask 027; cat >/srv/s/${name}`, text);
+  beforeEach(() =>
+    host()
+      .must("rm -rf /srv/s; mkdir /srv/s")
+      .then(() => undefined),
+  );
+
+  /** Creates a configuration, and collects the output and the files of every command. */
+  function createProject(engine: string) {
+    const { directory } = createCircuitFixture(lab, "STEPS", 'variable "pw" {\ntype = string\nFLAG\n}');
+    const file = join(directory, "main.circuit.hcl");
+    const template = readFileSync(file, "utf8");
+    const evidence: Evidence = new Map();
+    return {
+      evidence,
+      configure: (steps: string, flag = "ephemeral") =>
+        writeFileSync(file, template.replace("FLAG", `${flag} = true`).split("STEPS").join(steps)),
+      async run(commandLine: string, status = 0, secret = secrets.first): Promise<string> {
+        const [command, ...options] = commandLine.split(" ");
+        const result = await conn3xWithEnvironment(directory, [command!, `-engine=${engine}`, ...options], {
+          TF_VAR_pw: secret,
+        });
+        expect(result.status, `${commandLine}\n${result.output}`).toBe(status);
+        const label = `${evidence.size} ${commandLine}`;
+        evidence.set(label, result.output);
+        collectFiles(evidence, directory, label);
+        return result.output.replace(/\s+/g, " ");
+      },
+    };
+  }
+
+  const engines = [{ name: "embedded", program: "embedded" }, ...findEngines()];
+  for (const { name, program } of engines)
+    describe(name, { tags: name === "embedded" ? [] : ["exhaustive"], timeout: 600_000 }, () => {
+      const readFiles = () => Promise.all(kinds.map((kind) => cat(`/srv/s/${kind}`)));
+      const expectFiles = async (secret: string, runs: number) => {
+        expect(await readFiles()).toEqual(kinds.map((kind) => edits[kind][4].replace("@", secret)));
+        expect(await cat("/srv/s/runs")).toBe("run\n".repeat(runs));
+      };
+      const writeOriginals = () => Promise.all(kinds.map((kind) => write(kind, edits[kind][3])));
+
+      test("writes, repairs, rotates and removes a secret without revealing it", async () => {
+        await writeOriginals();
+        const { configure, run, evidence } = createProject(program);
+        configure(renderEdits("secret_"));
+        await run("apply -auto-approve");
+        await expectFiles(secrets.first, 1);
+        await run("plan -detailed-exitcode");
+
+        await host().must(`sed -i 's|${secrets.first}|${secrets.manual}|' /srv/s/*`);
+        const drift = await run("drift", 2);
+        expect(drift.match(/secret_\w+ \(sensitive\) differs on the host/g)).toHaveLength(kinds.length);
+        await run("apply -refresh-only -auto-approve");
+        await run("apply -auto-approve");
+        await expectFiles(secrets.first, 2);
+
+        expect(await run("plan -out=saved", 0, secrets.second)).not.toContain("Warning");
+        await run("apply saved", 0, secrets.second);
+        await expectFiles(secrets.second, 3);
+        await run("plan -detailed-exitcode", 0, secrets.second);
+
+        await run("destroy -auto-approve");
+        expect(await readFiles()).toEqual(kinds.map((kind) => edits[kind][3]));
+        expect(findLeaks(evidence, secrets)).toEqual([]);
+      });
+
+      test("changes nothing when a value moves between the regular and the secret form", async () => {
+        await writeOriginals();
+        const { configure, run, evidence } = createProject(program);
+        const inodes = new Set<string>();
+        for (const prefix of ["", "secret_", ""] as const) {
+          configure(renderEdits(prefix), "sensitive");
+          await run("apply -auto-approve");
+          await expectFiles(secrets.first, 1);
+          inodes.add(await host().must("stat -c '%i %y' /srv/s/*"));
+          const state = [...evidence].findLast(([origin]) => origin.includes("terraform.tfstate after"))!;
+          expect(state[1].includes(secrets.first)).toBe(prefix === "");
+        }
+        expect(inodes.size).toBe(1);
+      });
+
+      const secretKey = step(
+        "secret",
+        "json_value",
+        'path = "/srv/s/app"; key = ["pw"]; secret_value = var.pw',
+      );
+
+      test("keeps the secret out of the plans of other steps on its file", {
+        tags: ["exhaustive"],
+      }, async () => {
+        const { configure, run, evidence } = createProject(program);
+        const file = step("file", "file", 'path = "/srv/s/app"; mode = "0640"; content = "{}"');
+        const port = step("port", "json_value", 'path = "/srv/s/app"; key = ["port"]; value = 80');
+        configure(file + secretKey);
+        expect(await run("plan", 1)).toContain("Conflicting file contents");
+
+        for (const policy of ['mode = "warn"', 'ignore = ["content"]']) {
+          configure(withDrift(file, policy) + secretKey);
+          await run("apply -auto-approve");
+          await run("apply -refresh-only -auto-approve");
+          await run("plan -detailed-exitcode -json");
+        }
+        const content = await cat("/srv/s/app");
+        expect(JSON.parse(content)).toEqual({ pw: secrets.first });
+        configure(withDrift(file, 'ignore = ["content"]') + secretKey + port);
+        for (const options of ["-out=saved", "-json", "-step=port -out=saved", "-destroy -out=saved"])
+          await run(`plan ${options}`);
+
+        // A step that takes over the whole file must not show the content that it replaces.
+        configure(secretKey);
+        await run("apply -auto-approve");
+        configure(file);
+        for (const options of ["-out=saved", "-json"]) await run(`plan ${options}`);
+        const hash = createHash("sha256").update(content).digest("hex");
+        expect(findLeaks(evidence, { ...secrets, hash })).toEqual([]);
+      });
+
+      test("rejects another step that would undo the secret", { tags: ["exhaustive"] }, async () => {
+        await write("app", "{}");
+        const { configure, run, evidence } = createProject(program);
+        configure(secretKey);
+        await run("apply -auto-approve");
+        for (const rival of ['value = "other"', 'secret_value = "other"']) {
+          configure(secretKey + step("rival", "yaml_value", `path = "/srv/s/app"; key = ["pw"]; ${rival}`));
+          expect(await run("plan", 1)).toContain("Conflicting file edits");
+        }
+        expect(findLeaks(evidence, secrets)).toEqual([]);
+      });
+
+      test("hides the validation output of another step on the same file", {
+        tags: ["exhaustive"],
+      }, async () => {
+        await write("app", "{}");
+        const { configure, run, evidence } = createProject(program);
+        configure(secretKey);
+        await run("apply -auto-approve");
+        const settings = 'path = "/srv/s/app"; key = ["port"]; value = 80; validate = "cat %s; false"';
+        configure(secretKey + step("port", "json_value", settings));
+        for (const options of ["-v", "-v -step=port"])
+          expect(await run(`apply -auto-approve ${options}`, 1)).toMatch(/validat/);
+        expect(findLeaks(evidence, secrets)).toEqual([]);
+      });
+    });
+
+  const path = "/srv/s/file";
+  const line = { path, regexp: "^PW=", secret_line: "PW=hunter22", create: true };
+
+  test.each([
+    ["json_value", "json.load(sys.stdin)"],
+    ["yaml_value", "yaml.safe_load(sys.stdin)"],
+    ["toml_value", "tomllib.loads(sys.stdin.read())"],
+  ])(
+    "%s writes a structured secret that Python reads, and detects a change of its type",
+    async (kind, load) => {
+      const read = async () =>
+        JSON.parse(
+          execFileSync(
+            "/usr/bin/python3",
+            ["-c", `import json, sys, tomllib, yaml; print(json.dumps(${load}))`],
+            {
+              input: await cat(path),
+              encoding: "utf8",
+            },
+          ),
+        );
+      const settings = (pin: string | number): PlainObject => ({
+        ...{ path, key: ["db"], create: true },
+        secret_value: { pw: "a\"b'\\ #é\n$x", pin, hosts: ["a", "b"] },
+      });
+      const first = await settled(kind, settings(1234));
+      expect(await read()).toEqual({ db: settings(1234).secret_value });
+      await settled(kind, settings("1234"), first);
+      expect(await read()).toEqual({ db: settings("1234").secret_value });
+    },
+  );
+
+  test.each<[string, PlainObject]>([
+    ["line", line],
+    ["ini", { path, key: "pw", secret_value: "hunter22", create: true }],
+  ])(
+    "%s creates a private file, keeps backups private, and deletes the file again",
+    async (kind, settings) => {
+      await driver(kind).apply(await made(kind, settings), undefined);
+      expect(await host().must("ls /srv/s")).toBe("");
+      const stored = await made(kind, settings);
+      await host().must(`sed -i s/hunter/other/ ${path}`);
+      await made(kind, { ...settings, backup: true }, await driver(kind).read(stored));
+      expect(await host().must("stat -c %a /srv/s/*")).toBe("600\n600\n");
+    },
+  );
+
+  test("warns if every user can read the file", async () => {
+    const ini = { path, key: "pw", secret_value: "hunter22", create: true };
+    const warning = [{ code: "secret-in-readable-file" }];
+    expect(await planProblems("ini", { ...ini, create_mode: "0644" })).toMatchObject(warning);
+    await host().must(`install -m 644 /dev/null ${path}`);
+    expect(await planProblems("line", line)).toMatchObject(warning);
+    expect(await planProblems("ini", { path, key: "a", value: "b" })).toEqual([]);
+  });
+
+  test.each([
+    ["keeps a line that was edited on the host", "sed -i s/hunter22/theirs/", "PW=theirs\n"],
+    [
+      "removes only its own line among several matches",
+      "sed -i -e '1i PW=above' -e '$a PW=below'",
+      "PW=above\nPW=below\n",
+    ],
+  ])("the removal of a secret line %s", async (_, command, rest) => {
+    const stored = await made("line", line);
+    await host().must(`${command} ${path}`);
+    await driver("line").apply(await driver("line").read(stored), undefined);
+    expect(await cat(path)).toBe(rest);
+  });
+
+  test("replaces the step if the pattern of a secret line changes", async () => {
+    const stored = await made("line", line);
+    expect(await again("line", { ...line, regexp: "^KEY=", secret_line: "KEY=1" }, stored)).toBe("replace");
+  });
+
+  test("keeps a changed secret in warn mode, until the configured secret changes", async () => {
+    const settings = { path, key: "pw", secret_value: "hunter22", create: true, drift: { mode: "warn" } };
+    const stored = await made("ini", settings);
+    await host().must(`sed -i s/hunter22/theirs/ ${path}`);
+    const kept = await apply("ini", { ...settings, backup: true }, await driver("ini").read(stored));
+    expect(await cat(path)).toBe("pw = theirs\n");
+    await made("ini", { ...settings, secret_value: "rotated" }, await driver("ini").read(kept));
+    expect(await cat(path)).toBe("pw = rotated\n");
+  });
+
+  test.each(["json_value", "yaml_value", "toml_value"])("%s does not quote a broken file", async (kind) => {
+    const settings = { path, key: ["pw"], secret_value: "hunter22", create: true };
+    await write("file", '{ pw = "theirs-4711" ]: [');
+    const failed = JSON.stringify(await planProblems(kind, settings));
+    expect(failed).toContain("is not valid");
+    expect(failed).not.toContain("theirs");
+  });
+});
