@@ -353,6 +353,7 @@ describe("variables", () => {
     expect(await valueFrom("type = number", input("x", "9007199254740993"))).toBe("9007199254740993");
     expect(await valueFrom("type = list(string)", input("x", '["a", 1]'))).toBe('["a","1"]');
     expect(await valueFrom("type = string", input("x", '"quoted"', { form: "expression" }))).toBe('"quoted"');
+    expect(await valueFrom("", input("x", "<<E\na\nE", { form: "expression" }))).toBe('"a\\n"');
     expect(
       await valueFrom("type = object({ a = string, b = optional(number, 5) })", input("x", '{ a = "1" }')),
     ).toBe('{"a":"1","b":5}');

@@ -47,7 +47,8 @@ export function readInput(
   const location = formatInputLocation(input);
   const isPlain = variable.type === undefined || ["string", "number", "bool"].includes(type.kind);
   if (form !== "expression" && isPlain) return { value: stringValue(text), source: location };
-  const file = new SourceFile(`<${source} for ${name}>`, text);
+  // The text of a heredoc from a file ends with its marker, which is valid only before a line break.
+  const file = new SourceFile(`<${source} for ${name}>`, text.startsWith("<<") ? `${text}\n` : text);
   const report = (found: readonly Diagnostic[]): boolean =>
     problems.reportAll(
       found.map((one) =>
