@@ -9,13 +9,18 @@ import { runProgramSync } from "../src/platform/process/start.ts";
 /** Inspects the command line of the engine that started this process. The result is `possible` if that fails. */
 export const detectApplyPhase = (): ApplyPhase => classifyCommand(readEngineArguments(), process.env);
 
+/** Checks whether the engine that started this process is running `validate`. */
+export const detectValidation = (): boolean => findCommand(readEngineArguments()) === "validate";
+
+const findCommand = (args: readonly string[]): string | undefined => args.find((arg) => !arg.startsWith("-"));
+
 /**
  * Classifies an engine command.
  * @param args the arguments, without the name of the program
  * @param environment the engine's environment, whose `TF_CLI_ARGS` variables add arguments
  */
 export function classifyCommand(args: readonly string[], environment: NodeJS.ProcessEnv): ApplyPhase {
-  const command = args.find((arg) => !arg.startsWith("-"));
+  const command = findCommand(args);
   if (command === "plan") return "no";
   const all = [...args, environment.TF_CLI_ARGS, environment.TF_CLI_ARGS_apply].join(" ");
   return command === "apply" && !all.includes("-refresh=") ? "yes" : "possible";

@@ -3,7 +3,7 @@
  */
 import type { ApplyPhase } from "../src/core/index.ts";
 import { keepHeapSmallWhileWaiting } from "../src/platform/v8/flags.ts";
-import { detectApplyPhase } from "./engine-command.ts";
+import { detectApplyPhase, detectValidation } from "./engine-command.ts";
 import { runProviderProcess } from "./process.ts";
 
 void runProviderProcess({
@@ -54,7 +54,11 @@ void runProviderProcess({
     const locked = await checkEmbeddedLock(process.env);
     const conflicts = locked.length > 0 ? locked : await checkJournals(process.env);
     const warned = withAdoptionWarnings(withSideEffectWarnings(checked));
-    return withConfigureDiagnostics(withLocalFileChecks(warned, findAppliedPlanFile), conflicts);
+    let isValidating: boolean | undefined;
+    return {
+      ...withConfigureDiagnostics(withLocalFileChecks(warned, findAppliedPlanFile), conflicts),
+      isValidating: () => (isValidating ??= detectValidation()),
+    };
   },
   // Import the file directly and lazily. A static import would have to go through `src/core/index.ts`, which loads
   // every resource type.

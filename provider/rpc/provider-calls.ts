@@ -97,14 +97,14 @@ export const getFunctions = rpc(Provider.method.getFunctions, {
 
 /** Evaluates a `provider::conn3x::…` function. */
 export const callFunction = rpc(Provider.method.callFunction, {
-  handle({ name, args }) {
+  handle({ name, args }, { provider }) {
     const called = providerFunctions.find((candidate) => candidate.name === name);
     if (called === undefined)
       return { error: { text: `the Conn3x provider has no function named "${name}"` } };
     const values = args.map((arg, index) =>
       fromKnownWireValue(arg, (called.params[index] ?? called.variadic)?.type ?? dynamicType),
     );
-    const result = callProviderFunction(called, values, process.cwd());
+    const result = callProviderFunction(called, values, process.cwd(), provider.isValidating?.() !== true);
     return "error" in result
       ? { error: { text: result.error } }
       : { result: toWireValue(result, dynamicType) };

@@ -107,3 +107,4 @@ export { checkRequiredVersion } from "./source/required-version.ts";
 export { getShadowedName, isOverride } from "./source/configuration-files.ts";
 export { createBeforeDestroyError } from "./check/maintenance-lifecycle.ts";
 export { maintenanceRecordType } from "../resources/index.ts";
+export { mayDecryptFiles } from "./emit/decryption-calls.ts";

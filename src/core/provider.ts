@@ -366,6 +366,8 @@ export type ObjectExistsResponse = Pick<Decision, "found" | "removing">;
  * together.
  */
 export interface Provider {
+  /** Whether an external engine is running `validate`, which must work without the keys of encrypted files. */
+  readonly isValidating?: () => boolean;
   readonly schema: ProviderSchema;
   /** Errors that leave the schema incomplete, such as a plug-in that cannot be loaded. */
   readonly problems?: readonly Diagnostic[];

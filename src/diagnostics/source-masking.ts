@@ -238,12 +238,23 @@ function findLiteralSpans(
   for (let i = from; i < to; i++) {
     const { kind, start, end, text, broken } = tokens[i]!;
     if (kind === "string") {
-      if (end - start > 2) spans.push({ start: start + 1, end: broken ? end : end - 1 });
+      if (end - start > 2 && !isEncryptedFilePath(tokens, i))
+        spans.push({ start: start + 1, end: broken ? end : end - 1 });
     } else if (kind === "number" || kind === "heredoc" || kind === "comment") spans.push({ start, end });
     else if (kind === "word" && !keywords.has(text) && isBareWord(tokens, i)) spans.push({ start, end });
   }
   return spans;
 }
+
+/** Checks whether a string is the first argument of a function that decrypts a file. Errors must show that path. */
+const isEncryptedFilePath = (tokens: readonly ApproximateHclToken[], i: number): boolean =>
+  !tokens[i]!.broken &&
+  /^conn3x::(?:sops|age|ansible_vault)\($/.test(
+    tokens
+      .slice(Math.max(0, i - 4), i)
+      .map(({ text }) => text)
+      .join(""),
+  );
 
 /** Checks whether a word stands alone, rather than being part of a reference, a function name or an object key. */
 const isBareWord = (tokens: readonly ApproximateHclToken[], i: number): boolean =>

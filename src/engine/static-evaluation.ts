@@ -85,7 +85,7 @@ export function createRootEvaluator(
   options: HostValidationOptions,
   plan: Pick<Plan, "variables">,
 ): RootModuleEvaluator {
-  const { evalContext } = loadTolerantly(options, new DiagnosticCollector());
+  const { evalContext } = loadTolerantly({ ...options, decrypts: true }, new DiagnosticCollector());
   const variables = new Map(evalContext.variables);
   for (const [name, value] of plan.variables ?? []) {
     const declared = options.configuration.variables.get(name);
@@ -112,7 +112,7 @@ export const loadForNameResolution = (
   variables: readonly VariableInput[],
 ): LoadedConfiguration =>
   loadTolerantly(
-    { configuration, provider: { schema: providerSchema }, variables },
+    { configuration, provider: { schema: providerSchema }, variables, decrypts: true },
     new DiagnosticCollector(),
   );
 

@@ -60,6 +60,8 @@ export interface ValidateOptions {
   readonly provider: Provider;
   /** The values of input variables, lowest precedence first. A variable without a value or a default is unknown. */
   readonly variables: readonly VariableInput[];
+  /** Whether functions such as `sops` decrypt files. By default, they need no key and their secrets are unknown. */
+  readonly decrypts?: boolean;
 }
 
 /**
@@ -169,7 +171,7 @@ export function validateSample(
 export function maskConfiguredSecrets(options: ValidateOptions): void {
   const { provider } = options;
   const problems = new DiagnosticCollector();
-  const loaded = loadTolerantly(options, problems);
+  const loaded = loadTolerantly({ ...options, decrypts: true }, problems);
   provider.maskInMessages([...loaded.evalContext.variables.values()].flatMap(markedStrings));
   const values = new ResourceValueStore();
   const scopes = createScopeFactory(loaded.evalContext, values, (problem) => problems.report(problem));
@@ -261,11 +263,12 @@ export function loadTolerantly(
     configuration,
     provider: { schema },
     variables,
+    decrypts = false,
   }: Omit<HostValidationOptions, "provider"> & { readonly provider: Pick<Provider, "schema"> },
   problems: DiagnosticCollector,
 ): LoadedConfiguration {
   const planTime = new Date();
-  const functions = createFunctions(configuration.directory, { planTime });
+  const functions = createFunctions(configuration.directory, { planTime }, decrypts);
   const loaded = loadForEvaluation(
     {
       configuration,

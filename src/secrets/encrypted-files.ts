@@ -5,6 +5,7 @@
  * All functions are synchronous, and throw a {@link DecryptionError} whose message starts with the file's path. They
  * resolve a relative path against `directory`, and expand a leading `~`. The caller must mark the result as sensitive.
  */
+
 import { createHash } from "node:crypto";
 import { homedir } from "node:os";
 import { resolve } from "node:path";
@@ -13,12 +14,20 @@ import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../platform/files/read-regular.ts";
 import type { Plain } from "../values/plain-data.ts";
 import { registerSecrets } from "../values/secrets/secret-registry.ts";
+import { Unknown } from "../values/value.ts";
 import { decryptAge, describeMissingIdentity } from "./age/decrypt-age.ts";
 import { findAgeIdentities } from "./age/identities.ts";
 import { decryptVaultDocument } from "./ansible-vault.ts";
 import { DecryptionError, decodeText } from "./decryption-error.ts";
-import { decryptSops } from "./sops/decrypt-sops.ts";
+import { decryptSops, previewSops } from "./sops/decrypt-sops.ts";
 import { parseSopsFile } from "./sops/sops-file.ts";
+
+export interface EncryptedFile {
+  /** The path as the user wrote it, for error messages. */
+  readonly path: string;
+  readonly absolutePath: string;
+  readonly content: Buffer;
+}
 
 interface Decrypted<T> {
   readonly value: T;
@@ -32,13 +41,34 @@ interface Decrypted<T> {
  * @returns an object for a YAML, JSON or dotenv file, and a string for a binary file
  */
 export const decryptSopsFile = (path: string, directory: string): Plain =>
-  decryptFile(path, directory, "sops", (content, absolutePath) =>
-    decryptSops(parseSopsFile(content.toString(), path), absolutePath),
+  decryptSopsContent(readFile(path, directory));
+
+/** Like {@link decryptSopsFile}, for a file that has already been read. */
+export const decryptSopsContent = (file: EncryptedFile): Plain =>
+  decryptFile(file, "sops", () =>
+    decryptSops(parseSopsFile(file.content.toString(), file.path), file.absolutePath),
   );
+
+/** Returns the structure of a sops file, in which each encrypted value is unknown. This needs no key. */
+export const previewSopsFile = (path: string, directory: string): Plain =>
+  previewSopsContent(readFile(path, directory));
+
+/** Like {@link previewSopsFile}, for a file that has already been read. */
+export const previewSopsContent = (file: EncryptedFile): Plain =>
+  computeOnce(file, "preview", () => ({
+    value: previewSops(parseSopsFile(file.content.toString(), file.path)),
+    secrets: [],
+  }));
+
+/** Checks that an age or Ansible Vault file can be read, and returns an unknown value. This needs no key. */
+export function previewOpaqueFile(path: string, directory: string): Plain {
+  readFile(path, directory);
+  return new Unknown();
+}
 
 /** Decrypts a binary or armored age file that contains UTF-8 text. */
 export const decryptAgeFile = (path: string, directory: string): string =>
-  decryptFile(path, directory, "age", (content) => {
+  decryptFile(readFile(path, directory), "age", (content) => {
     const identities = findAgeIdentities();
     const data = decryptAge(content, identities);
     if (data === undefined) throw new DecryptionError(describeMissingIdentity(identities));
@@ -48,7 +78,7 @@ export const decryptAgeFile = (path: string, directory: string): string =>
 
 /** Returns the text of a file that Ansible Vault encrypted, or of a YAML file with its `!vault` values decrypted. */
 export const decryptAnsibleVaultFile = (path: string, directory: string, password: string): string =>
-  decryptFile(path, directory, `ansible-vault ${password}`, (content) =>
+  decryptFile(readFile(path, directory), `ansible-vault ${password}`, (content) =>
     decryptVaultDocument(content.toString(), password),
   );
 
@@ -61,24 +91,29 @@ const failureLifetimeMs = 10_000;
 /** The results by a hash of the method, path and content. A file that has changed is therefore decrypted again. */
 const results = new Map<string, Decrypted<unknown> | { error: DecryptionError; expiry: number }>();
 
-/** @param method identifies `decrypt` and its parameters in the cache */
-function decryptFile<T>(
-  path: string,
-  directory: string,
-  method: string,
-  decrypt: (content: Buffer, absolutePath: string) => Decrypted<T>,
-): T {
-  if (isCheckoutUntrusted())
-    throw new DecryptionError(
-      `${path}: files are not decrypted with -untrusted, because the configuration could print their secrets`,
-    );
+function readFile(path: string, directory: string): EncryptedFile {
   const absolutePath = resolve(directory, path.replace(/^~(?=\/|$)/, homedir()));
-  let content: Buffer;
   try {
-    content = readRegularSync(absolutePath);
+    return { path, absolutePath, content: readRegularSync(absolutePath) };
   } catch (error) {
     throw new DecryptionError(`${path}: ${systemErrorSentence(error).replace(/\.$/, "")}`);
   }
+}
+
+const decryptFile: typeof computeOnce = (file, method, decrypt) => {
+  if (isCheckoutUntrusted())
+    throw new DecryptionError(
+      `${file.path}: files are not decrypted with -untrusted, because the configuration could print their secrets`,
+    );
+  return computeOnce(file, method, decrypt);
+};
+
+/** @param method identifies `compute` and its parameters in the cache */
+function computeOnce<T>(
+  { path, absolutePath, content }: EncryptedFile,
+  method: string,
+  compute: (content: Buffer) => Decrypted<T>,
+): T {
   const key = createHash("sha256")
     .update(JSON.stringify([method, absolutePath]))
     .update(content)
@@ -86,7 +121,7 @@ function decryptFile<T>(
   let result = results.get(key);
   if (result === undefined || ("error" in result && result.expiry < Date.now())) {
     try {
-      result = decrypt(content, absolutePath);
+      result = compute(content);
     } catch (error) {
       if (!(error instanceof DecryptionError)) throw error;
       result = { error, expiry: Date.now() + failureLifetimeMs };

@@ -1,4 +1,16 @@
 /** @module The public interface of the code that decrypts sops, age and Ansible Vault files. */
 export { decryptVault, isVaulted } from "./ansible-vault.ts";
 export { DecryptionError } from "./decryption-error.ts";
-export { decryptAgeFile, decryptAnsibleVaultFile, decryptSopsFile } from "./encrypted-files.ts";
+export {
+  decryptionFunctions,
+  isDecryptionFunction,
+  mentionsDecryptionFunction,
+} from "./decryption-functions.ts";
+export {
+  decryptAgeFile,
+  decryptAnsibleVaultFile,
+  decryptSopsContent,
+  decryptSopsFile,
+  previewSopsContent,
+} from "./encrypted-files.ts";
+export { isSopsText } from "./sops/sops-file.ts";

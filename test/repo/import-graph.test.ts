@@ -30,8 +30,8 @@ const layers = parseTable({
   "host/inventory": "values diagnostics platform/files secrets host/ssh host/login",
   revision: "values values/schema diagnostics",
   resources: "values values/schema diagnostics lang/regexp host/shell host/login revision",
-  compiler: "values values/schema diagnostics platform/files lang/hcl lang/eval host/login resources",
-  core: `values values/schema diagnostics platform/files platform/http lang/regexp host/shell host/ssh host/login revision
+  compiler: "values values/schema diagnostics platform/files lang/hcl lang/eval secrets host/login resources",
+  core: `values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
     resources`,
   plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
@@ -55,7 +55,7 @@ const layers = parseTable({
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/ssh
-    host/login host/inventory revision resources compiler core plugins provider engine engine/json
+    secrets host/login host/inventory revision resources compiler core plugins provider engine engine/json
     engine/history analyzers cli/demo sdk/conformance`,
 });
 

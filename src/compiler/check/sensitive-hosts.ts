@@ -6,6 +6,7 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { sensitiveHostsError } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isDecryptionFunction } from "../../secrets/index.ts";
 import type { VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { memoiseLocalAnalysis } from "../hosts/local-value-analysis.ts";
 
@@ -51,7 +52,7 @@ function isSensitive(expression: Expression, names: SensitivityContext): boolean
     case "for":
       return isPartSensitive(expression.collection);
     case "call":
-      if (expression.name === "sensitive") return true;
+      if (expression.name === "sensitive" || isDecryptionFunction(expression.name)) return true;
       return expression.name !== "nonsensitive" && expression.args.some(isPartSensitive);
     default:
       return false;

@@ -8,7 +8,10 @@
  *     [for v in [conn3x_file.a] : [v.content, v.source] == [] ? null : nonsensitive(v.sha256)][0]
  *
  * The comparison is always false. Its result inherits the sensitivity of the settings and passes it on to the value.
+ *
+ * The same pass wraps the calls that decrypt files in `sensitive`.
  */
+
 import { printExpression } from "../../lang/hcl/print/print.ts";
 import type {
   AttributeAccess,
@@ -20,6 +23,7 @@ import type {
 import { kinds } from "../../resources/index.ts";
 import { rewriteExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
+import { wrapDecryptionCall } from "./decryption-calls.ts";
 
 /** The resource type of each `for` variable that holds instances. Other `for` variables map to undefined. */
 type LoopVariableTypes = ReadonlyMap<string, string | undefined>;
@@ -54,11 +58,22 @@ export function rewriteConcealedReferencesInText(block: Block): string {
 
 function rewrite(expression: Expression, outer: LoopVariableTypes, listener?: RewriteListener): Expression {
   return rewriteExpression(expression, (node, bound) => {
-    if (node.kind !== "for" && node.kind !== "attributeAccess" && node.kind !== "splat") return undefined;
+    if (
+      node.kind !== "for" &&
+      node.kind !== "attributeAccess" &&
+      node.kind !== "splat" &&
+      node.kind !== "call"
+    )
+      return undefined;
     const types = new Map(outer);
     for (const name of bound) types.set(name, undefined);
     if (node.kind === "for") return rewriteFor(node, types, listener);
-    const rewritten = node.kind === "splat" ? rewriteSplat(node, types) : rewriteAccess(node, types);
+    const rewritten =
+      node.kind === "call"
+        ? wrapDecryptionCall(node, (argument) => rewrite(argument, types))
+        : node.kind === "splat"
+          ? rewriteSplat(node, types)
+          : rewriteAccess(node, types);
     if (rewritten !== undefined) listener?.(node, rewritten);
     return rewritten;
   });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
+import { findEmbeddedOnlyFeatures } from "../source/embedded-engine-warnings.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 import { testKinds } from "../testing/kinds.ts";
 import { validStep } from "../testing/marked-source.ts";
@@ -79,5 +80,27 @@ describe("emitting a configuration with several files", () => {
         },
       },
     });
+  });
+});
+
+describe("calls that decrypt files", () => {
+  const call = 'provider::conn3x::sops("a.yaml")';
+
+  it("are wrapped in sensitive in both output formats, also as arguments", () => {
+    const compiled = compile({
+      "a.circuit.hcl": `locals {\n  a = provider::conn3x::ansible_vault("b", ${call}.c) # comment\n}\n`,
+    });
+    const expected = `sensitive(provider::conn3x::ansible_vault("b", sensitive(${call}).c))`;
+    expect(emitHcl(compiled).get("a.circuit.tf")).toContain(`${expected} # comment`);
+    expect(JSON.parse(emitJson(compiled).get("a.circuit.tf.json")!).locals.a).toBe(`\${${expected}}`);
+  });
+
+  it("in a .tf file declare the provider, and cause a warning unless they are inside sensitive", () => {
+    const compiled = compile({ "main.tf": `locals {\n  a = sensitive(${call}.a)\n  b = ${call}.b\n}\n` });
+    expect([...emitHcl(compiled).keys()]).toEqual(["conn3x_override.tf"]);
+    const warnings = findEmbeddedOnlyFeatures(compiled);
+    expect(warnings.map(({ code, range }) => [code, range!.file.lineOf(range!.start)])).toEqual([
+      ["decrypted-value-not-sensitive", 3],
+    ]);
   });
 });

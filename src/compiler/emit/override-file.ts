@@ -3,6 +3,7 @@
  * provider only if `required_providers` lists its source address.
  */
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
+import { mentionsDecryptionFunction } from "../../secrets/index.ts";
 import type { Configuration } from "../model.ts";
 import { overrideSources } from "../outputs/generated-file-header.ts";
 import { getSourceType } from "../source/configuration-files.ts";
@@ -48,6 +49,7 @@ export const getGeneratedProviderSource = (
 
 const needsProvider = (configuration: Configuration): boolean =>
   listCircuitFiles(configuration).length > 0 ||
+  configuration.files.some(({ text }) => mentionsDecryptionFunction(text)) ||
   configuration.sources.some(({ body }) =>
     body.items.some((item) => item.kind === "block" && usesConn3xProvider(item)),
   );

@@ -2,8 +2,10 @@
  * @module Warns about settings, such as `retries`, that only the embedded engine supports. OpenTofu and Terraform
  * decide when each resource is applied, and a provider cannot influence that.
  */
+
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatAddress, formatModulePath } from "../../values/address.ts";
+import { findUnmarkedDecryptionCalls } from "../emit/decryption-calls.ts";
 import type { AnalyzerBlock, Circuit, Configuration, RemovedBlock, Resource } from "../model.ts";
 
 /**
@@ -16,6 +18,8 @@ export const findEmbeddedOnlyFeatures = ({
   removed,
   analyzers,
   providerSettings,
+  sources,
+  original,
 }: Configuration): readonly Diagnostic[] => [
   // The provider implements `on_host_gone` through its configuration, which only the root module can set.
   ...circuits.flatMap((circuit) =>
@@ -30,6 +34,7 @@ export const findEmbeddedOnlyFeatures = ({
   ...resources.flatMap(checkStep),
   ...removed.flatMap(checkRemoved),
   ...analyzers.map(analyzerWarning),
+  ...findUnmarkedDecryptionCalls({ sources, original }),
 ];
 
 /**
@@ -39,7 +44,9 @@ export const findEmbeddedOnlyFeatures = ({
 export const findSettingsIgnoredByExternalEngines = ({
   circuits,
   resources,
-}: Pick<Configuration, "circuits" | "resources">): readonly Diagnostic[] => [
+  sources,
+  original,
+}: Pick<Configuration, "circuits" | "resources" | "sources" | "original">): readonly Diagnostic[] => [
   ...circuits.flatMap((circuit) =>
     checkCircuit({
       ...circuit,
@@ -51,6 +58,7 @@ export const findSettingsIgnoredByExternalEngines = ({
   ),
   ...circuits.flatMap(checkHostMoves),
   ...resources.flatMap(checkStep),
+  ...findUnmarkedDecryptionCalls({ sources, original }),
 ];
 
 function checkCircuit({

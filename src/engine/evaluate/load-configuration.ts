@@ -5,7 +5,7 @@
  */
 
 import type { Circuit, Configuration, Resource } from "../../compiler/index.ts";
-import { createBeforeDestroyError } from "../../compiler/index.ts";
+import { createBeforeDestroyError, mayDecryptFiles } from "../../compiler/index.ts";
 import type { ProviderSchema } from "../../core/index.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestName } from "../../diagnostics/suggestions.ts";
@@ -34,6 +34,7 @@ import {
 } from "./modules/module-instance.ts";
 import { walkConfigurations } from "./modules/module-tree.ts";
 import type { EvaluationContext } from "./names/evaluation-context.ts";
+import { createFunctions } from "./names/functions.ts";
 import { buildReferenceIndex, type ResourceDependencyLookup } from "./names/reference-index.ts";
 import { type BlockBodyDecoder, createBodyDecoder } from "./resources/body-decoder.ts";
 import { qualifyResource } from "./resources/instance-identity.ts";
@@ -167,7 +168,15 @@ export function loadForEvaluation(
   const modules = [...moduleInstances(root)];
   const index = buildReferenceIndex(root, ofText);
   const complete: EvaluationContext = { ...evalContext, isFixed: index.isFixed, fixed: new Map() };
-  if (!problems.failed) checkFixedInputs(modules, complete, problems);
+  // The command may not need the modules whose arguments are secrets, so this early check does not decrypt them.
+  const withoutDecryption = mayDecryptFiles(configuration)
+    ? {
+        ...complete,
+        functions: createFunctions(configuration.directory, { planTime: options.planTime }, false),
+        fixed: new Map(),
+      }
+    : complete;
+  if (!problems.failed) checkFixedInputs(modules, withoutDecryption, problems);
   if (!options.ignoreUnsupportedBlocks) checkRootVariables(complete, options.variables, problems);
   if (unset === "error" && errors.length === 0) checkCircuitHosts(modules, complete, schema, problems);
   return {

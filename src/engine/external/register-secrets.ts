@@ -2,7 +2,7 @@
  * @module Finds the sensitive values in a configuration so that the provider can mask them. OpenTofu and Terraform do
  * not pass sensitivity information to providers.
  */
-import { type Configuration, collectConfigurations } from "../../compiler/index.ts";
+import { type Configuration, collectConfigurations, mayDecryptFiles } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { markPaths } from "../../values/marks.ts";
@@ -19,10 +19,10 @@ export function registerConfiguredSecrets(
   variables: readonly VariableInput[],
 ): void {
   const files = collectConfigurations(configuration).flatMap((directory) => directory.files);
-  if (!files.some(({ text }) => /sensitive|ephemeral/.test(text))) return;
+  if (!files.some(({ text }) => /sensitive|ephemeral/.test(text)) && !mayDecryptFiles(configuration)) return;
   const provider = createProvider({ sessions: createSessionPool() });
   validateConfiguration(
-    { configuration, provider, variables },
+    { configuration, provider, variables, decrypts: true },
     (_resource, _subject, _key, { config, marks }) =>
       registerSensitiveSettings(markedStrings(markPaths(config, marks))),
   );

@@ -3,6 +3,7 @@
  * dependency order and assembles the result.
  */
 
+import { mayDecryptFiles } from "../../compiler/index.ts";
 import { findConflicts, withDeliveredFiles } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
@@ -217,7 +218,9 @@ async function planConfigured(
 ): Promise<readonly CheckResult[]> {
   const { scopes, loaded, selection } = planning;
   await planResources(planning, problems);
-  if (!problems.failed) evaluateNamedValues(scopes, loaded);
+  // Evaluating the values that no selected step uses would require the keys of their encrypted files.
+  const skipsUnusedValues = selection.isPartial && mayDecryptFiles(loaded.configuration);
+  if (!problems.failed && !skipsUnusedValues) evaluateNamedValues(scopes, loaded);
   const isFullRun = !problems.failed && !selection.isPartial;
   const checkResults = isFullRun
     ? [...evaluateCheckBlocks(scopes, loaded), ...evaluateOutputConditions(scopes, loaded)]

@@ -1,12 +1,14 @@
 /**
  * @module Defines the provider functions (`provider::conn3x::NAME`), which read hosts from existing Ansible inventories
- * and `ssh_config` files. Both the embedded engine and the plugin server use these definitions.
+ * and `ssh_config` files, or decrypt files. Both the embedded engine and the plugin server use these definitions.
  */
+
 import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
+import { DecryptionError, decryptionFunctions } from "../../secrets/index.ts";
 import { at, type Path } from "../../values/path.ts";
-import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
+import { fromPlain, isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
 import { dynamicType, stringType, type Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 import { listConfiguredHosts, SshConfigError } from "../ssh/index.ts";
@@ -35,13 +37,16 @@ export interface ProviderFunction {
   /** An optional final parameter. */
   readonly variadic?: ProviderFunctionParameter;
   /**
-   * Evaluates the provider function and returns a map of hosts, suitable for the `hosts` argument of a `circuit` block.
+   * Evaluates the provider function.
    *
    * @param args the arguments, which are known, not null and already converted to the parameter types
    * @param directory the base directory for relative paths
-   * @throws InventoryError if an inventory is invalid, or SshConfigError if an `ssh_config` file is unusable
+   * @throws InventoryError if an inventory is invalid, SshConfigError if an `ssh_config` file is unusable, or
+   *   DecryptionError if a file cannot be decrypted
    */
-  readonly hosts: (args: readonly Plain[], directory: string) => PlainObject;
+  readonly call: (args: readonly Plain[], directory: string) => Plain;
+  /** Like `call`, but needs no key and returns unknown values for the secrets. Only functions that decrypt have it. */
+  readonly preview?: ProviderFunction["call"];
 }
 
 const expandHome = (path: string): string => path.replace(/^~(?=\/|$)/, homedir());
@@ -70,7 +75,7 @@ const ansibleInventory: ProviderFunction = {
     description:
       "An object with optional attributes. `ignore` lists the names of variables to skip, and supports the wildcards `*` and `?`. `playbook_dir` is the directory that contains the playbooks, and defaults to the root module's directory. If `skip_vaulted` is true, files and values that are encrypted with Ansible Vault are skipped. To decrypt them instead, set `vault_password` from a sensitive variable. This makes the whole result sensitive, so it cannot be used as a circuit's `hosts`. In that case, call the function twice: once with `skip_vaulted` to get the hosts, and once with `vault_password` to get the secrets. If you store the second result in `local.vaulted`, you can reference a secret as `local.vaulted[host.name].vars.NAME`.",
   },
-  hosts: ([path, ...options], directory) =>
+  call: ([path, ...options], directory) =>
     readAnsibleHosts(expandHome(String(path)), directory, parseHostOptions(options)),
 };
 
@@ -90,7 +95,7 @@ const sshConfigHosts: ProviderFunction = {
         "The host patterns to match, separated by commas or spaces. As in ssh_config(5), `*` and `?` are wildcards, and a leading `!` excludes hosts.",
     },
   ],
-  hosts([path, pattern], directory) {
+  call([path, pattern], directory) {
     const file = resolve(directory, expandHome(String(path)));
     const names = listConfiguredHosts(file, String(pattern).split(/[\s,]+/), homedir());
     // The path is stored in the state, so it is kept as configured. An absolute path would differ between checkouts.
@@ -98,18 +103,32 @@ const sshConfigHosts: ProviderFunction = {
   },
 };
 
-export const providerFunctions: readonly ProviderFunction[] = [ansibleInventory, sshConfigHosts];
+export const providerFunctions: readonly ProviderFunction[] = [
+  ansibleInventory,
+  sshConfigHosts,
+  ...decryptionFunctions,
+];
 
-/** Calls a provider function. Returns its result, or an error message without a final period. */
+/**
+ * Calls a provider function. Returns its result, or an error message without a final period.
+ *
+ * @param decrypts whether to decrypt files. Otherwise, their secrets are unknown values.
+ */
 export function callProviderFunction(
-  { hosts }: ProviderFunction,
+  { call, preview = call }: ProviderFunction,
   args: readonly Value[],
   directory: string,
+  decrypts: boolean,
 ): Value | { readonly error: string } {
   try {
-    return fromPlain(hosts(args.map(toPlain), directory), dynamicType);
+    return fromPlain((decrypts ? call : preview)(args.map(toPlain), directory), dynamicType);
   } catch (error) {
-    if (error instanceof InventoryError || error instanceof SshConfigError) return { error: error.message };
+    if (
+      error instanceof InventoryError ||
+      error instanceof SshConfigError ||
+      error instanceof DecryptionError
+    )
+      return { error: error.message };
     throw error;
   }
 }

@@ -1,5 +1,7 @@
 /** @module Obtains the data key of a sops file, and converts the decrypted document to plain data. */
-import type { Plain } from "../../values/plain-data.ts";
+
+import { isPlainObject, type Plain } from "../../values/plain-data.ts";
+import { Unknown } from "../../values/value.ts";
 import { decryptAge, describeMissingIdentity } from "../age/decrypt-age.ts";
 import { findAgeIdentities } from "../age/identities.ts";
 import { DecryptionError } from "../decryption-error.ts";
@@ -26,6 +28,19 @@ export function decryptSops(
     value: toPlainData(content, file.format === "yaml"),
     secrets: listStrings(tree).flatMap((text) => (unencrypted.has(text) ? [] : [text.trim()])),
   };
+}
+
+/** Returns the value that {@link decryptSops} would return, but with an unknown value for each encrypted one. */
+export function previewSops({ format, data }: SopsFile): Plain {
+  const isComment = (item: Plain): boolean =>
+    isEncryptedValue(item) && String(item).endsWith("type:comment]");
+  const hide = (plain: Plain): Plain => {
+    if (Array.isArray(plain)) return plain.filter((item) => !isComment(item)).map(hide);
+    if (isPlainObject(plain))
+      return Object.fromEntries(Object.entries(plain).map(([key, item]) => [key, hide(item)]));
+    return isEncryptedValue(plain) ? new Unknown() : plain;
+  };
+  return format === "binary" ? new Unknown() : hide(toPlainData(data, format === "yaml"));
 }
 
 function decryptTree(file: SopsFile, path: string): SopsNode {

@@ -13,7 +13,7 @@ import { isList, isMapping, type SopsMapping, type SopsNode, type SopsScalar } f
 const encryptedValue = /^ENC\[AES256_GCM,data:([^,]*),iv:([^,]+),tag:([^,]+),type:(\w+)\]$/;
 
 /** Checks whether a value has the form `ENC[AES256_GCM,…]`. */
-export const isEncryptedValue = (node: SopsNode | undefined): boolean =>
+export const isEncryptedValue = (node: unknown): boolean =>
   typeof node === "string" && encryptedValue.test(node);
 
 const modifiedError = (problem: string): DecryptionError =>

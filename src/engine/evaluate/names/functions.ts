@@ -1,4 +1,5 @@
 /** @module Builds the table of built-in and provider functions that a configuration can call. */
+
 import { resolve } from "node:path";
 import {
   callProviderFunction,
@@ -7,7 +8,9 @@ import {
 } from "../../../host/inventory/provider-functions.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
 import { createFunctionTable } from "../../../lang/eval/functions/function-table.ts";
+import { isCheckoutUntrusted } from "../../../platform/files/file-access-boundary.ts";
 import { jsonText, toJson } from "../../../values/json/json.ts";
+import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
 
 /** The clock readings for the `plantimestamp()` and `timestamp()` functions. */
@@ -24,14 +27,19 @@ export interface TimeFunctionClock {
  * Creates the function table for a configuration.
  *
  * @param directory the base directory for relative file names
+ * @param decrypts whether functions such as `sops` decrypt files. Otherwise, and always with `-untrusted`, they need no
+ *   key and return unknown values for the secrets.
  */
 export const createFunctions = (
   directory: string,
   clock: TimeFunctionClock,
+  decrypts = true,
 ): ReadonlyMap<string, FunctionDefinition> =>
   createFunctionTable({
     baseDirectory: resolve(directory),
-    provided: providerFunctions.map((one) => wrapProviderFunction(one, resolve(directory))),
+    provided: providerFunctions.map((one) =>
+      wrapProviderFunction(one, resolve(directory), decrypts && !isCheckoutUntrusted()),
+    ),
     ...clock,
   });
 
@@ -39,7 +47,11 @@ export const createFunctions = (
  * Wraps a provider function so that its results are cached by argument. Without the cache, a step that calls an
  * inventory function would re-read the inventory files for every host.
  */
-function wrapProviderFunction(providerFunction: ProviderFunction, directory: string): FunctionDefinition {
+function wrapProviderFunction(
+  providerFunction: ProviderFunction,
+  directory: string,
+  decrypts: boolean,
+): FunctionDefinition {
   const results = new Map<string, ReturnType<typeof callProviderFunction>>();
   return {
     ...providerFunction,
@@ -47,9 +59,11 @@ function wrapProviderFunction(providerFunction: ProviderFunction, directory: str
     returnType: dynamicType,
     call(args) {
       const key = jsonText(args.map((arg) => toJson(arg, dynamicType)));
-      const result = results.get(key) ?? callProviderFunction(providerFunction, args, directory);
+      const result = results.get(key) ?? callProviderFunction(providerFunction, args, directory, decrypts);
       results.set(key, result);
-      return result;
+      return providerFunction.preview === undefined || "error" in result
+        ? result
+        : withMark(result, "sensitive");
     },
   };
 }

@@ -23,9 +23,12 @@ export function withLocatedErrors(
 ): readonly Diagnostic[] {
   if (!diagnostics.some(isErrorWithoutInstance)) return diagnostics;
   const provider = createProvider({ sessions });
-  const validationErrors = validateConfiguration({ configuration, provider, variables: inputs }).filter(
-    (problem) => isErrorWithoutInstance(problem) && problem.range?.file.name.includes(".circuit."),
-  );
+  const validationErrors = validateConfiguration({
+    configuration,
+    provider,
+    variables: inputs,
+    decrypts: true,
+  }).filter((problem) => isErrorWithoutInstance(problem) && problem.range?.file.name.includes(".circuit."));
   const conditions = collectModuleConditions(configuration, []);
   const located = diagnostics.flatMap((engineError) => {
     const failed = conditions.find(({ text }) => engineError.detail.includes(text));

@@ -46,7 +46,11 @@ export async function prepareEngine(
 /** Runs the engine's `validate` on the compiled configuration, which also checks the resources of other providers. */
 export async function validateWithEngine(options: EngineSessionOptions): Promise<readonly Diagnostic[]> {
   const { configuration } = options;
-  const opened = await openSession(options, { ...compileFirst(configuration), reads: false });
+  const opened = await openSession(options, {
+    ...compileFirst(configuration),
+    reads: false,
+    wrapProvider: (provider) => ({ ...provider, isValidating: () => true }),
+  });
   if (opened.session === undefined) return opened.problems;
   const { session } = opened;
   try {

@@ -1,0 +1,70 @@
+/** @module Defines the provider functions that decrypt files. Their results must be marked as sensitive. */
+import type { Plain } from "../values/plain-data.ts";
+import { stringType } from "../values/type.ts";
+import {
+  decryptAgeFile,
+  decryptAnsibleVaultFile,
+  decryptSopsFile,
+  previewOpaqueFile,
+  previewSopsFile,
+} from "./encrypted-files.ts";
+
+const pathParameter = (description: string) => ({ name: "path", type: stringType, description });
+
+const preview = ([path]: readonly Plain[], directory: string): Plain =>
+  previewOpaqueFile(String(path), directory);
+
+/** The functions, in the form of `ProviderFunction` in `src/host/inventory/provider-functions.ts`. */
+export const decryptionFunctions = [
+  {
+    name: "sops",
+    description:
+      "Decrypts a sops file and verifies its message authentication code (MAC). A YAML, JSON or dotenv file is returned as an object, and a binary file as a string. Conn3x reads age keys from `SOPS_AGE_KEY`, from the file in `SOPS_AGE_KEY_FILE`, and from `~/.config/sops/age/keys.txt`. For other key types and for key groups, it runs the `sops` program. INI files, and YAML files with several documents, are not supported.",
+    example: `locals {
+  db_password = sensitive(provider::conn3x::sops("secrets.yaml").db.password)
+}`,
+    params: [pathParameter("The path of the sops file. Its format is detected from its content.")],
+    call: ([path]: readonly Plain[], directory: string) => decryptSopsFile(String(path), directory),
+    preview: ([path]: readonly Plain[], directory: string) => previewSopsFile(String(path), directory),
+  },
+  {
+    name: "age",
+    description:
+      "Decrypts an age file and returns its content as a string. The keys are read from the same places as for the `sops` function. SSH keys, passphrases and age plug-ins are not supported.",
+    example: `locals {
+  tls_key = sensitive(provider::conn3x::age("tls.key.age"))
+}`,
+    params: [pathParameter("The path of a binary or armored age file that contains UTF-8 text.")],
+    call: ([path]: readonly Plain[], directory: string) => decryptAgeFile(String(path), directory),
+    preview,
+  },
+  {
+    name: "ansible_vault",
+    description:
+      "Decrypts an Ansible Vault file and returns its content as a string. For a YAML file that contains `!vault` values, it returns the YAML text with these values decrypted. In both cases, use `yamldecode` to read the variables.",
+    example: `locals {
+  vault = yamldecode(sensitive(provider::conn3x::ansible_vault("vars/vault.yml", var.vault_password)))
+}`,
+    params: [
+      pathParameter("The path of the file, which must contain UTF-8 text."),
+      {
+        name: "password",
+        type: stringType,
+        neverQuoted: [[]],
+        description: "The vault password. As in Ansible, leading and trailing whitespace is ignored.",
+      },
+    ],
+    call: ([path, password]: readonly Plain[], directory: string) =>
+      decryptAnsibleVaultFile(String(path), directory, String(password)),
+    preview,
+  },
+];
+
+const qualifiedNames = decryptionFunctions.map(({ name }) => `provider::conn3x::${name}`);
+
+/** Checks whether a qualified function name, such as `provider::conn3x::sops`, belongs to a function that decrypts. */
+export const isDecryptionFunction = (name: string): boolean => qualifiedNames.includes(name);
+
+/** Checks whether source code may call a function that decrypts. A comment can cause a false positive. */
+export const mentionsDecryptionFunction = (source: string): boolean =>
+  /\bconn3x\s*::\s*(?:sops|age|ansible_vault)\b/.test(source);
