@@ -20,6 +20,7 @@ import {
 } from "../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { findEncryptedValueError } from "./encrypted-values.ts";
 import { findValueError } from "./validate-values.ts";
 
 const loginEntry = at("ssh", "login");
@@ -78,7 +79,10 @@ export function validateBlock(schema: BlockSchema, block: Value, path: Path): re
   const fields = getFields(block)!;
   const { checked, groups, blocks } = getBlockChecks(schema);
   const valueErrors = attributeEntries(schema)
-    .map(([name, attribute]) => findValueError(attribute, fields.get(name)!, [...path, { attribute: name }]))
+    .map(([name, attribute]) => {
+      const [value, location] = [fields.get(name)!, [...path, { attribute: name }]];
+      return findEncryptedValueError(value, location) ?? findValueError(attribute, value, location);
+    })
     .filter((problem) => problem !== undefined);
   if (valueErrors.length > 0) return valueErrors;
   const settings = checked.flatMap(([name, check]) => {
