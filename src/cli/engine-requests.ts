@@ -22,7 +22,7 @@ export const toProject = (
 ): Project => ({
   configuration,
   variables,
-  variableOptions: listVariableOptions(options),
+  variableOptions: listVariableOptions(options).map((option) => withDecryptedContent(option, variables)),
   statePath: options.value("state"),
 });
 
@@ -34,6 +34,16 @@ export const createEncryptionVariables = (options: ParsedOptions<never>) => ({
   variableOptions: listVariableOptions(options),
   loadVariables: () => collectVariables(".", process.env, options.lists),
 });
+
+function withDecryptedContent(
+  option: Project["variableOptions"][number],
+  variables: Project["variables"],
+): Project["variableOptions"][number] {
+  const inputs = variables.filter(({ form, source }) => form === "decrypted" && source === option.value);
+  // The file may have been passed twice, but must not set a variable twice.
+  const lines = new Set(inputs.map(({ name, text }) => `${name} = ${text}\n`));
+  return lines.size === 0 ? option : { ...option, decrypted: [...lines].join("") };
+}
 
 /** Returns `-lock-timeout` in milliseconds. The default is 0, which means that the command does not wait. */
 export const getLockTimeout = (options: ParsedOptions<LockOption>): number =>

@@ -120,6 +120,14 @@ export interface EngineCapabilities {
   readonly reportsSensitiveValues: boolean;
 }
 
+/** A `-var` or `-var-file` option. */
+export interface VariableOption {
+  readonly name: string;
+  readonly value: string;
+  /** The variables of an encrypted file in HCL syntax. An external engine must read them instead of the file. */
+  readonly decrypted?: string;
+}
+
 /** A configuration with the values of its variables and the location of its state. */
 export interface Project {
   readonly configuration: Configuration;
@@ -129,7 +137,7 @@ export interface Project {
    * The `-var` and `-var-file` options in command-line order, to pass on to OpenTofu or Terraform. Those programs load
    * the other variable sources themselves.
    */
-  readonly variableOptions: readonly { readonly name: string; readonly value: string }[];
+  readonly variableOptions: readonly VariableOption[];
   /** The path of a state file. If it is undefined, the configured backend is used. */
   readonly statePath: string | undefined;
 }

@@ -10,7 +10,7 @@ import {
   type SessionPool,
 } from "../../host/ssh/index.ts";
 import type { CommandContext } from "../command.ts";
-import { readConfiguration } from "../configuration/configuration.ts";
+import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";
 import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { listenForInterrupts } from "../terminal/interrupts.ts";
@@ -94,7 +94,7 @@ export async function withHostRunner<T>(
 
 async function openHosts(context: CommandContext<AdHocOption>, report: HostRunner["report"]) {
   const { options } = context;
-  const { configuration, variables, diagnostics } = await readConfiguration(options);
+  const { configuration, variables, diagnostics } = await readConfigurationWithOptionalSecrets(options);
   const opened = await preparePoolOptions(context, { configuration, variables }, report);
   if ("problem" in opened) {
     report([opened.problem]);

@@ -51,7 +51,11 @@ export function checkSavedPlanVariables(
   const planned = new Map(variables.map(({ name, text }) => [name, text]));
   const conflicting = given.filter((option) =>
     readVariableOption(option)?.inputs.some(
-      ({ name, text }) => !ephemeral.includes(name) && planned.get(name) !== text,
+      // A plan does not store the undeclared variables of an encrypted file.
+      ({ name, text, form }) =>
+        !ephemeral.includes(name) &&
+        planned.get(name) !== text &&
+        (form !== "decrypted" || planned.has(name)),
     ),
   );
   return createConflictError([...new Set(conflicting.map(({ name }) => name))], path);

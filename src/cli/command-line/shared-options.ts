@@ -52,7 +52,7 @@ export const variableOptions = [
     kind: "list",
     name: "var-file",
     value: "FILE",
-    description: "Load variable values from a file. Can be repeated",
+    description: "Load variable values from a file, which may be encrypted with sops. Can be repeated",
   },
 ] as const satisfies readonly OptionSpec[];
 

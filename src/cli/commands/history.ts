@@ -20,7 +20,7 @@ import type {
   SingleValueOptionSpec,
 } from "../command-line/option.ts";
 import type { StateOption } from "../command-line/shared-options.ts";
-import { readConfiguration } from "../configuration/configuration.ts";
+import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";
 import { toProject } from "../engine-requests.ts";
 import { locateHistory } from "../history/describe-run.ts";
 import { runJson, runListJson } from "../history/record-json.ts";
@@ -93,7 +93,7 @@ async function withHistory(
   work: (store: HistoryStore) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { terminal, options } = context;
-  const read = await readConfiguration(options);
+  const read = await readConfigurationWithOptionalSecrets(options);
   const errors = read.diagnostics.filter(
     ({ severity, code }) => severity === "error" && code !== "no-configuration",
   );

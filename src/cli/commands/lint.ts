@@ -9,7 +9,7 @@ import { lintPlan } from "../analysis/lint-plan.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import { type AnalyzerOption, getSelectedAnalyzers } from "../command-line/analyzer-options.ts";
 import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
-import { readConfiguration } from "../configuration/configuration.ts";
+import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";
 
 type LintOption =
   | AnalyzerOption
@@ -18,7 +18,7 @@ type LintOption =
 
 export async function runLint(context: CommandContext<LintOption>): Promise<ExitCode> {
   const { terminal, options } = context;
-  const source = await readConfiguration(options);
+  const source = await readConfigurationWithOptionalSecrets(options);
   const [plan, selection] = [options.value("plan"), getSelectedAnalyzers(options)];
   const analysis = await (plan === undefined
     ? lint(source, selection)

@@ -10,6 +10,7 @@ import { kinds } from "../../resources/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec } from "../command-line/option.ts";
 import type { EngineOption } from "../command-line/shared-options.ts";
+import { tolerateUndecrypted } from "../configuration/encrypted-variables.ts";
 import { compileProcedures, withoutRepetitions } from "../configuration/procedures.ts";
 import { collectVariables } from "../configuration/variables.ts";
 import { createConnector } from "../engine-requests.ts";
@@ -24,7 +25,8 @@ export async function runValidate({
   engine,
 }: CommandContext<ValidateOption>): Promise<ExitCode> {
   const configuration = await loadConfiguration(directory, { kinds });
-  const variables = collectVariables(directory, process.env, options.lists);
+  const collected = collectVariables(directory, process.env, options.lists, configuration.variables);
+  const variables = { ...collected, diagnostics: tolerateUndecrypted(collected.diagnostics) };
   // Discard warnings about SSH settings, because they would corrupt the output of `-json`.
   const connect = createConnector(terminal, () => undefined);
   const found = await engine.validate({ configuration, variables, connect });

@@ -5,6 +5,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { VariableInput } from "../../engine/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { RepeatableOptionValues } from "../command-line/option.ts";
+import { tolerateUndecrypted } from "./encrypted-variables.ts";
 import { collectVariables } from "./variables.ts";
 
 /** The configuration directory. `-chdir` has already been applied, so this is always the working directory. */
@@ -22,10 +23,18 @@ export async function readConfiguration({
   lists,
 }: RepeatableOptionValues): Promise<ConfigurationWithVariables> {
   const configuration = await loadConfiguration(directory, { kinds });
-  const variables = collectVariables(directory, process.env, lists);
+  const variables = collectVariables(directory, process.env, lists, configuration.variables);
   return {
     configuration,
     variables: variables.inputs,
     diagnostics: [...configuration.diagnostics, ...variables.diagnostics],
   };
+}
+
+/** Like {@link readConfiguration}, for a command that may succeed without the values in an encrypted variables file. */
+export async function readConfigurationWithOptionalSecrets(
+  options: RepeatableOptionValues,
+): Promise<ConfigurationWithVariables> {
+  const read = await readConfiguration(options);
+  return { ...read, diagnostics: tolerateUndecrypted(read.diagnostics) };
 }

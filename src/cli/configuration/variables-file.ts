@@ -1,95 +1,44 @@
-/**
- * @module Reads variables files, such as `terraform.tfvars`, in HCL or JSON syntax.
- * Source: https://opentofu.org/docs/language/values/variables/#variable-definitions-tfvars-files
- */
-import { duplicateAttributeError, parseJson, toNativeSyntax } from "../../compiler/index.ts";
+/** @module Reads a variables file, and decrypts it if it is encrypted with sops. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { decodeSourceFile, unreadableFileError } from "../../diagnostics/source-bytes.ts";
-import type { VariableInput } from "../../engine/index.ts";
-import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
-
-/** The variable values that were read from one or more sources. */
-export interface CollectedVariables {
-  /** The values, ordered from lowest to highest precedence. */
-  readonly inputs: readonly VariableInput[];
-  readonly diagnostics: readonly Diagnostic[];
-  /** Whether some values may be missing because a source could not be read. */
-  readonly incomplete: boolean;
-}
+import { isSopsText } from "../../secrets/index.ts";
+import { type DeclaredVariables, decryptVariables } from "./encrypted-variables.ts";
+import { type CollectedVariables, createFailedResult, parseVariables } from "./variables-syntax.ts";
 
 /**
- * Reads a variables file as HCL, or as JSON if its name ends in `.json`. Set `allowsPipe` only if the user passed the
- * path explicitly, as in `-var-file=<(command)`.
+ * Reads a variables file as HCL, or as JSON if its name ends in `.json`.
+ *
+ * @param isExplicit whether the user passed the path with `-var-file`. Only such a file may be encrypted, or be a pipe
+ *   as in `-var-file=<(command)`.
  */
-export function readVariablesFile(path: string, allowsPipe = false): CollectedVariables {
+export function readVariablesFile(
+  path: string,
+  isExplicit = false,
+  declared?: DeclaredVariables,
+): CollectedVariables {
+  let content: Buffer;
   let file: SourceFile;
   try {
-    file = decodeSourceFile(path, readRegularSync(path, { pipes: allowsPipe }), "values");
+    content = readRegularSync(path, { pipes: isExplicit });
+    file = decodeSourceFile(path, content, "values");
   } catch (error) {
     return createFailedResult(unreadableFileError(path, error));
   }
-  return path.endsWith(".json") ? parseJsonVariables(file) : parseHclVariables(file);
+  const parsed = parseVariables(file, path.endsWith(".json"));
+  // A valid file without the key `sops` only has the text of a sops file as the value of a variable.
+  const isEncrypted =
+    isSopsText(file.text) && (parsed.incomplete || parsed.inputs.some(({ name }) => name === "sops"));
+  if (!isEncrypted) return parsed;
+  return isExplicit
+    ? decryptVariables(path, content, declared)
+    : createFailedResult(automaticFileError(path));
 }
 
-/** Creates an empty result with an error, for example when a variables file cannot be read. */
-export const createFailedResult = (problem: Diagnostic): CollectedVariables => ({
-  inputs: [],
-  diagnostics: [problem],
-  incomplete: true,
-});
-
-function parseHclVariables(file: SourceFile): CollectedVariables {
-  const { body, diagnostics } = parseFile(file);
-  const blocks = body.items.filter((item) => item.kind === "block");
-  const misplaced = blocks.map((block) =>
-    errorDiagnostic(
-      "block-in-variables-file",
-      "Unexpected block in variables file",
-      `A variables file can contain only assignments, such as ${block.type} = "value". Move the block to a configuration file.`,
-      { range: block.header },
-    ),
+const automaticFileError = (path: string): Diagnostic =>
+  errorDiagnostic(
+    "encrypted-automatic-variables-file",
+    "Automatically loaded variables file is encrypted",
+    `${path} is encrypted with sops, but OpenTofu and Terraform would load it by its name without decrypting it. Rename the file, for example to secrets.tfvars.json, and pass it with -var-file.`,
   );
-  const inputs = body.items.flatMap((item): VariableInput[] => {
-    if (item.kind === "block") return [];
-    const { start, end } = item.expression;
-    const isBroken = diagnostics.some(
-      ({ range }) => range && range.start < item.end && item.start < range.end,
-    );
-    const text = file.text.slice(start, end);
-    const range = { file, start, end };
-    return [{ name: item.name, text, form: isBroken ? "broken" : "expression", source: file.name, range }];
-  });
-  return { inputs, diagnostics: [...diagnostics, ...misplaced], incomplete: diagnostics.length > 0 };
-}
-
-function parseJsonVariables(file: SourceFile): CollectedVariables {
-  const parsed = parseJson(file);
-  if ("problem" in parsed) return createFailedResult(parsed.problem);
-  const { node } = parsed;
-  if (node.kind !== "object") {
-    const detail = "A JSON variables file must contain an object that maps variable names to values.";
-    return createFailedResult(
-      errorDiagnostic("invalid-variables-file", "Invalid variables file", detail, {
-        range: node,
-      }),
-    );
-  }
-  const inputs = new Map<string, VariableInput>();
-  const diagnostics: Diagnostic[] = [];
-  for (const { key, value } of node.members) {
-    const name = key.value;
-    // In HCL's JSON syntax, a property named "//" is a comment.
-    if (name === "//") continue;
-    if (inputs.has(name)) diagnostics.push(duplicateAttributeError(key));
-    inputs.set(name, {
-      name,
-      text: toNativeSyntax(value),
-      form: "expression",
-      source: file.name,
-      range: { file, start: value.start, end: value.end },
-    });
-  }
-  return { inputs: [...inputs.values()], diagnostics, incomplete: false };
-}

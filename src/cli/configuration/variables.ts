@@ -8,7 +8,9 @@ import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { RepeatableOptionValues } from "../command-line/option.ts";
-import { type CollectedVariables, createFailedResult, readVariablesFile } from "./variables-file.ts";
+import type { DeclaredVariables } from "./encrypted-variables.ts";
+import { readVariablesFile } from "./variables-file.ts";
+import { type CollectedVariables, createFailedResult } from "./variables-syntax.ts";
 
 const environmentPrefix = "TF_VAR_";
 
@@ -16,16 +18,18 @@ const environmentPrefix = "TF_VAR_";
  * Collects variable values from all sources, ordered from lowest to highest precedence.
  * @param directory the configuration directory
  * @param lists the `-var` and `-var-file` options in command-line order
+ * @param declared the variables of the configuration, to which the values of an encrypted file are limited
  */
 export function collectVariables(
   directory: string,
   environment: Readonly<Record<string, string | undefined>>,
   lists: RepeatableOptionValues["lists"],
+  declared?: DeclaredVariables,
 ): CollectedVariables {
   const parts: CollectedVariables[] = [
     readEnvironmentVariables(environment),
     ...findAutoLoadedFiles(directory).map((path) => readVariablesFile(path)),
-    ...lists.flatMap((option) => readVariableOption(option) ?? []),
+    ...lists.flatMap((option) => readVariableOption(option, declared) ?? []),
   ];
   return {
     inputs: parts.flatMap(({ inputs }) => inputs),
@@ -35,12 +39,12 @@ export function collectVariables(
 }
 
 /** Returns the variables that a `-var` or `-var-file` option sets, or undefined for any other option. */
-export function readVariableOption({
-  name,
-  value,
-}: RepeatableOptionValues["lists"][number]): CollectedVariables | undefined {
+export function readVariableOption(
+  { name, value }: RepeatableOptionValues["lists"][number],
+  declared?: DeclaredVariables,
+): CollectedVariables | undefined {
   if (name === "var") return parseVarOption(value);
-  return name === "var-file" ? readVariablesFile(value, true) : undefined;
+  return name === "var-file" ? readVariablesFile(value, true, declared) : undefined;
 }
 
 function readEnvironmentVariables(

@@ -46,13 +46,15 @@ export function readInput(
   if (form === "broken") return undefined;
   const location = formatInputLocation(input);
   const isPlain = variable.type === undefined || ["string", "number", "bool"].includes(type.kind);
-  if (form !== "expression" && isPlain) return { value: stringValue(text), source: location };
+  if ((form ?? "raw") === "raw" && isPlain) return { value: stringValue(text), source: location };
   // The text of a heredoc from a file ends with its marker, which is valid only before a line break.
   const file = new SourceFile(`<${source} for ${name}>`, text.startsWith("<<") ? `${text}\n` : text);
   const report = (found: readonly Diagnostic[]): boolean =>
     problems.reportAll(
       found.map((one) =>
-        isHidden(variable) ? invalidSecretError(variable, location) : relocateDiagnostic(one, file, range),
+        isHidden(variable) || form === "decrypted"
+          ? invalidSecretError(variable, location)
+          : relocateDiagnostic(one, file, range),
       ),
     );
   const parsed = parseExpression(file);
@@ -97,11 +99,14 @@ function findDisallowedExpressions(expression: Expression): readonly Diagnostic[
 const isHidden = ({ sensitive, ephemeral }: VariableBlock): boolean => sensitive || ephemeral;
 
 /** Returns a generic parse error for a secret variable, because the original diagnostic could reveal the value. */
-const invalidSecretError = ({ name, range, sensitive }: VariableBlock, location: string): Diagnostic =>
+const invalidSecretError = (
+  { name, range, sensitive, ephemeral }: VariableBlock,
+  location: string,
+): Diagnostic =>
   errorDiagnostic(
     "invalid-variable-value",
     `Invalid value for variable "${name}"`,
-    `The value from ${location} is not a valid HCL value. It is not shown because the variable is ${sensitive ? "sensitive" : "ephemeral"}.`,
+    `The value from ${location} is not a valid HCL value. It is not shown because the ${sensitive ? "variable is sensitive" : ephemeral ? "variable is ephemeral" : "file is encrypted"}.`,
     { range },
   );
 
@@ -158,9 +163,10 @@ export interface VariableInput {
    * - `raw` (the default) comes from `-var` or `TF_VAR_`. It is a string if the variable has a primitive type or no
    *   type, and an expression otherwise.
    * - `expression` is HCL source from a variable file, regardless of the variable's type.
-   * - `broken` is not parsed, because an error has already been reported for it.
+   * - `decrypted` is like `expression`, but comes from an encrypted file and is never quoted in messages.
+   * - `broken` is not parsed and gives an unknown value, because a problem has already been reported for it.
    */
-  readonly form?: "raw" | "expression" | "broken";
+  readonly form?: "raw" | "expression" | "decrypted" | "broken";
   /** The origin of the value as shown in messages, such as `-var`, `TF_VAR_workers` or a file name. */
   readonly source: string;
   /**

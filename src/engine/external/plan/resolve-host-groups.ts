@@ -8,7 +8,7 @@ import { getInventory, Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { RunFilterOptions } from "../../select/selection-options.ts";
 import type { EngineCommandRunner } from "../program/engine-command-runner.ts";
-import { type SharedEngineCommandSettings, variableArguments } from "../run/plan-and-apply.ts";
+import type { SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
 
 /** The groups of each host, keyed by the name of the `circuit` block and then by host name. */
 type HostGroups = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
@@ -36,7 +36,7 @@ export async function loadEngineInventory(
       `"${name}" = { for name, host in local.${hostsLocalName(name)} : name => [for group in lookup(host, "groups", []) : tostring(group)] }`,
   );
   const { stdout } = await engine.query(
-    ["console", ...variableArguments(options), ...(statePath === undefined ? [] : [`-state=${statePath}`])],
+    ["console", ...engine.variableArguments, ...(statePath === undefined ? [] : [`-state=${statePath}`])],
     // Base64 avoids having to parse HCL escape sequences in the output.
     `base64encode(jsonencode({ ${entries.join(", ")} }))\n`,
   );

@@ -19,6 +19,8 @@ export interface EngineCommandRunner {
   readonly program: EngineExecutable;
   /** The environment variables for the engine's commands. */
   readonly environment: NodeJS.ProcessEnv;
+  /** The `-var` and `-var-file` arguments for the commands that evaluate the configuration. */
+  readonly variableArguments: readonly string[];
   /**
    * Checks whether the run was interrupted. After an interrupt, no further commands start and their output should be
    * ignored.
@@ -43,6 +45,7 @@ export interface EngineCommandRunnerOptions {
   readonly configuration: Configuration;
   /** The environment variables (`TF_REATTACH_PROVIDERS`) that point the engine to the running Conn3x provider. */
   readonly environment: NodeJS.ProcessEnv;
+  readonly variableArguments: EngineCommandRunner["variableArguments"];
   /** Checks whether a diagnostic is about a whole host, such as a failed connection, rather than one resource. */
   readonly isHostDiagnostic: (diagnostic: Diagnostic) => boolean;
   readonly findUnsentFields: ExtraDiagnosticFieldsLookup;
@@ -54,6 +57,7 @@ export function createProgramRunner({
   program,
   configuration,
   environment,
+  variableArguments,
   isHostDiagnostic,
   findUnsentFields,
   signal,
@@ -68,6 +72,7 @@ export function createProgramRunner({
   return {
     program,
     environment: env,
+    variableArguments,
     isStopped: () => signal?.aborted === true,
     async stream(args, events) {
       const lines = createJsonOutputParser({ subjects, read, events });

@@ -2,6 +2,7 @@
  * @module Sets up OpenTofu or Terraform for one Conn3x command. It locates the executable, starts the Conn3x provider,
  * and creates a private temporary directory for plan files.
  */
+
 import { join } from "node:path";
 import {
   type Configuration,
@@ -14,6 +15,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import type { SessionPool } from "../../../host/ssh/index.ts";
 import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
 import { keepHeapSmallWhileWaiting } from "../../../platform/v8/flags.ts";
+import type { VariableOption } from "../../engine.ts";
 import { type AttachedProvider, attachProvider, type ProviderAttachOptions } from "../provider/attach.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { readStateText } from "../state/external-state.ts";
@@ -23,12 +25,15 @@ import { type EngineStateInstance, parseStateInstances } from "../state/state-in
 import { createProgramRunner, type EngineCommandRunner } from "./engine-command-runner.ts";
 import { type EngineExecutable, findProgram } from "./engine-executable.ts";
 import { initialise, needsInitialising } from "./prepare-working-directory.ts";
+import { openVariablePipes } from "./variable-pipes.ts";
 
 export interface EngineSessionOptions {
   /** The engine to run: `tofu`, `terraform` or the path of either program. */
   readonly engine: string;
   /** The configuration of the working directory. */
   readonly configuration: Configuration;
+  /** The `-var` and `-var-file` options. The engine loads the values from all other sources itself. */
+  readonly variables?: readonly VariableOption[];
   /** The SSH session pool for the whole command. The caller is responsible for closing it. */
   readonly sessions: SessionPool;
   /** The path of the state file, or undefined to use the engine's configured backend. */
@@ -123,7 +128,9 @@ export async function openSession(
   let attached: AttachedProvider | undefined;
   // A third Ctrl-C exits this process immediately, which must not leave plan or state files behind.
   process.on("exit", remove);
+  const pipes = openVariablePipes(options.variables ?? [], directory);
   const close = async (): Promise<void> => {
+    pipes.close();
     await attached?.close();
     remove();
     process.off("exit", remove);
@@ -148,13 +155,14 @@ export async function openSession(
       program,
       configuration,
       environment: attached.environment,
+      variableArguments: pipes.args,
       isHostDiagnostic: attached.log.isHostDiagnostic,
       findUnsentFields: attached.findUnsentFields,
       signal,
       forceSignal,
     });
     const needsInit = setup.isInit !== true && needsInitialising(configuration);
-    const problems = needsInit ? await initialise(runner) : [];
+    const problems = [...pipes.problems, ...(needsInit ? await initialise(runner) : [])];
     if (hasErrors(problems)) {
       await close();
       return { problems };

@@ -45,11 +45,6 @@ export interface EnginePlanOptions {
 /** The settings that all engine commands in a run share. */
 export interface SharedEngineCommandSettings {
   readonly configuration: Configuration;
-  /**
-   * The `-var` and `-var-file` options from the command line. The engine loads variable values from all other sources
-   * itself.
-   */
-  readonly variables: readonly { readonly name: string; readonly value: string }[];
   /** The path of the state file, or undefined to use the engine's configured backend. */
   readonly statePath: string | undefined;
   /** The time to wait for the state lock, in milliseconds. */
@@ -81,7 +76,7 @@ export async function runEnginePlan(
     ...(refresh ? [] : ["-refresh=false"]),
     ...replace.map((address) => `-replace=${address}`),
     ...targetArguments(engine.program, file, targets),
-    ...variableArguments(settings),
+    ...engine.variableArguments,
     ...(lock === "locked" ? [] : ["-lock=false"]),
     ...commonArguments(settings),
   ];
@@ -120,12 +115,6 @@ function targetArguments(
   return [`-target-file=${path}`];
 }
 
-/** Returns the `-var` and `-var-file` arguments for an engine command. */
-export const variableArguments = ({
-  variables,
-}: Pick<SharedEngineCommandSettings, "variables">): readonly string[] =>
-  variables.map(({ name, value }) => `-${name}=${value}`);
-
 /** Runs the engine's `apply` on a plan file and streams its events. */
 export const runEngineApply = (
   { attached, engine }: Pick<EngineSession, "attached" | "engine">,
@@ -133,7 +122,7 @@ export const runEngineApply = (
   settings: SharedEngineCommandSettings,
   events: EventSink,
 ): Promise<StreamedCommandResult> => {
-  const options = [...ephemeralVariableArguments(settings), ...commonArguments(settings)];
+  const options = [...ephemeralVariableArguments(engine, settings), ...commonArguments(settings)];
   return attached.whileApplying(file, () =>
     engine.stream(["apply", "-input=false", "-json", ...options, file], events),
   );
@@ -143,9 +132,12 @@ export const runEngineApply = (
  * Returns the `-var` arguments for `apply`. They are needed only if a variable is ephemeral, because plan files do not
  * store ephemeral values. Repeating the other variables is harmless as long as they match the plan.
  */
-const ephemeralVariableArguments = (settings: SharedEngineCommandSettings): readonly string[] =>
+const ephemeralVariableArguments = (
+  engine: EngineCommandRunner,
+  settings: SharedEngineCommandSettings,
+): readonly string[] =>
   [...settings.configuration.variables.values()].some(({ ephemeral }) => ephemeral)
-    ? variableArguments(settings)
+    ? engine.variableArguments
     : [];
 
 const commonArguments = ({

@@ -4,7 +4,7 @@ import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { runOnTerminal } from "../program/engine-process.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
-import { type SharedEngineCommandSettings, variableArguments } from "../run/plan-and-apply.ts";
+import type { SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
 
 export interface ExternalConsoleOptions
   extends EngineSessionOptions,
@@ -26,7 +26,7 @@ export async function runEngineConsole(options: ExternalConsoleOptions): Promise
   try {
     const { program, environment } = session.engine;
     const stateFlag = options.statePath === undefined ? [] : [`-state=${options.statePath}`];
-    const args = ["console", ...variableArguments(options), ...stateFlag];
+    const args = ["console", ...session.engine.variableArguments, ...stateFlag];
     return { status: await runOnTerminal(program, args, environment), diagnostics: [] };
   } finally {
     await session.close();

@@ -15,7 +15,7 @@ import type { EngineExecutable } from "../program/engine-executable.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { type SharedEngineCommandSettings, variableArguments } from "../run/plan-and-apply.ts";
+import type { SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
 import { createImportSource } from "./import-ssh-settings.ts";
 
 export interface ExternalImportOptions
@@ -51,7 +51,7 @@ export async function importWithEngine(options: ExternalImportOptions): Promise<
       "import",
       "-input=false",
       `-lock-timeout=${lockTimeout}ms`,
-      ...variableArguments(options),
+      ...session.engine.variableArguments,
       ...(statePath === undefined ? [] : [`-state=${statePath}`]),
       address,
       id,
