@@ -14,7 +14,12 @@ import { followPage } from "./follow-page.ts";
 vi.setConfig({ testTimeout: 180_000 });
 
 const root = join(import.meta.dirname, "../../..");
-const secrets = { TF_VAR_api_key: "example-api-key", TF_VAR_vault_password: "fixture" };
+const sopsFixture = join(root, "test/fixtures/sops");
+const secrets = {
+  TF_VAR_api_key: "example-api-key",
+  TF_VAR_vault_password: "fixture",
+  SOPS_AGE_KEY_FILE: join(sopsFixture, "test-key.txt"),
+};
 
 let program: Program;
 let host: DemoHost;
@@ -62,8 +67,9 @@ const guides: readonly Guide[] = [
   },
   {
     name: "secrets",
-    statuses: [0, 0],
+    statuses: [0, 0, 0, 0],
     prepare(directory) {
+      cpSync(join(sopsFixture, "secrets.yaml"), join(directory, "secrets.yaml"));
       const variables = join(root, "test/fixtures/inventories/vault/group_vars");
       cpSync(variables, join(directory, "inventory/group_vars"), { recursive: true });
       write(join(directory, "inventory/hosts"), `web1 ansible_host=${host.address}\n`);
@@ -141,6 +147,8 @@ test.each(examples)(
       : example.replace("~/.ssh/config", "ssh_config");
     write(join(directory, "main.circuit.hcl"), configuration);
     write(join(directory, "inventory"), "web1\n");
+    cpSync(join(sopsFixture, "secrets.yaml"), join(directory, "secrets.yaml"));
+    for (const name of ["tls.key.age", "vars/vault.yml"]) write(join(directory, name), "");
     write(join(directory, "ssh_config"), "Host web1\n");
     write(join(directory, "keys/backup.pub"), `${host.hostKey}\n`);
     const { status, stdout, stderr } = await program.run(["validate"], { cwd: directory });
