@@ -3,7 +3,7 @@
  * unreachable hosts to skip.
  */
 
-import type { Configuration } from "../compiler/index.ts";
+import { type Configuration, mayDecryptFiles } from "../compiler/index.ts";
 import {
   isUnreachable,
   type LoginSettingsProblem,
@@ -21,6 +21,7 @@ import { isNull } from "../values/value.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import { isHostSelected } from "./evaluate/hosts/host-pattern.ts";
 import { getInventory, Inventory } from "./evaluate/hosts/inventory.ts";
+import { createLoginEvaluation, type LoginEvaluation } from "./evaluate/hosts/login-evaluation.ts";
 import {
   type LoadedConfiguration,
   type LoadedResource,
@@ -73,20 +74,22 @@ export interface HostListOptions {
  * @param names filters such as `-limit`. If it is set, blocks that require OpenTofu or Terraform do not cause errors.
  */
 function listCircuitHosts(
-  options: HostListOptions,
+  options: HostListOptions & Partial<LoginEvaluation> & { readonly needsLogin?: HostFilter },
   names?: RunFilterOptions,
 ): {
   readonly hosts: readonly HostWithSshSettings[];
   /** The hosts whose SSH settings are not known yet. */
   readonly withoutLogin: readonly CircuitAndHostName[];
+  /** The hosts whose first step has unknown SSH settings, including those that use the settings of a later step. */
+  readonly partlyUnknown: readonly CircuitAndHostName[];
   readonly inventory: Inventory;
   readonly diagnostics: readonly Diagnostic[];
 } {
   const { configuration, provider, variables } = options;
   const problems = new DiagnosticCollector();
   const planTime = new Date();
-  const functions = createFunctions(configuration.directory, { planTime });
-  const loaded = loadForEvaluation(
+  const functions = options.functions ?? createFunctions(configuration.directory, { planTime });
+  const unobserved = loadForEvaluation(
     {
       configuration,
       schema: provider.schema,
@@ -97,6 +100,7 @@ function listCircuitHosts(
     },
     problems,
   );
+  const loaded = problems.failed ? unobserved : (options.observe?.(unobserved) ?? unobserved);
   let configured: ProviderSshSettings = { sshDefaults: undefined, circuitLogins: undefined };
   const capturingProvider: Provider = {
     ...provider,
@@ -108,7 +112,13 @@ function listCircuitHosts(
   };
   if (!problems.failed) configureProvider(configuration, loaded.evalContext, capturingProvider, problems);
   if (problems.failed)
-    return { hosts: [], withoutLogin: [], inventory: new Inventory(new Map()), diagnostics: problems.all };
+    return {
+      hosts: [],
+      withoutLogin: [],
+      partlyUnknown: [],
+      inventory: new Inventory(new Map()),
+      diagnostics: problems.all,
+    };
   const scopes = createScopeFactory(loaded.evalContext, unknownResources, (problem) =>
     problems.report(problem),
   );
@@ -127,7 +137,8 @@ function listCircuitHosts(
       const { circuit, host } = subject;
       if (!selection.includes(resource.address, subject)) continue;
       if (circuit === undefined || host === undefined || found.has(`${circuit}/${host}`)) continue;
-      const ssh = logins.forInstance(resource.address, key);
+      const isNeeded = options.needsLogin?.({ circuit, host }, getInventory(loaded)) ?? true;
+      const ssh = isNeeded ? logins.forInstance(resource.address, key) : undefined;
       const login = ssh === undefined || isNull(ssh) ? undefined : resolveConfiguredLogin(configured, ssh);
       if (login !== undefined && !("problem" in login)) {
         const isOptional = loaded.circuits.get(circuit)?.circuit.skipsUnreachable === true;
@@ -138,6 +149,7 @@ function listCircuitHosts(
   return {
     hosts: [...found.values()],
     withoutLogin: [...unknown].flatMap(([endpoint, one]) => (found.has(endpoint) ? [] : [one])),
+    partlyUnknown: [...unknown.values()],
     inventory: getInventory(loaded),
     diagnostics: problems.all,
   };
@@ -145,18 +157,49 @@ function listCircuitHosts(
 
 /**
  * Returns the deduplicated hosts that match `-circuit` and `-limit`, without connecting to them. Reports an error if no
- * host matches.
+ * host matches. Encrypted files and variables without a default are required only if these hosts' logins use them.
  */
 export function selectHosts(
   options: HostListOptions,
   { circuits, limits }: { readonly circuits: readonly string[]; readonly limits: readonly string[] },
 ): { readonly hosts: readonly TargetHost[]; readonly diagnostics: readonly Diagnostic[] } {
-  const { hosts, withoutLogin, inventory, diagnostics } = listCircuitHosts(options);
+  const list = (decrypts: boolean) => {
+    const evaluation = createLoginEvaluation(options.configuration, options.variables, decrypts);
+    const listed = listCircuitHosts({
+      ...options,
+      ...evaluation,
+      needsLogin: createHostFilter(circuits, limits),
+    });
+    const candidates = filterHosts(
+      [...listed.hosts, ...listed.partlyUnknown],
+      listed.inventory,
+      circuits,
+      limits,
+    );
+    const isComplete =
+      !hasErrors(listed.diagnostics) &&
+      candidates.hosts.every((host) => "login" in host) &&
+      (limits.length === 0 || listed.inventory.incomplete.length === 0);
+    return { ...listed, isComplete, unavailable: isComplete ? [] : evaluation.listUnavailable() };
+  };
+  const withoutKeys = list(false);
+  const { hosts, withoutLogin, inventory, diagnostics, unavailable } =
+    withoutKeys.isComplete || !mayDecryptFiles(options.configuration) ? withoutKeys : list(true);
+  if (unavailable.length > 0) return { hosts: [], diagnostics: unavailable };
   // After an error the host list may be incomplete, so return early instead of reporting misleading "unknown host"
   // errors.
   if (hasErrors(diagnostics)) return { hosts: [], diagnostics };
   const { hosts: selected, problem } = filterHosts([...hosts, ...withoutLogin], inventory, circuits, limits);
   return { hosts: selected, diagnostics: problem === undefined ? diagnostics : [...diagnostics, problem] };
+}
+
+type HostFilter = (host: CircuitAndHostName, inventory: Inventory) => boolean;
+
+function createHostFilter(circuits: readonly string[], limits: readonly string[]): HostFilter {
+  const patterns = splitPatterns(limits);
+  return ({ circuit, host }, inventory) =>
+    (circuits.length === 0 || circuitNames(circuit).some((name) => circuits.includes(name))) &&
+    isHostSelected(patterns, host, inventory.groupsOf(host));
 }
 
 /** Filters hosts by the `-circuit` and `-limit` options and removes duplicates. */
@@ -176,11 +219,8 @@ function filterHosts(
   const all = [...new Set(hosts.map(({ host }) => host))];
   const [problem] = checkLimitPatterns(patterns, all, inventory);
   if (hosts.length > 0 && problem !== undefined) return { hosts: [], problem };
-  const chosen = hosts.filter(
-    ({ circuit, host }) =>
-      (circuits.length === 0 || circuitNames(circuit).some((name) => circuits.includes(name))) &&
-      isHostSelected(patterns, host, inventory.groupsOf(host)),
-  );
+  const isSelected = createHostFilter(circuits, limits);
+  const chosen = hosts.filter((host) => isSelected(host, inventory));
   const unique = new Map(chosen.map((one) => [targetKey(one), one]));
   // A host can be listed in several `circuit` blocks, and may be skipped only if all of them allow it. When removing
   // duplicates, keep the entry that does not allow skipping.

@@ -162,14 +162,7 @@ function valueOrDefault(
   }
   if (variable.default === undefined && unset === "unknown") return pending;
   if (variable.default === undefined) {
-    problems.report(
-      errorDiagnostic(
-        "missing-variable-value",
-        `No value for variable "${variable.name}"`,
-        `The variable has no default value. Set it with -var '${variable.name}=…', in a -var-file, or with the environment variable TF_VAR_${variable.name}.`,
-        { range: variable.range },
-      ),
-    );
+    problems.report(missingValueError(variable));
     return pending;
   }
   const { value, diagnostics } = evaluate(variable.default, createScope({}, functions));
@@ -183,6 +176,15 @@ function valueOrDefault(
   );
   return fitted !== undefined && checkNullable(fitted, variable, problems) ? fitted : pending;
 }
+
+/** Returns the error for a root module variable that has neither a value nor a default. */
+export const missingValueError = (variable: VariableBlock): Diagnostic =>
+  errorDiagnostic(
+    "missing-variable-value",
+    `No value for variable "${variable.name}"`,
+    `The variable has no default value. Set it with -var '${variable.name}=…', in a -var-file, or with the environment variable TF_VAR_${variable.name}.`,
+    { range: variable.range },
+  );
 
 function checkNullable(
   value: Value,
