@@ -30,6 +30,13 @@ const separateCelBundle = {
     onResolve({ filter: /^\.\/cel-library\.ts$/ }, () => ({ path: "./conn3x-cel.cjs", external: true })),
 };
 
+/** Keeps the AWS SDK in a separate bundle, so that only runs with the `s3` backend load it. */
+const separateAwsBundle = {
+  name: "aws-apart",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\.\/aws-library\.ts$/ }, () => ({ path: "./conn3x-aws.cjs", external: true })),
+};
+
 /** Keeps the 500 kB of character tables in a separate bundle, so that only runs that use a legacy encoding load them. */
 const separateCharsetBundle = {
   name: "charsets-apart",
@@ -126,6 +133,7 @@ export const bundleOptions = (version) => ({
   external: ["*.node", "cpu-features"],
   define: { CONN3X_VERSION: JSON.stringify(version) },
   plugins: [
+    separateAwsBundle,
     separateCelBundle,
     separateCharsetBundle,
     withoutProtoFiles,
@@ -221,6 +229,13 @@ export async function buildCli(directory, version) {
       },
       minifyWhitespace: true,
       outfile: join(directory, "conn3x-protobuf.cjs"),
+    }),
+    build({
+      ...programOptions("src/engine/state/backend/s3/aws-library.ts", version),
+      // Only the SDK's ES modules allow esbuild to omit the unused commands.
+      mainFields: ["module", "main"],
+      conditions: ["module"],
+      outfile: join(directory, "conn3x-aws.cjs"),
     }),
     build({
       ...bundleOptions(version),

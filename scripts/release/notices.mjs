@@ -12,6 +12,7 @@ export async function bundledLicences() {
     "provider/main.ts",
     "src/analyzers/loaders/cel-library.ts",
     "src/analyzers/loaders/typescript-hooks.ts",
+    "src/engine/state/backend/s3/aws-library.ts",
     // The programs embed this library as a string, so it is not among their imports.
     "age-encryption",
   ];

@@ -19,8 +19,8 @@ describe("backends", () => {
   });
 
   test("reports an unsupported backend with its name and location", () => {
-    expect(listUnsupported('terraform {\n  backend "s3" {\n    bucket = "b"\n  }\n}')).toEqual([
-      'backend "s3": The embedded engine does not support the "s3" backend.',
+    expect(listUnsupported('terraform {\n  backend "gcs" {\n    bucket = "b"\n  }\n}')).toEqual([
+      'backend "gcs": The embedded engine does not support the "gcs" backend.',
     ]);
   });
 

@@ -44,8 +44,6 @@ async function readExternalSettings(
     .catch(() => undefined);
   if (saved?.type !== type) return undefined;
   return Object.fromEntries(
-    Object.entries(asObject(saved.config)).flatMap(([name, value]) =>
-      typeof value === "string" || typeof value === "boolean" ? [[name, value]] : [],
-    ),
-  );
+    Object.entries(asObject(saved.config)).filter(([, value]) => value !== null),
+  ) as BackendSettingValues;
 }

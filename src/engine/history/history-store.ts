@@ -30,6 +30,12 @@ export interface HistoryStore {
   close(): Promise<void>;
 }
 
+/** The error code and summary to report for each type of failed request to a remote store. */
+export const historyFailures = {
+  read: { code: "history-read-failed", summary: "Failed to read the history" },
+  write: { code: "history-write-failed", summary: "Failed to record the run in the history" },
+};
+
 /**
  * The key of a record with its components. A key such as `20270104T093012345Z-3f9a1c2b7d10` contains the start time and
  * the run ID, so records can be sorted, filtered by time and found by ID without being read.

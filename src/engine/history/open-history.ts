@@ -6,6 +6,8 @@ import { embeddedEngine } from "../embedded-engine.ts";
 import type { Engine, Project } from "../engine.ts";
 import { getLocalStatePath, localSpec } from "../state/backend/local-backend.ts";
 import { parsePgSettings, pgSpec } from "../state/backend/pg-settings.ts";
+import { parseS3Settings } from "../state/backend/s3/s3-settings.ts";
+import { s3Spec } from "../state/backend/s3/s3-spec.ts";
 import type { BackendSettingsSchema } from "../state/backend/settings.ts";
 import { hasCloudBlock } from "../state/backend/state-restrictions.ts";
 import { localDirectory } from "../state/backend/state-server.ts";
@@ -17,6 +19,7 @@ import { withEncryption } from "./encrypted-store.ts";
 import { openHistoryKeyring } from "./history-keyring.ts";
 import type { HistoryStore } from "./history-store.ts";
 import { createPgStore } from "./pg-store.ts";
+import { createS3Store } from "./s3-store.ts";
 
 /** The inputs that determine where a history is stored, and for how long. */
 export interface HistoryLocation {
@@ -60,6 +63,11 @@ export async function selectStore(
     case "pg":
       return createPgStore(
         parsePgSettings(await readSettings(pgSpec), environment, throwProblem)!,
+        workspace,
+      );
+    case "s3":
+      return createS3Store(
+        parseS3Settings(await readSettings(s3Spec), environment, throwProblem)!,
         workspace,
       );
     default:

@@ -5,10 +5,9 @@
 import { createPgSession, isMissingTableError } from "../state/backend/pg-session.ts";
 import type { PgSettings } from "../state/backend/pg-settings.ts";
 import { formatTableName } from "../state/backend/pg-table.ts";
-import type { HistoryStore } from "./history-store.ts";
+import { type HistoryStore, historyFailures } from "./history-store.ts";
 
-const readFailure = { code: "history-read-failed", summary: "Failed to read the history" };
-const writeFailure = { code: "history-write-failed", summary: "Failed to record the run in the history" };
+const { read: readFailure, write: writeFailure } = historyFailures;
 
 /** The longest time to wait for a connection, in milliseconds. A pending connection keeps the process alive. */
 const maxConnectTimeout = 10_000;

@@ -21,7 +21,7 @@ describe("location", () => {
     ["states/web.history", backend('backend "local" { path = "states/web" }'), {}],
     ["given.history", { ...backend('backend "local" {}'), ".terraform/terraform.tfstate": initialised }, {}],
     [`terraform.tfstate.d/blue/${history}`, { ".terraform/environment": "blue" }, {}],
-    [".conn3x/history/blue", backend('backend "s3" {}'), { TF_WORKSPACE: "blue" }],
+    [".conn3x/history/blue", backend('backend "gcs" {}'), { TF_WORKSPACE: "blue" }],
     [".conn3x/history/default", backend("cloud {}"), {}],
     ["shared/default", backend('backend "http" {}'), { CONN3X_HISTORY_DIR: "shared" }],
   ])("records are stored in %s", async (directory, files, environment) => {

@@ -23,8 +23,8 @@ export interface StateBackend {
   readonly foldInterval: number;
   /** Whether the state is stored on a server instead of in a local file. */
   readonly isRemote: boolean;
-  /** A warning that `init` shows if the connection to the backend is insecure. */
-  readonly caution?: Diagnostic | undefined;
+  /** The warnings that `init` shows about unsafe settings, such as an unencrypted connection. */
+  readonly cautions?: readonly Diagnostic[] | undefined;
   /** The workspaces that are stored in the same location. It is absent if the backend supports only one state. */
   readonly workspaces?: WorkspaceCatalog | undefined;
   /** Acquires the state lock and prepares the backend for writing. */

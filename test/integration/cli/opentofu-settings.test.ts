@@ -81,7 +81,7 @@ describe("the documented table", () => {
   /** Every member of OpenTofu's `terraformBlockSchema`. An honoured setting has a value that must fail. */
   test.each([
     'required_version = ">= 99"',
-    'backend "s3" {}',
+    'backend "gcs" {}',
     "required_providers {\n conn3x = { source = 1 }\n}",
     "encryption {\n state { enforced = true }\n}",
     "cloud {}",

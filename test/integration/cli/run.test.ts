@@ -243,7 +243,7 @@ describe("commands in a local directory", () => {
   test.each([["init"], ["state", "list"], ["show"], ["output"], ["force-unlock", "-force", "x"], ["plan"]])(
     "%s rejects a backend that requires an external engine instead of using a local state",
     async (...args) => {
-      write("main.tf", `terraform {\n  backend "s3" {\n    bucket = "b"\n  }\n}\n`);
+      write("main.tf", `terraform {\n  backend "gcs" {\n    bucket = "b"\n  }\n}\n`);
       const { status, stdout, stderr } = await conn3x(args);
       expect([status, stdout, stderr.match(/^Error: .*$/gm)]).toEqual([
         1,
@@ -255,7 +255,7 @@ describe("commands in a local directory", () => {
   );
 
   test("-state overrides the configured backend", async () => {
-    write("main.tf", `terraform {\n  backend "s3" {}\n}\n`);
+    write("main.tf", `terraform {\n  backend "gcs" {}\n}\n`);
     expect(await conn3x(["state", "list", "-state=x.tfstate"])).toMatchObject({ status: 0, stderr: "" });
   });
 

@@ -187,8 +187,9 @@ describe("the PostgreSQL backend", () => {
 describe("the warning from `init` about an insecure backend connection", () => {
   const cautionOf = {
     http: (address: string, more: BackendSettingValues = {}) =>
-      createHttpBackend(parseHttpSettings({ address, ...more }, refuse)!).caution?.detail,
-    pg: (conn_str: string) => createPgBackend(parsePgSettings({ conn_str }, {}, refuse)!).caution?.detail,
+      createHttpBackend(parseHttpSettings({ address, ...more }, refuse)!).cautions?.[0]?.detail,
+    pg: (conn_str: string) =>
+      createPgBackend(parsePgSettings({ conn_str }, {}, refuse)!).cautions?.[0]?.detail,
   };
 
   test.each([

@@ -10,6 +10,9 @@ import { createHttpBackend } from "./http-backend.ts";
 import { httpSpec, parseHttpSettings } from "./http-settings.ts";
 import { createPgBackend } from "./pg-backend.ts";
 import { parsePgSettings, pgSpec } from "./pg-settings.ts";
+import { checkDynamoDbTable, createS3Backend } from "./s3/s3-backend.ts";
+import { parseS3Settings } from "./s3/s3-settings.ts";
+import { s3Spec } from "./s3/s3-spec.ts";
 import type { BackendSettingsSchema, BackendSettingValues } from "./settings.ts";
 
 /**
@@ -57,10 +60,22 @@ const pg: BackendType = {
   },
 };
 
+const s3: BackendType = {
+  spec: s3Spec,
+  backend(settings, environment, report, workspace) {
+    const read = parseS3Settings(settings, environment, report);
+    const refusal = read && checkDynamoDbTable(read);
+    if (refusal === undefined) return read && createS3Backend(read, workspace);
+    report(refusal);
+    return undefined;
+  },
+};
+
 /** The supported remote backends, keyed by the type label of the `backend` block. */
 export const remoteBackends: ReadonlyMap<string, BackendType> = new Map([
   ["http", http],
   ["pg", pg],
+  ["s3", s3],
 ]);
 
 /** Checks whether the embedded engine supports a backend type. */

@@ -11,15 +11,17 @@ const isLocalHost = (host: string): boolean =>
  * @param reason a clause that explains the weakness, or undefined if the connection is secure
  * @param advice a sentence that explains how to secure the connection
  */
-export const insecureConnectionWarning = (
+export const listConnectionWarnings = (
   host: string,
   reason: string | undefined,
   advice: string,
-): Diagnostic | undefined =>
+): readonly Diagnostic[] =>
   reason === undefined || isLocalHost(host)
-    ? undefined
-    : warningDiagnostic(
-        "insecure-backend-connection",
-        "Insecure backend connection",
-        `${reason}, so an attacker on the network could read or modify the state, which contains secrets. ${advice}`,
-      );
+    ? []
+    : [
+        warningDiagnostic(
+          "insecure-backend-connection",
+          "Insecure backend connection",
+          `${reason}, so an attacker on the network could read or modify the state, which contains secrets. ${advice}`,
+        ),
+      ];

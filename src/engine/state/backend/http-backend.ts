@@ -12,7 +12,7 @@ import {
 import type { HttpRequest, HttpResponse } from "../../../platform/http/http-message.ts";
 import { formatLockInfo, type LockInfo, parseLockInfo } from "../lock-info.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
-import { insecureConnectionWarning } from "./connection-problem.ts";
+import { listConnectionWarnings } from "./connection-problem.ts";
 import { parseRetryAfter, sendRequest } from "./http-request.ts";
 import type { HttpSettings } from "./http-settings.ts";
 import { createRemoteBackend, type RemoteLockResult, type StateServer } from "./state-server.ts";
@@ -36,7 +36,7 @@ function createHttpServer(settings: HttpSettings): StateServer {
   let lockId: string | undefined;
   return {
     name: formatSafeUrl(address),
-    caution: insecureConnectionWarning(
+    cautions: listConnectionWarnings(
       address.hostname,
       address.protocol === "http:"
         ? "The connection to the backend is not encrypted"

@@ -92,7 +92,7 @@ export async function initBackend(options: InitBackendOptions): Promise<InitBack
       : await migrateWorkspaces(previous, { ...declaration, given }, options);
   if (hasErrors(moved.diagnostics)) return moved;
   const remembered = remoteBackends.has(declaration.type) ? { ...declaration, given } : undefined;
-  const cautions = usable.caution === undefined ? [] : [usable.caution];
+  const { cautions = [] } = usable;
   const diagnostics = [...moved.diagnostics, ...cautions, ...(await writeRecord(remembered))];
   return { ...moved, type: declaration.type, name: usable.name, diagnostics };
 }
@@ -114,7 +114,7 @@ async function parseBackendConfigOptions(
       errorDiagnostic(
         "backend-config-ignored",
         "-backend-config has no effect",
-        `The configuration has no backend that accepts -backend-config (supported: ${[...remoteBackends.keys()].join(" and ")}). Add a block such as terraform { backend "http" {} }, or remove the option.`,
+        `The configuration has no backend that accepts -backend-config (supported: ${[...remoteBackends.keys()].join(", ")}). Add a block such as terraform { backend "http" {} }, or remove the option.`,
       ),
     );
     return {};

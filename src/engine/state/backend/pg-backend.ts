@@ -11,7 +11,7 @@ import {
 } from "../../../diagnostics/diagnostic.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
 import { requestFailures, type StateBackend } from "../state-backend.ts";
-import { insecureConnectionWarning } from "./connection-problem.ts";
+import { listConnectionWarnings } from "./connection-problem.ts";
 import { createPgSegmentStore } from "./pg-journal.ts";
 import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
 import { createPgSession, isMissingTableError } from "./pg-session.ts";
@@ -30,8 +30,8 @@ export function createPgBackend(settings: PgSettings, workspace = defaultWorkspa
   );
 }
 
-const checkConnectionSecurity = ({ connection: { host, ssl } }: PgSettings): Diagnostic | undefined =>
-  insecureConnectionWarning(
+const checkConnectionSecurity = ({ connection: { host, ssl } }: PgSettings): readonly Diagnostic[] =>
+  listConnectionWarnings(
     host,
     ssl === false
       ? "The connection to the database is not encrypted (sslmode=disable)"
@@ -50,7 +50,7 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
   const workspaces = { list: listWorkspaces, deleteCurrent };
   return {
     name,
-    caution: checkConnectionSecurity(settings),
+    cautions: checkConnectionSecurity(settings),
     workspaces,
     segments: createPgSegmentStore(session, settings, workspace, name),
     read,

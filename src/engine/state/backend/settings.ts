@@ -12,6 +12,7 @@ import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
+import { asObject } from "../../../values/json/json-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { type Plain, toPlain } from "../../../values/plain-data.ts";
@@ -151,7 +152,15 @@ function convertSetting(
   { type }: BackendSettingSpec,
   reportInvalid: (detail: string) => void,
 ): Plain | undefined {
-  const converted = convert(unmarkDeep(value).value, type);
+  const { value: given } = unmarkDeep(value);
+  // A conversion drops unknown attributes, so a misspelt endpoint would silently select the default server.
+  const known = type.kind === "object" ? Object.keys(type.attributes) : undefined;
+  const unknown = known && Object.keys(asObject(toPlain(given))).find((name) => !known.includes(name));
+  if (known !== undefined && unknown !== undefined) {
+    reportInvalid(`The object has no attribute ${quoted(unknown)}.${didYouMean(unknown, known)}`);
+    return undefined;
+  }
+  const converted = convert(given, type);
   if (isConversionError(converted)) {
     reportInvalid(`The value must be ${typeDescriptions[type.kind] ?? type.kind}.`);
     return undefined;
@@ -164,6 +173,9 @@ const typeDescriptions: Readonly<Partial<Record<Type["kind"], string>>> = {
   number: "a number",
   bool: "true or false",
   map: "a map of strings, set in the backend block or in a -backend-config file",
+  set: "a list of strings, set in the backend block or in a -backend-config file",
+  object:
+    "an object with attributes of the documented types, set in the backend block or in a -backend-config file",
 };
 
 const findSettingSpec = (spec: BackendSettingsSchema, name: string): BackendSettingSpec | undefined =>

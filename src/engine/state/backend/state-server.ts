@@ -26,8 +26,8 @@ import { diagnosticFromBackendError, type StateBackend, type WorkspaceCatalog } 
 
 /** The operations that a remote state store must provide. */
 export interface StateServer {
-  /** A warning that `init` shows if the connection is insecure. */
-  readonly caution?: Diagnostic | undefined;
+  /** The warnings that `init` shows about unsafe settings, such as an unencrypted connection. */
+  readonly cautions?: readonly Diagnostic[] | undefined;
   /** The server's address without credentials, for messages. */
   readonly name: string;
   /** The workspaces on the server. It is absent if the server supports only one state. */
@@ -99,7 +99,7 @@ export function createRemoteBackend(type: string, identity: string, server: Stat
     journal: remoteJournal ?? createFileJournalStorage(journalPath(localPath)),
     foldInterval,
     isRemote: true,
-    caution: server.caution,
+    cautions: server.cautions,
     workspaces: server.workspaces,
     async lock(terms) {
       const locked = await acquireLocks(localPath, server, terms);
