@@ -15,7 +15,7 @@ const path = "errored.tfstate";
 export async function writeErroredState(bytes: Parameters<typeof replaceFile>[1]): Promise<string> {
   try {
     await replaceFile(path, bytes, { mode: 0o600 });
-    return `The complete state was also written to ${path}. You can upload it with "conn3x state push ${path}", or with "tofu state push".`;
+    return `The complete state was also written to ${path}. You can upload it with "conn3x state push ${path}".`;
   } catch (error) {
     return `${path} could not be written either: ${systemErrorSentence(error)}`;
   }
