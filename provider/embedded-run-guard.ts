@@ -49,7 +49,10 @@ export async function checkJournals(environment: EngineEnvironment): Promise<rea
   return (await Promise.all(journals.map((name) => checkJournal(join(".conn3x", name))))).flat();
 }
 
-/** Checks one journal. Its format is described in `src/engine/state/journal/journal.ts`. */
+/**
+ * Checks one journal. Its format is described in `src/engine/state/journal/journal.ts`. An encrypted journal reveals only
+ * the type of each line, so all of its changes count as unsaved.
+ */
 async function checkJournal(journal: string, statePath?: string): Promise<readonly Diagnostic[]> {
   const lines = (await readText(journal)).split("\n").slice(0, -1);
   if (lines.length === 0) return [];

@@ -12,6 +12,7 @@ import { openConsole } from "./console.ts";
 import { detectDrift } from "./detect-drift.ts";
 import type { EncryptionInputs } from "./encryption/load-keyring.ts";
 import {
+  checkUnencryptedFallback,
   createPlanEncryption,
   prepareStateEncryption,
   validateEncryption,
@@ -229,7 +230,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
   const { mode, refresh, replace, lockTimeout, operation, saves = false, onPlanned } = request;
   const { provider, sessions, signal, forceSignal } = connections;
   const readsHosts = refresh && saved === undefined;
-  return startRun({
+  const run = await startRun({
     ...(readsHosts
       ? await skipUnreachableHosts(project, selection, connections)
       : { ...normalizeSelection(selection), skipped: [] }),
@@ -255,6 +256,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     ...(signal !== undefined && { signal }),
     cleanup: { createProvider: () => createProvider({ sessions }), signal: forceSignal },
   });
+  return { ...run, diagnostics: [...run.diagnostics, ...(await checkUnencryptedFallback(project))] };
 }
 
 async function runConsole({ project, diagnostics, report, prompt }: ConsoleRequest): Promise<boolean> {

@@ -647,6 +647,7 @@ export const diagnosticCodes: readonly string[] = [
   "undeclared-reference",
   "undeclared-variable",
   "unencrypted-data-refused",
+  "unencrypted-fallback",
   "unexpected-block-label",
   "unexpected-byte-order-mark",
   "unexpected-closing-bracket",

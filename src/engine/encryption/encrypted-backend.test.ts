@@ -1,9 +1,11 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
+import { checkJournals } from "../../../provider/embedded-run-guard.ts";
 import { editState, pushState } from "../state/edit.ts";
 import { fileBackend } from "../state/file-backend.ts";
 import { discardJournal } from "../state/journal/discard-journal.ts";
+import { removeLine, updateLine } from "../state/journal/journal.ts";
 import { openStore } from "../state/open-store.ts";
 import { peekState } from "../state/read-without-lock.ts";
 import { BackendError, type StateBackend } from "../state/state-backend.ts";
@@ -239,6 +241,19 @@ describe("journal", () => {
     await interrupt(before, "two");
     expect(await reencrypt(during)).toBe("");
     expect([await read(after), await read(after, "state.backup")]).toEqual(["two", "one"]);
+  });
+
+  test("stops a plain OpenTofu run, although the provider has no key", async () => {
+    const backend = await open(current, fileBackend("terraform.tfstate"));
+    const { lock } = await backend.lock({ operation: "test", timeout: 0 });
+    await backend.read();
+    const findCodes = async (line: string) => {
+      await backend.journal.replace([line]);
+      return (await checkJournals({})).map(({ code }) => code);
+    };
+    expect(await findCodes(updateLine("conn3x_file.a", "web1"))).toEqual(["state-journal-unfinished"]);
+    expect(await findCodes(removeLine("conn3x_file.a", "web1"))).toEqual(["state-journal-unsaved"]);
+    await lock!.release();
   });
 
   test("reports missing settings for the journal of a first run, and refuses a clear-text journal", async () => {

@@ -3,7 +3,7 @@
  * settings.
  */
 import type { Configuration } from "../../compiler/index.ts";
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { createFailingBackend } from "../state/backend/failing-backend.ts";
 import { BackendError, type StateBackend } from "../state/state-backend.ts";
 import type { Keyring } from "./keyring.ts";
@@ -60,3 +60,17 @@ export const validateEncryption = async (configuration: Configuration): Promise<
   hasEncryptionSettings(configuration)
     ? (await import("./load-keyring.ts")).checkSettings(configuration)
     : [];
+
+/** Returns a warning while an encrypted state can still be replaced with a clear-text one. OpenTofu also warns. */
+export async function checkUnencryptedFallback(inputs: EncryptionInputs): Promise<readonly Diagnostic[]> {
+  // The backend reports invalid settings.
+  const keyring = await openKeyring(inputs, "state").catch(() => undefined);
+  if (!keyring?.isEncrypting || !keyring.acceptsClearText) return [];
+  return [
+    warningDiagnostic(
+      "unencrypted-fallback",
+      "Unencrypted state is still accepted",
+      "The state has an unencrypted fallback method, so anyone who can write the state can replace it with a forged one. Remove the fallback block after you have applied once in each workspace.",
+    ),
+  ];
+}

@@ -1,10 +1,12 @@
 /** Tests state and plan encryption through the program, with a host and an HTTP backend in this process. */
+import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { aesMethod, target, unencrypted } from "../../../src/engine/encryption/testing/settings.ts";
 import { startHttpStateServer } from "../../../src/engine/testing/http-state-server.ts";
+import { findPostgres, startPostgres } from "../../../src/engine/testing/postgres.ts";
 import { listFilesBelow } from "../../support/list-files.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 import { followPage } from "../cli/follow-page.ts";
@@ -67,6 +69,7 @@ test("the guide encrypts an existing project, rotates its key and decrypts it ag
   });
   // Disabling encryption writes the state and its backup in clear text.
   expect(exposed).toEqual([0, 0, 0, 0, 2]);
+  expect(outputs.map((text) => text.includes("Unencrypted state is still accepted")).indexOf(false)).toBe(1);
   expect(outputs[1]).toContain('conn3x_file.web__page["web1"]');
   rmSync(path("encryption.tf"));
   expect(await run("history -host=web1")).toMatch(/ apply .*succeeded/);
@@ -142,3 +145,31 @@ test("an external key provider from the checkout runs only with permission", { t
   expect(untrusted.stderr).toContain("-untrusted ignores its");
   expect([existsSync(path("started")), existsSync(path("saved"))]).toEqual([false, false]);
 });
+
+const postgres = findPostgres();
+
+test.runIf(postgres)(
+  "the journal and the history in a database are encrypted, and another directory recovers them",
+  { timeout, tags: ["exhaustive"] },
+  async () => {
+    const server = await startPostgres(postgres!);
+    onTestFinished(server.close);
+    const { run, put, path, write, circuit, directory, findClearText } = await openProject();
+    put("backend.tf", `terraform {\nbackend "pg" { conn_str = "${server.connection}" }\n}\n`);
+    put("key.tf", block(aesMethod("a") + target("aes_gcm.a")));
+    write(circuit.replace('  handler "restart"', 'step "slow" {\ncommand { run = "sleep 3" }\n}\n$&'));
+    await run("init");
+    const watch = (stdout: string) =>
+      /slow.*Running/.test(stdout) && /token.*Created/.test(stdout) ? "SIGKILL" : undefined;
+    await program.run(["apply", "-auto-approve"], { cwd: directory, env: { TF_VAR_secret: secret }, watch });
+    const dump = execFileSync(join(postgres!, "pg_dump"), [server.connection], { encoding: "utf8" });
+    expect(dump).toContain('{"put":true,"encrypted":');
+    expect([/HUSH|web1/.test(dump), findClearText()]).toEqual([false, []]);
+
+    rmSync(path(".conn3x"), { recursive: true });
+    await run("init");
+    expect(await run("state list")).toContain("web__token");
+    await run("apply -auto-approve");
+    expect(await run("history")).toMatch(/succeeded.*\n.*incomplete/);
+  },
+);
