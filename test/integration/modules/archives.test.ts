@@ -6,6 +6,7 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { resolveEntries } from "../../../src/cli/modules/package-files.ts";
 import { readArchive } from "../../../src/cli/modules/read-archive.ts";
+import { startProxyServer } from "../../../src/platform/http/testing/proxy-server.ts";
 import { useModuleProject, versionModule } from "./module-project.ts";
 import { privateLogin, publish, startModuleServer, writeFiles } from "./module-server.ts";
 
@@ -65,6 +66,17 @@ describe("downloads", () => {
     );
     await project.run(1, "init -upgrade").finally(other.close);
     expect(other.requests).toEqual([{ url: "/private/lib.tgz", login: "" }]);
+  });
+
+  test("downloads through the proxy in HTTPS_PROXY", rare, async () => {
+    const proxy = await startProxyServer();
+    // Conn3x never uses a proxy for localhost, and the certificate has no other name.
+    const env = { HTTPS_PROXY: proxy.url };
+    project.call(url("lib.zip").replace("localhost", "modules.test"));
+    expect(await project.run(1, "init", { env }).finally(() => proxy.close())).toContain(
+      "does not match its host name",
+    );
+    expect(proxy.requests).toEqual([`CONNECT ${project.server.host.replace("localhost", "modules.test")}`]);
   });
 
   test("refuses a redirect to HTTP and an untrusted certificate", rare, async () => {
