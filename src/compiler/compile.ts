@@ -140,7 +140,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   checkTopLevelCalls([...declared.modules.values()], report);
   if (options.isModule) warnAboutAnalyzersInModule(declared.analyzers, report);
   else warnAboutUncalledCircuits({ circuits: compiled, modules: declared.modules }, report);
-  const providerSettings = buildProviderSettings(circuits, declared, options.isModule === true);
+  const providerSettings = buildProviderSettings(circuits, declared, options);
   const providers = withProviderSettings(found.providers, providerSettings, report);
   const procedures = listProcedures(found.procedures, options.isModule === true, report);
   for (const module of modules.values()) diagnostics.push(...module.diagnostics);

@@ -203,6 +203,8 @@ export interface Resource {
   readonly dependsOnRanges?: ReadonlyMap<string, SourceRange>;
   /** The body of the `lifecycle` block, if the resource has one. */
   readonly lifecycle: HclBody | undefined;
+  /** Set if the compiler has added the `credentials` setting, and therefore also generates the entry that it names. */
+  readonly hasGeneratedCredentials?: true;
   /** The step or handler that the resource was compiled from, or undefined for a hand-written resource. */
   readonly origin: ResourceOrigin | undefined;
   /** The range for diagnostics about the whole resource. */

@@ -59,6 +59,11 @@ export interface ReadRequest {
   readonly sensitivePaths?: readonly Path[];
   /** Whether the instance is about to be destroyed, so that a missing object is not created again. Defaults to false. */
   readonly isEnding?: boolean;
+  /**
+   * Whether no plan follows, as in drift detection. Otherwise, an object whose credentials are missing is returned
+   * unchanged, and the plan reads it with the configured credentials. Defaults to false.
+   */
+  readonly isFinal?: boolean;
 }
 
 export interface ReadResponse {

@@ -24,7 +24,7 @@ const secretName =
   /^(?:.*_)?(?:pass(?:word|phrase|wd)?|pw|pwd|secrets?|secret_.*|tokens?|credentials?|private_key|api_?key|access_key|conn_str)$/i;
 
 /** The secret settings whose names are not matched by {@link secretName}. */
-const secretSettings = new Set(["stdin", "circuit_logins", "password_hash", "authorization"]);
+const secretSettings = new Set(["stdin", "circuit_logins", "proxy_login", "password_hash", "authorization"]);
 
 /** Checks whether the value of a setting with this name must always be masked in source excerpts. */
 export const isSecretName = (name: string): boolean => secretName.test(name) || secretSettings.has(name);

@@ -64,7 +64,7 @@ export async function detectDrift(
   if (problems.failed) return failure();
   const logins = createLoginLookup(loaded);
   const refreshed = await refresh(
-    { loaded, provider, resources: chosen, reads: () => true, logins, events },
+    { loaded, provider, resources: chosen, reads: () => true, logins, events, isFinal: true },
     problems,
   );
   if (problems.failed) return failure();

@@ -110,7 +110,8 @@ function listCircuitHosts(
       return provider.configure(config);
     },
   };
-  if (!problems.failed) configureProvider(configuration, loaded.evalContext, capturingProvider, problems);
+  if (!problems.failed)
+    configureProvider(withoutCredentials(configuration), loaded.evalContext, capturingProvider, problems);
   if (problems.failed)
     return {
       hosts: [],
@@ -316,3 +317,17 @@ const listResourcesInSourceOrder = ({ modules, resources }: LoadedConfiguration)
   modules.flatMap(({ address, configuration }) =>
     configuration.resources.flatMap((resource) => resources.get(inModule(address, resource.address)) ?? []),
   );
+
+/** Removes the steps' credentials from the provider block. Connecting to hosts must not decrypt or require them. */
+const withoutCredentials = (configuration: Configuration): Configuration => ({
+  ...configuration,
+  providers: configuration.providers.map((block) => ({
+    ...block,
+    body: {
+      ...block.body,
+      items: block.body.items.filter(
+        (item) => item.kind !== "attribute" || !["credentials", "circuit_credentials"].includes(item.name),
+      ),
+    },
+  })),
+});

@@ -198,6 +198,7 @@ function decideExisting(
     applied,
     externallyManaged: owned.externallyManaged,
     isUnfinished: input.unsettled === true,
+    rewritten,
     ...(exact && { exact }),
   };
   const custom = runPlanHook(kind, owned.config, before, input.elsewhere);
@@ -289,7 +290,10 @@ interface ChangeReasonInputs {
 function runPlanHook(
   kind: PlannableResourceType,
   config: ResourceAttributesAndBlocks,
-  before: Pick<ResourceDiffInput, "prior" | "applied" | "externallyManaged" | "exact" | "isUnfinished">,
+  before: Pick<
+    ResourceDiffInput,
+    "prior" | "applied" | "externallyManaged" | "exact" | "isUnfinished" | "rewritten"
+  >,
   elsewhere = false,
 ): PlanHookResult {
   const proposed = proposeFields(kind.schema, config, before.prior, elsewhere);

@@ -2,9 +2,11 @@
  * @module Computes a resource's default planned values, which the resource type's `plan` hook can then adjust. They
  * come from the configuration, or from the prior state for unset computed attributes.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { isWhollyKnown } from "../values/nested-values.ts";
 import { toPlain } from "../values/plain-data.ts";
+import { withoutWriteOnly } from "../values/schema/attribute-flags.ts";
 import { type AttributeSchema, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 
@@ -37,7 +39,8 @@ export function proposeFields(
   for (const [name, attribute] of attributeEntries(schema)) {
     proposed.set(name, proposeAttribute(attribute, config.get(name)!, prior?.get(name), isOnAnotherHost));
   }
-  for (const name of Object.keys(schema.blocks)) proposed.set(name, config.get(name)!);
+  for (const [name, block] of Object.entries(schema.blocks))
+    proposed.set(name, withoutWriteOnly(block, config.get(name)!));
   return proposed;
 }
 

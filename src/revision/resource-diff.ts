@@ -57,6 +57,8 @@ export interface ResourceDiffInput {
   readonly exact?: ReadonlyMap<string, string>;
   /** Whether an earlier update started and did not succeed. */
   readonly isUnfinished?: boolean;
+  /** The write-only settings that have been edited since the last apply. */
+  readonly rewritten?: ReadonlySet<string>;
 }
 
 /**
@@ -75,6 +77,7 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
   readonly #exact: ReadonlyMap<string, string> | undefined;
   readonly #planned: Map<string, Value>;
   readonly #forced: Path[] = [];
+  readonly #rewritten: ReadonlySet<string> | undefined;
   readonly #diagnostics: Diagnostic[] = [];
 
   /** Whether an earlier update of the instance started and did not succeed. */
@@ -89,6 +92,7 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
     this.#applied = instance.applied;
     this.#externallyManaged = instance.externallyManaged;
     this.#exact = instance.exact;
+    this.#rewritten = instance.rewritten;
     this.#planned = planned;
     this.isUnfinished = instance.isUnfinished ?? false;
   }
@@ -99,6 +103,11 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
    */
   isIgnored(name: DeclaredAttributeName<S>): boolean {
     return this.#externallyManaged.has(name);
+  }
+
+  /** Checks whether a write-only setting has been set, removed or given another value since the last apply. */
+  isRewritten(name: DeclaredAttributeName<S>): boolean {
+    return this.#rewritten?.has(name) ?? false;
   }
 
   /** Whether the resource is being created and therefore has no prior state. */

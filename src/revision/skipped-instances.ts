@@ -4,6 +4,7 @@
  */
 
 import { at } from "../values/path.ts";
+import { withoutWriteOnly } from "../values/schema/attribute-flags.ts";
 import { attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import { boolType } from "../values/type.ts";
 import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
@@ -41,7 +42,8 @@ export function planSkippedFields(
     const isLeftOut = attribute.writeOnly !== undefined || (attribute.computed && isNull(configured));
     planned.set(name, isLeftOut ? nullValue(attribute.type) : configured);
   }
-  for (const name of Object.keys(schema.blocks)) planned.set(name, config.get(name)!);
+  for (const [name, block] of Object.entries(schema.blocks))
+    planned.set(name, withoutWriteOnly(block, config.get(name)!));
   const revision = schema.attributes.revision!;
   planned.set("skipped", boolValue(true));
   planned.set("applied", boolValue(wasApplied(prior)));

@@ -42,6 +42,20 @@ export const dependsOnProvider = (expression: Expression, locals: LocalValues): 
     );
   });
 
+/**
+ * Checks whether the provider configuration can use an expression without risking a dependency cycle. That excludes
+ * module outputs and the managed resources of all providers, because replacing such a resource can form a cycle.
+ */
+export const isAvailableToProvider = (expression: Expression, locals: LocalValues): boolean =>
+  !dependsOnProvider(expression, locals) &&
+  !someSubexpression(
+    expression,
+    locals,
+    (node, bound) => node.kind === "variable" && !bound.has(node.name) && !unmanagedRoots.has(node.name),
+  );
+
+const unmanagedRoots = new Set(["var", "local", "path", "terraform", "data", "ephemeral"]);
+
 /** Checks whether an expression uses a Conn3x resource or a circuit's module, directly or through local values. */
 export const dependsOnCircuitMember = (expression: Expression, locals: LocalValues): boolean =>
   someSubexpression(expression, locals, (node, bound) => {

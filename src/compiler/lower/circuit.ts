@@ -35,6 +35,8 @@ import type { Circuit, CompiledStepOrHandler, ModuleCall, NamedExpression, Resou
 import { lowerCircuitLocals } from "../per-host/circuit-locals.ts";
 import { buildHostObjects } from "../per-host/host-objects.ts";
 import { mayHaveSkippedMember, mayHaveSkippedMembers } from "../source/syntax-error-ranges.ts";
+import { withoutIgnoredCredentials } from "./credentials/ignored-credentials.ts";
+import { withCredentialsKey } from "./credentials/step-credentials.ts";
 import {
   type CircuitDeclarationsByName,
   findDirectDependencies,
@@ -149,7 +151,12 @@ export function lowerCircuit(
     circuit,
   );
   const current = describeCurrentHosts({ circuit, hosts, locals: values.locals, isModule, namesHosts });
-  const resources = all.filter(isResource);
+  // Two calls of a module with its own hosts would use the same entry names.
+  const hasUniqueNames = circuit.isCalled || !isModule;
+  const resources = all
+    .filter(isResource)
+    .map((resource) => withoutIgnoredCredentials(resource, kinds))
+    .map((resource) => (hasUniqueNames ? withCredentialsKey(resource, kinds, circuit.isCalled) : resource));
   const calls = all.flatMap((member) => (isResource(member) ? [] : [member]));
   return {
     circuit: {

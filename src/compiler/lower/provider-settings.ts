@@ -7,19 +7,21 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { allCircuitsKey } from "../../host/login/index.ts";
 import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import type { KindRegistry } from "../declare/declaration.ts";
 import type { Configuration, Resource } from "../model.ts";
 import type { CircuitCompileResult } from "./circuit.ts";
+import { buildCredentialMaps } from "./credentials/step-credentials.ts";
 import { buildAt } from "./syntax-builder.ts";
 
 /**
  * Builds the provider's `maintenance_actions` and its arguments that start with `circuit_`, omitting the empty ones.
  *
- * @param isModule whether the configuration is a child module. Its maintenance actions are listed by the root module.
+ * The maintenance actions and credentials of a child module are listed by the root module.
  */
 export function buildProviderSettings(
   circuits: readonly CircuitCompileResult[],
-  declared: Pick<Configuration, "resources" | "modules">,
-  isModule: boolean,
+  declared: Pick<Configuration, "resources" | "modules" | "locals">,
+  { kinds, isModule = false }: { readonly kinds: KindRegistry; readonly isModule?: boolean },
 ): readonly Attribute[] {
   const hosts = circuits.flatMap(({ current }) => current.addresses ?? []);
   const inventories = circuits.flatMap(({ current }) => current.inventory ?? []);
@@ -50,6 +52,7 @@ export function buildProviderSettings(
           buildForgettingCircuits(forgetting),
         ]),
     ...(isModule ? [] : buildActionList(declared)),
+    ...(isModule ? [] : buildMergedMap("circuit_credentials", buildCredentialMaps(declared, kinds))),
   ];
 }
 

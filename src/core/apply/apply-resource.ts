@@ -1,4 +1,5 @@
 /** @module Creates, updates or deletes one resource instance of any type. */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
@@ -7,6 +8,8 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
+import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
+import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
 import { willBeForgotten } from "../login/forget-gone-host.ts";
 import {
   encodeActionPrivate,
@@ -16,8 +19,9 @@ import {
   withCauseVariable,
 } from "../maintenance/before-action.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { extractRemovedPrivateData } from "../stored/planned-private-data.ts";
+import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import {
   assignRevision,
@@ -75,11 +79,17 @@ async function applyAction(
       ? request.runs === true || !wasSkipped(getFields(planned))
       : needsFinalRun(plainObject(prior), plain);
     if (hasToRun && !isBeforeAction(planned))
-      await runAction(context, kind, request, { settings: plain, login: getSshBlock(planned) }, warnings);
+      await runAction(
+        context,
+        kind,
+        request,
+        { settings: withWriteOnly(kind.schema, plain, request.config), login: getSshBlock(planned) },
+        warnings,
+      );
     const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
     return {
       state: assignRevision(object, context.generateRevision),
-      private: encodeActionPrivate(context, planned),
+      private: await updateCredentialHashes(context, kind, planned, encodeActionPrivate(context, planned)),
       diagnostics: warnings,
     };
   } catch (error) {
@@ -99,7 +109,9 @@ async function deleteAction(
   const warnings: Diagnostic[] = [];
   const login = request.login ?? getSshBlock(prior);
   try {
-    const settings = withCauseVariable(plainObject(prior), cause);
+    const restored = await restoreCredentials(context, kind, { prior, private: plannedPrivate }, "delete");
+    if (restored.isIncomplete) throw new InstanceFailure(undeletableError(kind, restored));
+    const settings = withCauseVariable(plainObject(restored.object), cause);
     await runAction(context, kind, request, { settings, login }, warnings);
   } catch (error) {
     const failure = toDiagnostic(error);

@@ -15,6 +15,7 @@ import {
   removeUnusedDirectories,
 } from "../claims/created-directories.ts";
 import { forgetProvenance } from "../claims/provenance.ts";
+import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { findChangeToProtect, findDeclaredChange, performGuarded } from "../guards/perform-guarded.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -54,9 +55,15 @@ export async function removeStep(
 ): Promise<ApplyResponse> {
   if (wasSkipped(getFields(request.prior))) return deletedResponse(request);
   if (request.keepsObject) return { ...deletedResponse(request), kept: true };
-  const prior = plainObject(request.prior);
   const data = decodePrivate(kind.schema, request.plannedPrivate);
-  if (getKeepReason(kind, prior, data) !== undefined) return deletedResponse(request);
+  if (getKeepReason(kind, plainObject(request.prior), data) !== undefined) return deletedResponse(request);
+  const instance = { prior: request.prior, private: request.plannedPrivate, config: request.config };
+  const restored = await restoreCredentials(context, kind, instance, "delete");
+  const prior = plainObject(restored.object);
+  if (restored.isIncomplete)
+    return restored.missing.length === 0 || prior.state === "absent"
+      ? deletedResponse(request)
+      : failureResponse(request, undeletableError(kind, restored));
   // The step that delivers the file has already restored it. Removing the edit again could delete delivered content.
   if (
     getPathOccupant(kind.schema)?.amends === "content" &&
@@ -89,7 +96,7 @@ export async function removeStep(
     // A different machine has nothing that this instance created.
     const hasNewAddress = mayBeClone(getSshBlock(request.prior), request.login, data.readAt);
     if (isAnotherMachine(data.machine, machine, hasNewAddress)) return deletedResponse(request);
-    const removal = { kind, prior, data, request, session };
+    const removal = { kind, prior, data, request: { ...request, prior: restored.object }, session };
     const concealed = concealLaterEdits(context, kind, request.prior, request.prior, request.plannedPrivate);
     const left = await withApplyLock(context, session, kind, prior, () =>
       removeLocked(concealed, removal, progress),

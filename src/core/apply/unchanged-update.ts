@@ -63,6 +63,6 @@ async function mayBeChangedByEarlierStep(
     return observed === true && volatile !== true && wasManaged && !isNull(now) && !valuesEqual(before, now);
   });
   if (differs) return true;
-  const edits = await writeOnlyEdits(context.hashes, kind, request.config, data);
+  const edits = await writeOnlyEdits(context.hashes, kind, request, data);
   return edits.some(({ path }) => desired[getRootName(path)] !== null);
 }

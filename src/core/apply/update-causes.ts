@@ -36,7 +36,7 @@ export async function determineUpdateChanges(
     applied: getFields(lastApplied(prior, data))!,
     planned: now,
     externallyManaged: findExternallyManagedSettings(schema, now, before),
-    writeOnlyEdits: await writeOnlyEdits(hashes, kind, config, data),
+    writeOnlyEdits: await writeOnlyEdits(hashes, kind, { config, prior }, data),
   });
   return { changes: toSettingChanges(edits, schema), dependencies: [], ...unfinished };
 }

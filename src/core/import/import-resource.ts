@@ -7,8 +7,10 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import { getPath, isEntries } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
 import { type BlockSchema, schemaType, showValues } from "../../values/schema/schema.ts";
 import { isNull, objectValue, type Value } from "../../values/value.ts";
+import { findImportSettings } from "../credentials/import-settings.ts";
 import type { ImportedInstance } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { belongsToInstance } from "../read/step-facts.ts";
@@ -63,7 +65,7 @@ async function importOne(
   const { schema } = kind;
   checkSettings(schema, settings, id, form);
   const unset = Object.fromEntries(Object.keys(schema.attributes).map((name) => [name, null]));
-  const object: PlainObject = { ...unset, ...settings };
+  const object: PlainObject = { ...unset, ...findImportSettings(context, kind), ...settings };
   const session = getSession(context, ssh);
   const found = await context.facts.read(session, kind, object, "refresh");
   if (found.state === "unreadable")
@@ -87,7 +89,7 @@ async function importOne(
   const state = { ...observed, id: kind.id.of(observed), revision: context.generateRevision() };
   return {
     type,
-    state: withSsh(fromPlain(state, schemaType(schema)), ssh),
+    state: withSsh(withoutWriteOnly(schema, fromPlain(state, schemaType(schema))), ssh),
     private: encodePrivate(schema, { ...noPrivateData, existedBefore: true, imported: true, secrets }),
   };
 }

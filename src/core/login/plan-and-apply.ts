@@ -5,6 +5,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { applyResource } from "../apply/apply-resource.ts";
 import { deletedResponse, getSshBlock, prependDiagnostics } from "../apply/apply-response.ts";
+import { readWithConfiguration } from "../credentials/read-with-configuration.ts";
 import { planResource } from "../plan/plan-resource.ts";
 import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
@@ -14,6 +15,7 @@ import { correctPrior } from "./correct-prior.ts";
 import { getCurrentLogin } from "./current-login.ts";
 import { findGoneHost, withGoneHostAdvice } from "./forget-gone-host.ts";
 import { isOnForgottenHost, warnAboutForgottenHost } from "./forget-removed-host.ts";
+import type { PriorCorrection } from "./prior-correction.ts";
 
 /** Plans an instance against the machine that its configuration names. */
 export async function planInstance(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
@@ -53,7 +55,8 @@ async function planOnConfiguredMachine(
   }
   if (compareHostIds(getSshBlock(prior), getSshBlock(config)) === "different")
     return planResource(context, abandon(context, request, "host_replaced"));
-  const correction = await correctPrior(context, request);
+  const correction =
+    (await readWithConfiguration(context, request)) ?? (await correctPrior(context, request));
   if (correction === undefined) return planResource(context, request);
   context.run.corrections.set(toKey(type, prior), correction);
   const { refreshed, isMissing, unverified, diagnostics } = correction;
@@ -75,17 +78,20 @@ async function planOnConfiguredMachine(
 /** Applies an instance with the corrections of its plan. A removal logs in with the current file paths. */
 export async function applyInstance(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {
   const { type, prior, planned, plannedPrivate } = request;
-  if (isNull(prior) || context.engine === "embedded") return applyResource(context, request);
+  if (isNull(prior)) return applyResource(context, request);
+  if (context.engine === "embedded") {
+    // The plan may have been saved, so its read is repeated.
+    const read = await readWithConfiguration(context, { ...request, priorPrivate: plannedPrivate });
+    return applyResource(context, withCorrection(request, read));
+  }
   if (isNull(planned) && isOnForgottenHost(context, prior)) return deletedResponse(request);
   const { corrections } = context.run;
-  const { refreshed, isMissing } = (corrections.size > 0 && corrections.get(toKey(type, prior))) || {};
+  const correction = corrections.size > 0 ? corrections.get(toKey(type, prior)) : undefined;
   const login =
     request.login ?? getCurrentLogin(context, type, prior, extractRemovedPrivateData(plannedPrivate));
   const response = await applyResource(context, {
-    ...request,
+    ...withCorrection(request, correction),
     ...(login && { login }),
-    ...(refreshed && { prior: refreshed.state }),
-    ...(isMissing && { isMissing }),
   });
   if (!isNull(planned)) return response;
   // The engine destroys instances before it replaces their machine, so later changes must identify the machine again.
@@ -93,6 +99,15 @@ export async function applyInstance(context: ProviderContext, request: ApplyRequ
   if (session !== undefined) context.machines.forget(session);
   return context.engine === "standalone" ? withGoneHostAdvice(response) : response;
 }
+
+const withCorrection = (
+  request: ApplyRequest,
+  { refreshed, isMissing }: Partial<PriorCorrection> = {},
+): ApplyRequest => ({
+  ...request,
+  ...(refreshed && { prior: refreshed.state }),
+  ...(isMissing && { isMissing }),
+});
 
 /** Records in the private data that the stored object must be left alone when its instance is destroyed. */
 function abandon(

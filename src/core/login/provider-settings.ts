@@ -12,11 +12,13 @@ import type { Session } from "../../host/ssh/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
+import { indexCredentials, type ProviderCredentials } from "../credentials/provider-credentials.ts";
 import type { ProviderSshSettings } from "../hosts/resolve-ssh-settings.ts";
 
 /** The settings from the provider's configuration, and a cache of the sessions that use them. */
 export interface ProviderSettings extends ProviderSshSettings {
   readonly loginFiles: LoginFiles;
+  readonly credentials: ProviderCredentials;
   readonly goneHosts: GoneHostRules;
   /** Checks whether the host of a stored `ssh` block was removed from a circuit with `on_host_removed = "forget"`. */
   readonly isHostForgotten: (ssh: Value | undefined) => boolean;
@@ -47,6 +49,7 @@ export function readProviderSettings(
   return {
     sshDefaults: fields?.get("ssh"),
     circuitLogins: fields?.get("circuit_logins"),
+    credentials: indexCredentials(fields?.get("credentials"), fields?.get("circuit_credentials")),
     loginFiles: indexLoginFiles(fields?.get("circuit_files")),
     goneHosts: createGoneHostRules(fields?.get("circuit_hosts"), forgotten),
     isHostForgotten: createForgottenHostCheck(

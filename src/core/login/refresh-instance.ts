@@ -1,8 +1,10 @@
 /** @module Refreshes an instance with its current login, and applies `strict_refresh` to the result. */
 
 import { appendDetail, type Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
+import { requestLostHashes, updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { isHostLevelDiagnostic } from "../hosts/host-diagnostics.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -15,6 +17,14 @@ import { toStrictRefreshError } from "./strict-refresh.ts";
 
 /** Refreshes one instance. If the caller has no login for it, the stored login is used with the current file paths. */
 export async function refreshInstance(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
+  const kind = context.kinds.get(request.type)!;
+  if (credentialSettings(kind.schema).length === 0) return refreshObject(context, request);
+  const hashed = await updateCredentialHashes(context, kind, request.current, request.private);
+  const current = requestLostHashes(kind, request.current, hashed);
+  return refreshObject(context, { ...request, current, private: hashed });
+}
+
+async function refreshObject(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
   // The provider also reads objects that it is about to destroy, which is not part of the engine's refresh.
   context.run.hasRefreshed ||= !request.isEnding;
   if (isOnForgottenHost(context, request.current))

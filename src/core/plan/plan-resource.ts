@@ -25,6 +25,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { planInheritedDirectories, recordPlannedProvenance } from "../claims/provenance.ts";
+import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, getPlanSchema, recordPlannedRestores } from "../later-edits/plan-edits.ts";
@@ -83,20 +84,21 @@ export async function planResource(context: ProviderContext, request: PlanReques
     // The step that delivers the file undoes this edit, whatever the removal of this step does.
     const isUndone = editsDeliveredFile(context, kind, request.prior, "restoring");
     const concealed = concealLaterEdits(context, kind, request.prior, planned, request.priorPrivate);
+    const removal = await withRemovalCredentials(context, kind, request, decision);
     const [checkResult, removalResult] = await Promise.all([
       checkPlan(concealed, kind, {
         ...request,
         ...outcome,
         local,
       }),
-      hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, request, decision, planned),
+      hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, removal.request, decision, planned),
     ]);
     recordInvalidations(context, kind, [request.prior, planned], checkResult.facts);
     // The current content of a file that an earlier step delivers again does not affect the edit.
     const checked = editsDeliveredFile(context, kind, planned, "pending")
       ? checkResult.diagnostics.filter(({ severity }) => severity !== "error")
       : checkResult.diagnostics;
-    const reported = [...diagnostics, ...checked, ...(removalResult?.diagnostics ?? [])];
+    const reported = [...diagnostics, ...checked, ...removal.errors, ...(removalResult?.diagnostics ?? [])];
     const guarded = await checkGuardedPlan(concealed, kind, request, data, outcome, reported);
     const besides = [
       ...(removalResult?.removalNotes ?? []),
@@ -339,7 +341,7 @@ async function decideChange(
     ...(data.exact && { exact: data.exact }),
     dependencies,
     sensitive: sensitivePaths,
-    writeOnlyEdits: isNull(prior) ? [] : await writeOnlyEdits(hashes, kind, config, data),
+    writeOnlyEdits: isNull(prior) ? [] : await writeOnlyEdits(hashes, kind, { config, prior }, data),
   };
   const schema = getPlanSchema(kind, prior, config, data);
   const outcome = decide({ ...kind, schema, plan }, subject);

@@ -15,10 +15,13 @@ import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
+import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { shareDirectories } from "../claims/created-directories.ts";
+import { restoreCredentials, unrefreshedWarning } from "../credentials/restore-credentials.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { concealInFacts, refreshRecords, withholdSecretEdits } from "../later-edits/conceal-edits.ts";
@@ -48,17 +51,42 @@ import { type AnyStepImplementation, belongsToInstance, exactNames } from "./ste
  * Refreshes one resource instance from its host. Actions, such as a service restart, have no state on the host and are
  * returned unchanged (rule C10).
  * @param why `again` if the read verifies, just before the apply, that the host still matches the plan
+ * @param config the instance's configuration, which supplies its credentials
  */
 export async function readResource(
   context: ProviderContext,
   request: ReadRequest,
   why: "refresh" | "again" = "refresh",
+  config?: Value,
 ): Promise<ReadResponse> {
   const kind = context.kinds.get(request.type)!;
   if (kind.role === "action") return unchangedResponse(request);
   const stored = getSshBlock(request.current);
   if (compareHostIds(stored, request.login) === "different") return replacedMachineResponse(request, []);
   if (skipsRefresh(request.current)) return unchangedResponse(request);
+  if (credentialSettings(kind.schema).length === 0) return readFromHost(context, kind, request, why);
+  const instance = { prior: request.current, private: request.private, ...(config && { config }) };
+  const restored = await restoreCredentials(context, kind, instance, "refresh");
+  if (restored.isIncomplete)
+    return request.isFinal
+      ? unreadResponse(request, unrefreshedWarning(kind, restored))
+      : unchangedResponse(request);
+  const response = await readFromHost(context, kind, { ...request, current: restored.object }, why);
+  if (restored.object === request.current) return response;
+  const isUnchanged = response.state === restored.object;
+  return {
+    ...response,
+    state: isUnchanged ? request.current : withoutWriteOnly(kind.schema, response.state),
+  };
+}
+
+async function readFromHost(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  request: ReadRequest,
+  why: "refresh" | "again",
+): Promise<ReadResponse> {
+  const stored = getSshBlock(request.current);
   try {
     const data = decodePrivate(kind.schema, request.private);
     // Look the object up by its last applied settings, because the stored settings may include drift from an earlier

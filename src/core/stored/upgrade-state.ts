@@ -6,6 +6,7 @@ import { fromJson, parseJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { isJsonObject } from "../../values/json/json-tree.ts";
 import { formatPath } from "../../values/path.ts";
+import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import {
   attributeEntries,
   type BlockSchema,
@@ -96,9 +97,11 @@ const invalidObjectResult = (type: string, detail: string): StoredObjectUpgradeR
 function normalizeSettings(schema: BlockSchema, json: Json): Json {
   if (!isJsonObject(json)) return json;
   const normalized: Record<string, Json> = {};
-  // A later version of a plug-in may make a stored setting write-only.
+  // A later version of a kind may make a stored setting write-only.
   for (const [name, { writeOnly }] of attributeEntries(schema))
     normalized[name] = writeOnly === undefined ? (json[name] ?? null) : null;
+  for (const { name, flag } of credentialSettings(schema))
+    if ((json[name] ?? null) !== null && json.skipped !== true && flag in normalized) normalized[flag] = true;
   // As in the `ssh` block, settings that this version does not have are dropped.
   if (isJsonObject(normalized[sshSettingsName]))
     normalized[sshSettingsName] = normalizeSettings(sshSettingsSchema, normalized[sshSettingsName]);

@@ -3,6 +3,7 @@
  * The private state holds a salted scrypt hash of each value's SHA-256 digest. The host reports the same digest, so a
  * refresh can detect drift without transferring the secret.
  */
+
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -10,7 +11,8 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { type PlainObject, toPlain } from "../../values/plain-data.ts";
-import { listSecretForms, writeOnlySettings } from "../../values/schema/attribute-flags.ts";
+import { hasWriteOnly, listSecretForms, writeOnlySettings } from "../../values/schema/attribute-flags.ts";
+import { ignoreSecretChangesName } from "../../values/schema/credential-settings.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -33,18 +35,23 @@ const hostHashKey = (name: string): string => `${name} on host`;
  */
 export function withWriteOnly(schema: ResourceSchema, object: PlainObject, config: Value): PlainObject {
   const fields = getFields(config);
-  const settings = fields === undefined ? [] : writeOnlySettings(schema);
-  if (settings.length === 0) return object;
-  return {
-    ...object,
-    ...Object.fromEntries(settings.map(({ name }) => [name, toPlain(fields!.get(name)!)])),
-  };
+  if (fields === undefined || !hasWriteOnly(schema)) return object;
+  const names = [
+    ...writeOnlySettings(schema).map(({ name }) => name),
+    ...Object.keys(schema.blocks).filter((name) => hasWriteOnly(schema.blocks[name]!)),
+  ];
+  return { ...object, ...Object.fromEntries(names.map((name) => [name, toPlain(fields.get(name)!)])) };
 }
 
-/** Checks whether a configuration sets any write-only setting. */
+/** Checks whether a configuration sets any write-only setting other than a credential, which its kind masks. */
 export function setsWriteOnly({ schema }: Pick<Kind, "schema">, config: Value): boolean {
   const fields = getFields(config);
-  return fields !== undefined && writeOnlySettings(schema).some(({ name }) => !isNull(fields.get(name)!));
+  return (
+    fields !== undefined &&
+    writeOnlySettings(schema).some(
+      ({ name }) => !schema.attributes[name]!.credential && !isNull(fields.get(name)!),
+    )
+  );
 }
 
 /** Checks whether a planned or stored object uses the secret form of a setting, such as `secret_line`. */
@@ -56,25 +63,31 @@ export const hasSecretForm = ({ schema }: Pick<Kind, "schema">, object: Value): 
 /**
  * Returns an edit for each write-only setting whose value is unknown or differs from the last applied value. The edits
  * reveal no values: `before` and `after` are null or unknown.
+ * @param prior the stored object
  */
 export async function writeOnlyEdits(
   hashes: SecretHasher,
   { schema }: Pick<Kind, "schema">,
-  config: Value,
+  { config, prior }: { readonly config: Value; readonly prior: Value },
   { secrets }: PrivateData,
 ): Promise<readonly PropertyChange[]> {
   const fields = getFields(config);
   if (fields === undefined) return [];
   const edits: PropertyChange[] = [];
-  for (const { name } of writeOnlySettings(schema)) {
+  for (const { name, intact } of writeOnlySettings(schema)) {
     const value = fields.get(name)!;
     const stored = secrets.get(name);
     const before = nullValue(value.type);
-    if (isNull(value) && stored === undefined) continue;
+    const { credential, hostEffect } = schema.attributes[name]!;
+    // A handler or an upgraded state may have a credential without a hash.
+    const wasSet = credential ? (getFields(prior)?.get(intact)?.data ?? null) !== null : stored !== undefined;
+    // `ignore_changes` passes null for a write-only setting, so a missing credential must not run the step.
+    if (isNull(value) && (!wasSet || credential)) continue;
+    if (credential && fields.get(ignoreSecretChangesName)?.data === true) continue;
     // Rotating a credential that does not affect the host, such as a download token, must not cause a diff or trigger
     // handlers.
-    const isRotated = stored !== undefined && !isNull(value) && isWhollyKnown(value);
-    if (isRotated && schema.attributes[name]!.hostEffect === false) continue;
+    const isRotated = wasSet && !isNull(value) && isWhollyKnown(value);
+    if (isRotated && (hostEffect === false || stored === undefined)) continue;
     if (!isWhollyKnown(value)) edits.push({ path: at(name), before, after: unknownValue(value.type) });
     else if (
       stored === undefined ||

@@ -166,6 +166,7 @@ async function readHosts(options: PlanningOptions, problems: DiagnosticCollector
     logins,
     imports,
     ends: mode === "destroy",
+    isFinal: mode === "refresh-only",
     events,
     window,
     share,

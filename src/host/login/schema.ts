@@ -3,6 +3,7 @@ import {
   type AttributeSchema,
   type BlockSchema,
   bool,
+  dynamic,
   number,
   ofType,
   oneOf,
@@ -329,6 +330,18 @@ export const providerBlock: BlockSchema = {
       optional: true,
       description:
         "The names of the `before` actions that the configuration declares. Conn3x generates this list when it compiles circuits, so that removing an action from the configuration does not run it.",
+    }),
+    credentials: dynamic({
+      optional: true,
+      sensitive: true,
+      description:
+        "The write-only credentials that a refresh, a deletion or an import needs, in the form `{ NAME = { login_password = … } }`. The `credentials` setting of a resource selects an entry, and an import uses the entry `import`.",
+    }),
+    circuit_credentials: dynamic({
+      optional: true,
+      sensitive: true,
+      description:
+        "The write-only credentials of the circuits' steps, in the same form as `credentials`. Conn3x generates this map when it compiles circuits.",
     }),
     circuit_logins: ofType(mapOf(mapOf(stringType)), {
       optional: true,

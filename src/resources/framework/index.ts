@@ -241,3 +241,9 @@ export {
   warnAboutReadableSecret,
 } from "./text/secret-form.ts";
 export { editWriteSettings } from "./text/edit-settings.ts";
+export {
+  credentialFlag,
+  credentialsKey,
+  ignoreSecretChanges,
+} from "../../values/schema/credential-settings.ts";
+export type { CredentialUse } from "../../values/schema/schema.ts";

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
+import { getRootName } from "../../revision/edits-and-drift.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import type { ModifyRequest } from "./step-definition.ts";
@@ -37,6 +38,7 @@ export function runsWhenChanged<S extends SettingDeclarations>(
   const decisive: readonly SettingName<S>[] = Object.entries(settings)
     .filter(([, attribute]) => isConfigurable(attribute) && attribute.hostEffect !== false)
     .map(([name]) => name);
+  const isWriteOnly = (name: string): boolean => settings[name]!.writeOnly !== undefined;
   const differ = (name: string, before: unknown, after: unknown): boolean =>
     !isDeepStrictEqual(before ?? null, after ?? null) &&
     (before == null ||
@@ -46,9 +48,15 @@ export function runsWhenChanged<S extends SettingDeclarations>(
     hasToRun: ({ desired, prior, changing }) =>
       prior === undefined ||
       changing?.isUnfinished === true ||
-      decisive.some((name) => differ(name, prior[name], desired[name])),
+      decisive.some((name) =>
+        isWriteOnly(name)
+          ? changing?.changes.some(({ path }) => getRootName(path) === name)
+          : differ(name, prior[name], desired[name]),
+      ),
     modifyPlan({ diff }) {
-      if (!diff.isUnfinished && !decisive.some((name) => diff.hasEffectiveChange(name))) return;
+      const isChanged = (name: SettingName<S>) =>
+        isWriteOnly(name) ? diff.isRewritten(name) : diff.hasEffectiveChange(name);
+      if (!diff.isUnfinished && !decisive.some(isChanged)) return;
       for (const name of results) diff.setNewComputed(name);
     },
   };

@@ -5,12 +5,12 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { at, type Path } from "../../values/path.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
-import type { BlockSchema } from "../../values/schema/schema.ts";
+import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import type { ActionKind } from "./kind.ts";
 import { reservedSettingNames } from "./settings.ts";
 
-/** The settings of an action that describe when it runs, and therefore do not apply to a check. */
-const schedulingSettings = ["triggers", "suppressed", "maintenance"];
+/** The settings of an action that describe when it runs or serve its deletion, and therefore do not apply to a check. */
+const schedulingSettings = ["triggers", "suppressed", "maintenance", "credentials"];
 
 /**
  * Returns a handler type that accepts `verify` blocks.
@@ -40,7 +40,10 @@ const buildCheckSchema = ({ name, schema }: ActionKind): BlockSchema => ({
   repeated: true,
   attributes: Object.fromEntries(
     Object.entries(schema.attributes).filter(
-      ([setting]) => !reservedSettingNames.has(setting) && !schedulingSettings.includes(setting),
+      ([setting, attribute]) =>
+        isConfigurable(attribute) &&
+        !reservedSettingNames.has(setting) &&
+        !schedulingSettings.includes(setting),
     ),
   ),
   blocks: {},

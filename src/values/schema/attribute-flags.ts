@@ -4,7 +4,7 @@
  */
 
 import { memoize } from "../memoize.ts";
-import { isEntries } from "../nested-values.ts";
+import { isElements, isEntries } from "../nested-values.ts";
 import { nullValue, objectValue, type Value } from "../value.ts";
 import type { DerivedPath } from "./schema.ts";
 import { type BlockSchema, isConfigurable } from "./schema.ts";
@@ -36,7 +36,7 @@ export interface WriteOnlySetting {
   readonly intact: string;
 }
 
-/** Returns the write-only settings of a schema. Nested blocks cannot have write-only settings. */
+/** Returns the write-only settings of a schema, without those of its nested blocks, which have no hash and no flag. */
 export const writeOnlySettings = memoize((schema: BlockSchema): readonly WriteOnlySetting[] =>
   Object.entries(schema.attributes).flatMap(([name, { writeOnly }]) =>
     writeOnly === undefined ? [] : [{ name, intact: writeOnly }],
@@ -55,12 +55,26 @@ export const listSecretForms = memoize((attributes: BlockSchema["attributes"]): 
   ),
 );
 
-/** Sets the write-only settings of an object to null, so that the object can be stored, displayed and compared. */
+/** Checks whether a block or one of its nested blocks has a write-only setting. */
+export const hasWriteOnly: (schema: BlockSchema) => boolean = memoize(
+  (schema: BlockSchema) =>
+    writeOnlySettings(schema).length > 0 || Object.values(schema.blocks).some(hasWriteOnly),
+);
+
+/**
+ * Sets the write-only settings of an object, or of a list of repeated blocks, to null, so that the value can be stored,
+ * displayed and compared.
+ */
 export function withoutWriteOnly(schema: BlockSchema, object: Value): Value {
-  const settings = writeOnlySettings(schema);
-  if (settings.length === 0 || !isEntries(object.data)) return object;
+  if (!hasWriteOnly(schema)) return object;
+  if (isElements(object.data))
+    return { ...object, data: object.data.map((one) => withoutWriteOnly(schema, one)) };
+  if (!isEntries(object.data)) return object;
   const fields = new Map(object.data);
-  for (const { name } of settings) fields.set(name, nullValue(schema.attributes[name]!.type));
+  for (const { name } of writeOnlySettings(schema))
+    fields.set(name, nullValue(schema.attributes[name]!.type));
+  for (const [name, block] of Object.entries(schema.blocks))
+    if (fields.has(name)) fields.set(name, withoutWriteOnly(block, fields.get(name)!));
   return objectValue(fields);
 }
 

@@ -116,6 +116,12 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly writeOnly?: string;
   /**
+   * Declares that a write-only setting is only used to run the step, and is not content that the step stores on the host.
+   * The kind must mask the value in its output, which stays visible. The option lists the operations that need the value
+   * although they receive no configuration. If there are any, the kind must declare `credentials: credentialsKey`.
+   */
+  readonly credential?: CredentialUse;
+  /**
    * Used if content can be supplied through either this write-only setting or a regular setting. Names the computed
    * attribute that holds the content's SHA-256 when the regular setting is used.
    */
@@ -179,6 +185,15 @@ export interface AttributeOptions<P extends Plain = Plain> {
    * installed version 1.0, and a UID matches the corresponding user name.
    */
   readonly fits?: (value: P, exact: string) => boolean;
+}
+
+/**
+ * The operations that take a credential from the provider's configuration. A list names other settings, and the
+ * operation only has something to do on the host if one of them is set.
+ */
+export interface CredentialUse {
+  readonly refresh?: true | readonly string[];
+  readonly delete?: true | readonly string[];
 }
 
 /** The parts of a setting's value that an edit stops managing. */

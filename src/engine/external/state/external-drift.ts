@@ -69,7 +69,13 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
   const known = lazyKnownConfiguration(configuration, options.inputs);
   const logins: RefreshSshResolverFactory = (stored) =>
     createReadLoginResolver(known().loaded, false)(stored);
-  const setup = { prepare, reads: true, logins, log: withReadRecording(log, reads) };
+  const setup = {
+    prepare,
+    reads: true,
+    logins,
+    wrapProvider: withFinalReads,
+    log: withReadRecording(log, reads),
+  };
   const { session, problems } = await openSession(options, setup);
   if (session === undefined) return { plan: undefined, diagnostics: problems };
   try {
@@ -130,6 +136,12 @@ function withReadRecording(log: ProviderSideChannel, reads: Map<string, Value>):
     },
   };
 }
+
+/** Tells the provider that no plan follows its reads. */
+const withFinalReads = (provider: Provider): Provider => ({
+  ...provider,
+  readResource: (request) => provider.readResource({ ...request, isFinal: true }),
+});
 
 const readKey = (type: string, stored: Value): string => `${type} ${valueKey(stored)}`;
 

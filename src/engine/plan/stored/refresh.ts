@@ -13,6 +13,7 @@ import type { InstanceKey } from "../../../values/address.ts";
 import type { ValuePathWithMarks } from "../../../values/marks.ts";
 import { memoize, memoizeByString } from "../../../values/memoize.ts";
 import { formatPath } from "../../../values/path.ts";
+import { storesCredentials } from "../../../values/schema/credential-settings.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { findSensitivePaths, withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
 import type { StepIdentity } from "../../../values/step-name.ts";
@@ -107,6 +108,8 @@ export interface RefreshOptions {
    * the host's configured address has changed.
    */
   readonly ends?: boolean;
+  /** See `ReadRequest.isFinal`. */
+  readonly isFinal?: boolean;
   readonly events: EventSink;
   /**
    * Limits how many hosts are read at once. Concurrent refreshes should share one limiter, so that their queries to the
@@ -211,6 +214,7 @@ function loadStoredInstance(
     changed:
       imports?.has(subject.address) === true ||
       stored.schemaVersion !== type.schema.version ||
+      storesCredentials(type.schema, stored.attributes) ||
       hasStaleLoginForm(stored, loaded.resources.get(address)) ||
       hasStaleOrdering(stored, loaded.resources.get(address)),
   };
@@ -251,7 +255,7 @@ function storedMarks(
 }
 
 async function readInstance(
-  { provider, events, loaded, ends }: RefreshOptions,
+  { provider, events, loaded, ends, isFinal }: RefreshOptions,
   unread: RefreshedInstance,
   problems: DiagnosticCollector,
 ): Promise<RefreshedInstance | undefined> {
@@ -265,6 +269,7 @@ async function readInstance(
     ...(login === undefined ? {} : { login }),
     sensitivePaths: unread.marks.map(({ path }) => path),
     ...((ends || !loaded.resources.has(unread.resource)) && { isEnding: true }),
+    ...(isFinal && { isFinal }),
   });
   const reported = withoutSecrets(response.diagnostics, before, unread.marks);
   events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });

@@ -4,6 +4,8 @@
 
 import {
   type Attribute,
+  credentialFlag,
+  credentialsKey,
   type IdHooks,
   type ModifyRequest,
   number,
@@ -59,9 +61,13 @@ export const loginSettings = (description: { readonly host: string; readonly use
     optional: true,
     hostEffect: false,
     sensitive: true,
+    writeOnly: "login_password_set",
+    credential: { refresh: true, delete: true },
     description:
-      "The password of `login_user`. It is stored in the state, because a refresh needs it. To keep it out of the state, put it in the effective user's `~/.pgpass` or `~/.my.cnf` on the host instead.",
+      "The password of `login_user`. It is never stored in a plan or the state, and can be an ephemeral value. Changing it does not update the step.",
   }),
+  login_password_set: credentialFlag("login_password"),
+  credentials: credentialsKey,
 });
 
 export const lockoutError = persistentErrorAt(
@@ -75,7 +81,10 @@ export const lockoutError = persistentErrorAt(
 export type DatabaseConnectionSchema = ReturnType<typeof loginSettings>;
 
 /** The settings that a client uses to connect to a database server. */
-export type DatabaseConnectionSettings = Stored<DatabaseConnectionSchema>;
+export type DatabaseConnectionSettings = Pick<
+  Stored<DatabaseConnectionSchema>,
+  (typeof loginSettingNames)[number]
+>;
 
 const serverSettingNames = ["login_host", "login_port"] as const;
 

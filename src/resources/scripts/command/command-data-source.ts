@@ -18,7 +18,7 @@ export const commandData = defineDataSource({
   }
 }`,
   description:
-    "Runs a command on a host and returns its output. The command runs during every plan, so it must not change anything.",
+    "Runs a command on a host and returns its output. The command runs during every plan, so it must not change anything. A data source cannot have write-only settings, so its `secret_environment` and `stdin` are stored in the state.",
   settings: {
     ...commandSettings(),
     stdout: {

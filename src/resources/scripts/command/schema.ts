@@ -2,8 +2,16 @@
  * @module Settings of `conn3x_command`.
  */
 
-import { bool, checkAbsolutePath, checkRegexp, number, stepTriggers, string } from "../../framework/index.ts";
-import { commandSettings } from "./settings.ts";
+import {
+  bool,
+  checkAbsolutePath,
+  checkRegexp,
+  ignoreSecretChanges,
+  number,
+  stepTriggers,
+  string,
+} from "../../framework/index.ts";
+import { commandSettings, writeOnlyEnvironment, writeOnlyStdin } from "./settings.ts";
 
 const guardSetting = (description: string) => string({ optional: true, hostEffect: false, description });
 
@@ -13,10 +21,16 @@ const guardSetting = (description: string) => string({ optional: true, hostEffec
  */
 const invocationSettingNames = ["run", "script", "interpreter", "environment", "cwd", "user"] as const;
 
+const rotation =
+  "A new value runs the command again, unless `ignore_secret_changes`, `creates` or `unless` prevents that.";
+
 export type CommandStepSettings = typeof commandStepSettings;
 
 export const commandStepSettings = {
   ...commandSettings(),
+  ...writeOnlyEnvironment({}, { refresh: ["unless", "only_if"] }, rotation),
+  ...writeOnlyStdin({}, {}, rotation),
+  ignore_secret_changes: ignoreSecretChanges,
   triggers: stepTriggers,
   creates: string({
     optional: true,

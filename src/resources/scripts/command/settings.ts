@@ -5,8 +5,11 @@
 
 import {
   bool,
+  type CredentialUse,
   checkAbsolutePath,
   checkCommandUser,
+  credentialFlag,
+  credentialsKey,
   normalizeSlashes,
   number,
   numberList,
@@ -76,7 +79,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     optional: true,
     sensitive: true,
     description:
-      "Environment variables that contain secrets. Their values are masked wherever output is shown or stored, but the setting itself is stored in the state. To keep a secret out of the state, let the script read it from a file on the host.",
+      "Environment variables that contain secrets. Their values are masked wherever output is shown or stored.",
     check: checkVariableNames,
   }),
   cwd: string({
@@ -125,3 +128,46 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     check: (seconds) => (seconds > 0 ? undefined : "must be a number of seconds greater than 0"),
   }),
 });
+
+const neverStored = "The setting is never stored in a plan or the state, and accepts ephemeral values.";
+
+/**
+ * Returns the write-only form of `secret_environment`, which resources use. A data source cannot have write-only settings.
+ *
+ * @param rotation a sentence that describes the effect of a new value
+ */
+export function writeOnlyEnvironment(
+  flags: { readonly hostEffect?: false },
+  credential: CredentialUse,
+  rotation: string,
+) {
+  const { secret_environment: stored } = commandSettings(flags);
+  return {
+    secret_environment: {
+      ...stored,
+      writeOnly: "secret_environment_set",
+      credential,
+      description: `${stored.description} ${neverStored} ${rotation}`,
+    },
+    secret_environment_set: credentialFlag("secret_environment"),
+    credentials: credentialsKey,
+  };
+}
+
+/** Returns the write-only form of `stdin`. The parameters are those of {@link writeOnlyEnvironment}. */
+export function writeOnlyStdin(
+  flags: { readonly hostEffect?: false },
+  credential: CredentialUse,
+  rotation: string,
+) {
+  const { stdin: stored } = commandSettings(flags);
+  return {
+    stdin: {
+      ...stored,
+      writeOnly: "stdin_set",
+      credential,
+      description: `${stored.description} ${neverStored} ${rotation}`,
+    },
+    stdin_set: credentialFlag("stdin"),
+  };
+}

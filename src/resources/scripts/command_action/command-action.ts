@@ -3,8 +3,13 @@
 import { actionTriggers, defineAction, runAgainOnTriggers } from "../../framework/index.ts";
 import { configuredCommand, runCommand } from "../command/operation.ts";
 import { commandTitle } from "../command/plan-title.ts";
-import { commandSettings } from "../command/settings.ts";
+import { commandSettings, writeOnlyEnvironment, writeOnlyStdin } from "../command/settings.ts";
 import { checkCommand } from "../command/validate-settings.ts";
+
+const flags = { hostEffect: false } as const;
+/** A `before` action of a `maintenance` block runs when its instance is deleted (rule C16). */
+const use = { delete: ["maintenance"] };
+const rotation = "A new value does not run the handler.";
 
 export const commandActionKind = defineAction({
   name: "command",
@@ -23,7 +28,12 @@ handler "rebuild" {
 }`,
   description:
     "Runs a command. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. Changing only the command does not run the handler. The handler reads nothing from the host, and removing it does not change the host.",
-  settings: { ...commandSettings({ hostEffect: false }), triggers: actionTriggers },
+  settings: {
+    ...commandSettings(flags),
+    ...writeOnlyEnvironment(flags, use, rotation),
+    ...writeOnlyStdin(flags, use, rotation),
+    triggers: actionTriggers,
+  },
   validate: checkCommand,
   id: { from: [], format: () => "command" },
   plan: { modify: runAgainOnTriggers },

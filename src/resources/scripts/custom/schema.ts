@@ -2,16 +2,20 @@
  * @module Settings of `conn3x_custom`.
  */
 import { bool, onRemove, string } from "../../framework/index.ts";
-import { checkNotEmpty, commandSettings } from "../command/settings.ts";
+import { checkNotEmpty, commandSettings, writeOnlyEnvironment } from "../command/settings.ts";
 import { comparisonSettings } from "./comparison.ts";
 import { defaultReadTimeout } from "./read-scripts.ts";
 
-const { environment, secret_environment, cwd, user, timeout } = commandSettings();
+const { environment, cwd, user, timeout } = commandSettings();
 
 /** The settings that control how the user's scripts run. They have the same meaning as in a command step. */
 export const scriptSettings = {
   environment,
-  secret_environment,
+  ...writeOnlyEnvironment(
+    { hostEffect: false },
+    { refresh: true, delete: ["delete"] },
+    "A new value causes an update only if it changes the output of `read`.",
+  ),
   cwd,
   user,
   timeout: {

@@ -12,6 +12,7 @@ import {
   BigFloat,
   defineStep,
   dynamic,
+  ignoreSecretChanges,
   isJsonArray,
   isJsonObject,
   type Json,
@@ -32,7 +33,7 @@ import {
 } from "../../framework/index.ts";
 import { buildInvocation } from "../command/invocation.ts";
 import { createOutputMasker } from "../command/secrets.ts";
-import { checkNotEmpty } from "../command/settings.ts";
+import { checkNotEmpty, writeOnlyEnvironment } from "../command/settings.ts";
 import { defineScriptQuery, type ReadScriptResult, toReadFailure } from "../custom/read-scripts.ts";
 import { scriptSettingNames, scriptSettings } from "../custom/schema.ts";
 
@@ -46,6 +47,8 @@ const customFactsSettings = {
     check: checkNotEmpty,
   }),
   ...scriptSettings,
+  ...writeOnlyEnvironment({}, { refresh: true }, "A new value gathers the facts again."),
+  ignore_secret_changes: ignoreSecretChanges,
   triggers: stepTriggers,
   facts: dynamic({
     computed: true,

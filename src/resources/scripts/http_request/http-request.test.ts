@@ -7,6 +7,8 @@ import { httpRequestKind as kind } from "./http-request.ts";
 const url = "http://localhost/flags/a";
 const object = (settings: PlainObject = {}) => testObject(kind, { url, body: '{"on":true}', ...settings });
 
+const found = (body: string) => ({ body, canonical: body });
+
 const read = (body: string, status: number, settings?: PlainObject) =>
   kind.facts.parse(encodeResponse({ stdout: `${body}\n${status}`, status: "0", stderr: "" }), [
     kind.facts.subject(object(settings)),
@@ -14,22 +16,22 @@ const read = (body: string, status: number, settings?: PlainObject) =>
 
 // RFC 9110, section 15: only 404 and 410 mean that the resource does not exist.
 test.each([
-  [200, present('{"on":true}')],
+  [200, present(found('{"on":true}'))],
   [404, present(null)],
   [410, present(null)],
   [301, { state: "unreadable" }],
   [401, { state: "unreadable" }],
   [503, { state: "unreadable" }],
-])("interprets the status %i", (status, found) => {
-  expect(read('{"on":true}', status)).toMatchObject(found);
+])("interprets the status %i", (status, expected) => {
+  expect(read('{"on":true}', status)).toMatchObject(expected);
 });
 
 test("selects the object inside a wrapper", () => {
-  expect(read('{"data":{"on":true}}', 200, { select: "data" })).toEqual(present('{"on":true}'));
+  expect(read('{"data":{"on":true}}', 200, { select: "data" })).toEqual(present(found('{"on":true}')));
 });
 
 test("does not report keys that the server adds as drift", () => {
-  expect(kind.observe('{"id":7,"on":true}', object())).toEqual(object());
+  expect(kind.observe(found('{"id":7,"on":true}'), object())).toEqual(object());
 });
 
 test.each<[string, PlainObject, string | null, string[]]>([
@@ -44,11 +46,15 @@ test.each<[string, PlainObject, string | null, string[]]>([
   ],
   ["an externally managed body", { body: null, drift: { mode: null, ignore: ["body"] } }, '{"on":false}', []],
 ])("chooses the request for %s", (_, settings, current, requests) => {
-  const operations = kind.operate(object(settings), present(current), object());
+  const operations = kind.operate(
+    object(settings),
+    present(current === null ? null : found(current)),
+    object(),
+  );
   expect(operations).toMatchObject(requests.map((written) => ({ written })));
 });
 
 test("deletes only an object that exists", () => {
-  expect(kind.remove(object(), present("{}"))).toMatchObject([{ written: `DELETE ${url}` }]);
+  expect(kind.remove(object(), present(found("{}")))).toMatchObject([{ written: `DELETE ${url}` }]);
   expect(kind.remove(object(), present(null))).toEqual([]);
 });

@@ -13,18 +13,22 @@
 import {
   type ApplyRequest,
   defineStep,
-  ignored,
+  errorAt,
+  getRootName,
   jsonText,
   knownEntries,
   knownSettings,
   type Operation,
+  type PartialValues,
   type Planned,
+  type Problems,
   quoted,
   type ReadResult,
   reportReadFailure,
   type Show,
   type Stored,
   tryParseJson,
+  type ValidateRequest,
 } from "../../framework/index.ts";
 import { type CommandSecretSettings, createOutputMasker } from "../command/secrets.ts";
 import { checkComparison, createComparison } from "../custom/comparison.ts";
@@ -38,10 +42,18 @@ import {
 import { buildCheckedCurlScript, buildCurlScript, type CurlRequest, curlSettings } from "./curl.ts";
 import { type HttpRequestSettings, httpRequestSettings } from "./schema.ts";
 
-/** The response body for the managed API object, or null if that object does not exist. */
-type HttpApiObjectFacts = string | null;
+/** The response body for the managed API object in its original and canonical forms, or null if the object does not exist. */
+type HttpApiObjectFacts = { readonly body: string; readonly canonical: string } | null;
 
-const readSettings = ["url", "select", "sensitive", ...curlSettings, "timeout"] as const;
+const readSettings = [
+  "url",
+  "select",
+  "sensitive",
+  "secret_intact",
+  "ignore",
+  ...curlSettings,
+  "timeout",
+] as const;
 
 type HttpQueryKey = Pick<Stored<HttpRequestSettings>, (typeof readSettings)[number]>;
 
@@ -56,7 +68,7 @@ export const httpRequestKind = defineStep({
   }
 }`,
   settings: httpRequestSettings,
-  validate: ({ config }) => checkComparison(config, "body"),
+  validate: validateBody,
   occupies: {
     id: {
       from: ["url", "unix_socket", "select"],
@@ -71,7 +83,8 @@ export const httpRequestKind = defineStep({
       interpret: interpretResponse,
     }),
     exists: ({ facts }) => facts !== null,
-    values: ({ facts, settings }) => (facts === null ? {} : { body: observedBody(facts, settings) }),
+    values: ({ facts, settings }) => (facts === null ? {} : observe(facts.body, settings)),
+    fingerprint: ({ facts }) => facts?.canonical,
     onFailure: reportReadFailure("object"),
   },
   apply: writeObject,
@@ -82,12 +95,24 @@ export const httpRequestKind = defineStep({
   execution: { explainMismatch: ({ settings, after, show }) => explainMismatch(settings, after, show) },
 });
 
+function validateBody({ config }: ValidateRequest<HttpRequestSettings>): Problems {
+  if (config.body === null && config.secret_body === null)
+    return [
+      errorAt("body", "missing-argument", "Missing request body", 'Set either "body" or "secret_body".'),
+    ];
+  return checkComparison(config, config.secret_body === null ? "body" : "secret_body");
+}
+
 /**
  * Converts the secret headers to the format that the output masker expects. A scheme such as `Bearer` is removed,
  * because servers echo tokens without it.
  */
-const toSecretSettings = ({ sensitive, secret_headers: headers }: HttpQueryKey): CommandSecretSettings => ({
+const toSecretSettings = ({
   sensitive,
+  secret_intact,
+  secret_headers: headers,
+}: HttpQueryKey): CommandSecretSettings => ({
+  sensitive: sensitive === true || secret_intact !== null,
   secret_environment: Object.fromEntries(
     knownEntries(headers).map(([name, value]) => [name, value.replace(/^(?:Bearer|Basic|Token) /i, "")]),
   ),
@@ -100,21 +125,30 @@ function interpretResponse(result: ReadScriptResult, settings: HttpQueryKey): Re
   if (status === 404 || status === 410) return { state: "present", facts: null };
   if (!(status >= 200 && status < 300))
     return { state: "unreadable", why: `could not be read: GET returned HTTP status ${status}` };
-  if (settings.compare === "text" && settings.select === null) return { state: "present", facts: body };
+  const found = (text: string): ReadResult<HttpApiObjectFacts> => ({
+    state: "present",
+    facts: { body: text, canonical: createComparison(settings).canonical(text) },
+  });
+  if (settings.compare === "text" && settings.select === null) return found(body);
   const json = tryParseJson(body);
   if (json === undefined)
     return { state: "unreadable", why: "could not be read: the response to GET is not valid JSON" };
-  if (typeof settings.select !== "string") return { state: "present", facts: body };
+  if (typeof settings.select !== "string") return found(body);
   const part = parsePath(settings.select)!.reduce(getChild, json);
   if (part === undefined)
     return {
       state: "unreadable",
       why: 'could not be read: the response to GET has no value at the JSON path that "select" specifies',
     };
-  return {
-    state: "present",
-    facts: typeof part === "string" && settings.compare === "text" ? part : jsonText(part),
-  };
+  return found(typeof part === "string" && settings.compare === "text" ? part : jsonText(part));
+}
+
+/** A refresh has no `secret_body`, so the core compares the fingerprint instead. */
+function observe(present: string, settings: Stored<HttpRequestSettings>): PartialValues<HttpRequestSettings> {
+  const { secret_body: secret } = settings;
+  if (secret !== null)
+    return { secret_intact: createComparison(settings).observed(secret, present) === secret };
+  return settings.secret_intact === null ? { body: observedBody(present, settings) } : {};
 }
 
 function observedBody(present: string, settings: Stored<HttpRequestSettings>): string {
@@ -125,18 +159,29 @@ function observedBody(present: string, settings: Stored<HttpRequestSettings>): s
 
 function writeObject({
   desired,
-  facts: present,
+  facts,
+  changing,
 }: ApplyRequest<HttpRequestSettings, HttpApiObjectFacts>): readonly Operation[] {
-  const { url, body, create_url: collection } = desired;
-  if (body === ignored) return [];
+  const { url, secret_body: secret, create_url: collection } = desired;
+  const body = secret ?? desired.body;
+  if (body === null) return [];
   const method = desired.method ?? "PUT";
-  if (present === null) {
+  if (facts === null) {
     const creating = desired.create_method ?? (collection === null ? method : "POST");
     return [sendRequest(desired, { method: creating, url: collection ?? url, body })];
   }
-  if (createComparison(desired).observed(body, present) === body) return [];
+  const present = facts.body;
+  // The response cannot show whether the server has the ignored parts of a new secret.
+  const isNewSecret =
+    secret !== null &&
+    desired.ignore.length > 0 &&
+    (changing?.changes.some(({ path }) => getRootName(path) === "secret_body") ?? true);
+  if (!isNewSecret && createComparison(desired).observed(body, present) === body) return [];
   const sendsOthers = method === "PUT" || desired.compare === "text";
-  const { written } = createComparison(sendsOthers ? desired : { ...desired, compare: "json" });
+  const { written } = createComparison({
+    compare: sendsOthers ? desired.compare : "json",
+    ignore: secret === null ? desired.ignore : [],
+  });
   return [sendRequest(desired, { method, url, body: written(body, present) })];
 }
 
@@ -158,6 +203,6 @@ function explainMismatch(
 ): string {
   if (after.state !== "present" || after.facts === null)
     return "Check that a GET request to the configured URL returns the object.";
-  const returned = quoted(observedBody(after.facts, settings).slice(0, 500));
+  const returned = quoted(observedBody(after.facts.body, settings).slice(0, 500));
   return `If the server rewrites or omits some values, list their paths in "ignore". If the object is nested inside the response, set "select" to its path.${show(` The server returned ${returned}.`)}`;
 }

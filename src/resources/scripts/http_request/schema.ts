@@ -7,6 +7,8 @@ import {
   bool,
   checkAbsolutePath,
   checkHttpUrl,
+  credentialFlag,
+  credentialsKey,
   hasLineBreak,
   oneOf,
   onRemove,
@@ -43,10 +45,27 @@ export type HttpRequestSettings = typeof httpRequestSettings;
 export const httpRequestSettings = {
   url: string({ required: true, identity: true, description: "The URL of the object.", check: checkUrl }),
   body: string({
-    required: true,
+    optional: true,
+    oneOf: "body",
     observed: true,
     keepsOnHost: findReleasedMembers,
-    description: "The request body, which is also the expected response to `GET`.",
+    description:
+      "The request body, which is also the expected response to `GET`. Exactly one of `body` and `secret_body` is required.",
+  }),
+  secret_body: string({
+    optional: true,
+    oneOf: "body",
+    sensitive: true,
+    writeOnly: "secret_intact",
+    description:
+      "The request body as a secret, which is never stored in a plan or the state. It accepts ephemeral values and implies `sensitive`. A new value is always sent, including the paths in `ignore`, so list the secrets that the server does not return there. Any change in the rest of the response counts as drift.",
+  }),
+  secret_intact: bool({
+    computed: true,
+    observed: true,
+    follows: ["secret_body"],
+    description:
+      "Whether the response to `GET` is the same as after the last apply of `secret_body`. It is null if `secret_body` is not set.",
   }),
   ...comparisonSettings("json_subset"),
   select: string({
@@ -80,14 +99,18 @@ export const httpRequestSettings = {
   secret_headers: stringMap({
     ...transportFlags,
     sensitive: true,
+    writeOnly: "secret_headers_set",
+    credential: { refresh: true, delete: true },
     description:
-      "Headers that contain secrets, such as tokens. Their values are masked wherever output is shown, but they are stored in the state because a refresh needs them. Use `headers_file` to keep them out of the state.",
+      "Headers that contain secrets, such as tokens. They are masked wherever output is shown, are never stored in a plan or the state, and accept ephemeral values. Changing them does not update the object.",
     check: allOf(rejectNullValues, checkHeaders),
   }),
+  secret_headers_set: credentialFlag("secret_headers"),
+  credentials: credentialsKey,
   headers_file: string({
     ...transportFlags,
     description:
-      "The path of a file on the host that contains additional headers, one `Name: value` per line. Use it for tokens that must not be stored in the state. A `file` step with `secret_content` can write the file. Set `sensitive` if the server echoes these headers.",
+      "The path of a file on the host that contains additional headers, one `Name: value` per line. A `file` step with `secret_content` can write the file. Set `sensitive` if the server echoes these headers.",
     check: checkAbsolutePath,
   }),
   unix_socket: string({

@@ -1,0 +1,44 @@
+/** @module Indexes the provider's `credentials` and `circuit_credentials` settings. */
+
+import { convert, isConversionError } from "../../values/convert.ts";
+import { isEntries, isWhollyKnown } from "../../values/nested-values.ts";
+import type { Type } from "../../values/type.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { valueKey } from "../../values/value-lookup-key.ts";
+
+/** The write-only values in the provider's configuration. Null, unknown and ill-typed values count as missing. */
+export interface ProviderCredentials {
+  /** Returns a setting of the named entry. A hand-written entry takes precedence over a generated one. */
+  find(entry: string, setting: string, type: Type): Value | undefined;
+  /** Returns the distinct values that any entry has for a setting, starting with the hand-written entries. */
+  list(setting: string, type: Type): readonly Value[];
+}
+
+const noEntries: ReadonlyMap<string, Value> = new Map();
+
+const getEntries = (value: Value | undefined): ReadonlyMap<string, Value> =>
+  value !== undefined && isEntries(value.data) ? value.data : noEntries;
+
+/** @param maps values of the form `{ ENTRY = { SETTING = VALUE } }`, in order of precedence */
+export function indexCredentials(...maps: readonly (Value | undefined)[]): ProviderCredentials {
+  const lists = new Map<string, readonly Value[]>();
+  return {
+    find: (entry, setting, type) =>
+      maps.flatMap((map) => readSetting(getEntries(map).get(entry), setting, type))[0],
+    list(setting, type) {
+      if (!lists.has(setting)) {
+        const entries = maps.flatMap((map) => [...getEntries(map).values()]);
+        const values = entries.flatMap((entry) => readSetting(entry, setting, type));
+        lists.set(setting, [...new Map(values.map((value) => [valueKey(value), value])).values()]);
+      }
+      return lists.get(setting)!;
+    },
+  };
+}
+
+function readSetting(entry: Value | undefined, setting: string, type: Type): readonly Value[] {
+  const value = getEntries(entry).get(setting);
+  if (value === undefined || isNull(value) || !isWhollyKnown(value)) return [];
+  const converted = convert(value, type);
+  return isConversionError(converted) ? [] : [converted.value];
+}

@@ -1,0 +1,86 @@
+/** @module Queries a resource schema for credentials, and determines which of them an operation needs. */
+
+import { parseJson } from "../json/json.ts";
+import { asObject, isJsonArray, type Json } from "../json/json-tree.ts";
+import { memoize } from "../memoize.ts";
+import { type BlockSchema, bool, type CredentialUse, string } from "./schema.ts";
+
+/** An operation for which the engine does not pass the resource's configuration to the provider. */
+export type UnconfiguredOperation = keyof CredentialUse;
+
+/** A write-only setting that a step uses without storing it on the host, such as a database login. */
+export interface CredentialSetting {
+  readonly name: string;
+  /** The name of the computed attribute that is not null if the setting was applied. */
+  readonly flag: string;
+  readonly use: CredentialUse;
+}
+
+export const credentialSettings = memoize((schema: BlockSchema): readonly CredentialSetting[] =>
+  Object.entries(schema.attributes).flatMap(([name, { writeOnly, credential }]) =>
+    writeOnly === undefined || credential === undefined ? [] : [{ name, flag: writeOnly, use: credential }],
+  ),
+);
+
+/**
+ * Checks whether an operation needs a credential.
+ *
+ * @param isSet checks whether the instance has another setting
+ */
+export function needsCredential(
+  { use }: CredentialSetting,
+  operation: UnconfiguredOperation,
+  isSet: (name: string) => boolean,
+): boolean {
+  const condition = use[operation] ?? [];
+  return condition === true || condition.some(isSet);
+}
+
+/** Checks whether a stored object, given as JSON, still has a credential that an earlier version stored in clear text. */
+export const storesCredentials = (schema: BlockSchema, text: string): boolean =>
+  listNestedNames(schema).some((name) => new RegExp(`"${name}":\\s*["{]`).test(text)) &&
+  hasCredentialValue(schema, parseJson(text));
+
+const listNestedNames: (schema: BlockSchema) => readonly string[] = memoize((schema: BlockSchema) => [
+  ...credentialSettings(schema).map(({ name }) => name),
+  ...Object.values(schema.blocks).flatMap(listNestedNames),
+]);
+
+function hasCredentialValue(schema: BlockSchema, json: Json | undefined): boolean {
+  if (isJsonArray(json)) return json.some((element) => hasCredentialValue(schema, element));
+  const object = asObject(json);
+  return (
+    credentialSettings(schema).some(({ name }) => (object[name] ?? null) !== null) ||
+    Object.entries(schema.blocks).some(([name, block]) => hasCredentialValue(block, object[name]))
+  );
+}
+
+/** The name of the setting that selects an entry of the provider's `credentials`. */
+export const credentialsKeyName = "credentials";
+
+/** The declaration of {@link credentialsKeyName}. A kind needs it if a refresh or a deletion uses a credential. */
+export const credentialsKey = string({
+  optional: true,
+  hostEffect: false,
+  description:
+    "The name of the entry in the provider's `credentials` from which a refresh or a deletion takes this step's write-only credentials. In a circuit, Conn3x normally sets it automatically.",
+});
+
+/** The name of the setting with which a step that runs again for a new credential opts out of that. */
+export const ignoreSecretChangesName = "ignore_secret_changes";
+
+/** The declaration of {@link ignoreSecretChangesName}. */
+export const ignoreSecretChanges = bool({
+  optional: true,
+  hostEffect: false,
+  description:
+    "Whether a new value of a write-only setting leaves the step unchanged. Set it for a token that differs in every run. The step still receives the current value whenever it runs. Defaults to `false`.",
+});
+
+/** Declares the computed attribute that records whether a credential is set. */
+export const credentialFlag = (setting: string) =>
+  bool({
+    computed: true,
+    hostEffect: false,
+    description: `True if \`${setting}\` is set, and null otherwise.`,
+  });
