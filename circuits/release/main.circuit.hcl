@@ -65,6 +65,9 @@ circuit "release" {
       ca_file              = try(var.archive.ca_file, null)
       proxy                = try(var.archive.proxy, null)
       authorization        = var.authorization
+      proxy_login          = var.proxy_login
+      login_user           = try(var.git.login_user, null)
+      login_password       = var.git_password
       repository           = try(var.git.url, null)
       ref                  = try(var.git.ref, null)
       ssh_key_file         = try(var.git.ssh_key_file, null)
@@ -73,6 +76,7 @@ circuit "release" {
       shared               = concat(var.shared_directories, var.shared_files)
       build                = var.build
       environment          = var.environment
+      secret_environment   = var.secret_environment
       timeout              = var.timeout
     }
   }
@@ -84,17 +88,18 @@ circuit "release" {
     for_each = toset(nonsensitive(var.migrate == null) ? [] : [var.release])
     when     = !local.is_migrated
     command {
-      run         = <<-EOT
+      run                = <<-EOT
         # migration of ${var.release}
         if grep -sqxF ${var.release} ../.conn3x/migrated; then exit; fi
         set -e
         ${coalesce(var.migrate, ":")}
       EOT
-      cwd         = local.directory
-      user        = var.owner
-      environment = var.environment
-      timeout     = var.timeout
-      triggers    = { release = var.release }
+      cwd                = local.directory
+      user               = var.owner
+      environment        = var.environment
+      secret_environment = var.secret_environment
+      timeout            = var.timeout
+      triggers           = { release = var.release }
     }
     lifecycle {
       ignore_changes = all

@@ -55,15 +55,32 @@ variable "authorization" {
   ephemeral   = true
 }
 
+variable "proxy_login" {
+  description = "The login for the archive's proxy, in the form USER:PASSWORD. Conn3x does not store this value in plans or the state."
+  type        = string
+  default     = null
+  sensitive   = true
+  ephemeral   = true
+}
+
 variable "git" {
   description = "A Git repository. The ref is a tag or a full commit hash, and defaults to the release. The other attributes are those of the release_directory step."
   type = object({
     url          = string
     ref          = optional(string)
     ssh_key_file = optional(string)
+    login_user   = optional(string)
     signed_by    = optional(list(string))
   })
   default = null
+}
+
+variable "git_password" {
+  description = "The password or access token for a Git repository with an HTTPS URL. Conn3x does not store this value in plans or the state."
+  type        = string
+  default     = null
+  sensitive   = true
+  ephemeral   = true
 }
 
 variable "shared_directories" {
@@ -94,10 +111,18 @@ variable "migrate" {
 }
 
 variable "environment" {
-  description = "Environment variables for the build and the migration. They are stored in the state, so keep secrets in a shared file."
+  description = "Environment variables for the build and the migration. They are stored in the state, so use secret_environment for secrets."
   type        = map(string)
   default     = {}
   nullable    = false
+}
+
+variable "secret_environment" {
+  description = "Environment variables with secrets for the build and the migration. Conn3x does not store this value in plans or the state."
+  type        = map(string)
+  default     = null
+  sensitive   = true
+  ephemeral   = true
 }
 
 variable "timeout" {

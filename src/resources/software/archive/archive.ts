@@ -248,7 +248,7 @@ function applyArchive({ desired, facts }: ApplyRequest<ArchiveSettings, ArchiveF
     dedicatedChannel: true,
     timeout: getTimeout(desired),
     work: manifest,
-    ...fetchAdvice(desired.authorization),
+    ...fetchAdvice(desired),
   };
   if (desired.source === null) return [unpack];
   // The plan sets source_sha256 whenever source is set.

@@ -138,7 +138,7 @@ function applyDownload({
   const { path } = desired;
   const download = {
     ...writeOperation(desired, `download ${path}`, downloadToFile(desired, newFile)),
-    ...fetchAdvice(desired.authorization),
+    ...fetchAdvice(desired),
   };
   if (facts === null) return [download];
   const other = describeNonFile(path, desired, facts);

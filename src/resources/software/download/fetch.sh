@@ -1,5 +1,5 @@
 # Downloads a URL with curl or wget. Needs programs.sh. The caller sets $c3x_ca (a CA file, or empty), $c3x_pinned (the expected
-# checksum, or empty) and $c3x_max_attempts.
+# checksum, or empty), $c3x_proxy_login (a line for curl's config file, or empty) and $c3x_max_attempts.
 
 # c3x_curl URL HEADERS FILE ORIGIN
 # Downloads URL to FILE, and returns curl's exit status. HEADERS, in curl's config file syntax, are sent only to
@@ -8,7 +8,7 @@ c3x_curl() {
   case $1 in https:*) c3x_protocols="=https" ;; *) c3x_protocols="=https,http,ftp" ;; esac
   c3x_url=$1 c3x_headers=$2 c3x_redirects=0
   while [ $c3x_redirects -le 20 ]; do
-    c3x_url=$(printf 'url = %s\n%s\n' "$c3x_url" "${c3x_headers:-location}" |
+    c3x_url=$(printf 'url = %s\n%s\n%s\n' "$c3x_url" "${c3x_headers:-location}" "$c3x_proxy_login" |
       curl -q -K - -fsSg --proto "$c3x_protocols" --connect-timeout 30 --speed-time 60 ${c3x_ca:+--cacert "$c3x_ca"} -w '%{redirect_url}' -o "$3") || return
     case $c3x_url in '') return 0 ;; "$4"/*) ;; *) c3x_headers= ;; esac
     c3x_redirects=$((c3x_redirects + 1))
@@ -51,7 +51,7 @@ c3x_get() {
   while :; do
     c3x_output=$(export LC_ALL=C; c3x_get_once "$@" 2>&1) && return
     c3x_status=$?
-    case $c3x_output in *' 40'[01345] | *' 40'[01345][:\ ][!0-9a-z]* | *certificate* | *'curl: (23)'*) break ;; esac
+    case $c3x_output in *' 40'[013457] | *' 40'[013457][:\ ][!0-9a-z]* | *certificate* | *'curl: (23)'*) break ;; esac
     [ $c3x_attempt -lt "$c3x_max_attempts" ] || break
     sleep $c3x_attempt
     c3x_attempt=$((c3x_attempt + 1))

@@ -6,6 +6,7 @@
 import { unescape as percentDecode } from "node:querystring";
 import {
   bool,
+  credentialFlag,
   entries,
   hostPath,
   knownEntries,
@@ -95,7 +96,7 @@ export const fetchSettings = {
   headers: stringMap({
     ...transferFlags,
     description:
-      "Additional HTTP headers, as a map from name to value. They are stored in the state, so use `authorization` for credentials. They are sent only to the server in `url`. This setting requires curl on the host.",
+      "Additional HTTP headers, as a map from name to value. They are stored in the state, so use `authorization` or `secret_headers` for credentials. They are sent only to the server in `url`. This setting requires curl on the host.",
     check: entries(matching(/^[\w-]+$/, "an HTTP header name"), rejectLineBreaks),
   }),
   authorization: string({
@@ -111,10 +112,19 @@ export const fetchSettings = {
     hostEffect: false,
     description: "True if `authorization` is set, and null otherwise.",
   }),
+  secret_headers: stringMap({
+    ...transferFlags,
+    sensitive: true,
+    writeOnly: "secret_headers_set",
+    description:
+      "Additional HTTP headers that contain secrets, such as `PRIVATE-TOKEN`. They are treated like `authorization`.",
+    check: entries(matching(/^[\w-]+$/, "an HTTP header name"), rejectLineBreaks),
+  }),
+  secret_headers_set: credentialFlag("secret_headers"),
   ca_file: string({
     ...transferFlags,
     description:
-      "The path of a file on the host that contains the CA certificates to trust. If `checksum` is not set or `authorization` is set, the step rejects a file that another user can modify. Defaults to the system's trust store.",
+      "The path of a file on the host that contains the CA certificates to trust. If `checksum` is not set or the request has credentials, the step rejects a file that another user can modify. Defaults to the system's trust store.",
     check: hostPath,
   }),
   proxy: string({
@@ -122,11 +132,21 @@ export const fetchSettings = {
     description:
       "The URL of a proxy server, such as `http://proxy:3128`. It must not contain credentials, because it is shown in plans and stored in the state. Defaults to the proxy that the host's environment variables specify.",
     check: (url, show) =>
-      rejectUrlCredentials(
-        url,
-        "remove the proxy setting, and set http_proxy and https_proxy in the host's environment instead",
-      ) ?? matching(/^\w+:\/\/\S+$/, "a URL")(url, show),
+      rejectUrlCredentials(url, "use the proxy_login setting instead") ??
+      matching(/^\w+:\/\/\S+$/, "a URL")(url, show),
   }),
+  proxy_login: string({
+    ...transferFlags,
+    sensitive: true,
+    writeOnly: "proxy_login_set",
+    description:
+      "The login for the proxy server, in the form `USER:PASSWORD`. It never appears in a plan, the state or a command line, and it accepts ephemeral values. This setting requires curl on the host.",
+    check: (login) =>
+      /^[^:\r\n]+:[^\r\n]*$/.test(login)
+        ? undefined
+        : "must have the form USER:PASSWORD, without line breaks",
+  }),
+  proxy_login_set: credentialFlag("proxy_login"),
   attempts: number({
     ...transferFlags,
     description: `The maximum number of download attempts. The delay between attempts starts at one second and grows by one second each time. Permanent errors, such as HTTP 404, are not retried. Defaults to ${defaultAttempts}.`,
@@ -138,15 +158,20 @@ export const fetchSettings = {
 /** The URL to download, plus optional settings such as the checksum, headers and proxy. */
 type DownloadRequest = { readonly url: string } & Partial<Settings<typeof fetchSettings>>;
 
+type DownloadCredentials = Pick<DownloadRequest, "authorization" | "secret_headers" | "proxy_login">;
+
+const sendsCredentials = ({ authorization, secret_headers: headers }: DownloadCredentials): boolean =>
+  typeof authorization === "string" || knownEntries(headers).length > 0;
+
 /**
- * Returns a hint that explains the exit statuses of a failed download. It is needed if `authorization` is set, because
+ * Returns a hint that explains the exit statuses of a failed download. It is needed if a write-only setting is set, because
  * the script's output is then hidden to protect the credentials.
  */
-export const fetchAdvice = (authorization: string | null): { readonly advice?: string } =>
-  authorization !== null
+export const fetchAdvice = (settings: DownloadCredentials): { readonly advice?: string } =>
+  sendsCredentials(settings) || typeof settings.proxy_login === "string"
     ? {
         advice:
-          "Common exit statuses are 22 (an HTTP error such as 401 or 404), 6 or 7 (the server is unreachable), 60 (the certificate is not trusted) and 65 (the checksum does not match). Status 77 means that ca_file is unreadable or that another user can modify it.",
+          "Common exit statuses are 22 (an HTTP error such as 401 or 404), 6 or 7 (the server is unreachable), 56 (the proxy refused the connection), 60 (the certificate is not trusted) and 65 (the checksum does not match). Status 77 means that ca_file is unreadable or that another user can modify it.",
       }
     : {};
 
@@ -163,16 +188,10 @@ const badCaFileStatus = 77;
  * @param file the destination path, as a shell word
  */
 export function downloadToFile(settings: DownloadRequest, file: Script): Script {
-  const {
-    url,
-    checksum = null,
-    checksum_url: list = null,
-    ca_file: authorities = null,
-    authorization = null,
-  } = settings;
+  const { url, checksum = null, checksum_url: list = null, ca_file: authorities = null } = settings;
   // Verify that other users cannot modify the CA file, unless a checksum already protects the download. A checksum does
-  // not protect credentials, so always verify the file if `authorization` is set.
-  const needsTrust = parseDigest(checksum) === undefined || authorization !== null;
+  // not protect credentials, so always verify the file if the request has any.
+  const needsTrust = parseDigest(checksum) === undefined || sendsCredentials(settings);
   return lines([
     ...(authorities !== null && needsTrust
       ? [script`( ${requireTrustedTrees([authorities])} ) || exit ${badCaFileStatus}`]
@@ -218,21 +237,27 @@ function downloadUrl(settings: DownloadRequest, url: string, file: Script): Scri
   const { authorization = null } = settings;
   const all = [
     ...knownEntries(settings.headers),
+    ...knownEntries(settings.secret_headers),
     ...(authorization === null ? [] : [["Authorization", authorization]]),
   ];
   const headers = getOrigin(url) === getOrigin(settings.url) ? all : [];
-  const configuration = headers.map((header) => `header = "${header.join(": ").replace(/["\\]/g, "\\$&")}"`);
+  const configuration = headers.map((header) => formatCurlOption("header", header.join(": ")));
   return lines([
-    ...(headers.length > 0 ? [raw("c3x_need curl")] : []),
+    ...(headers.length > 0 || typeof settings.proxy_login === "string" ? [raw("c3x_need curl")] : []),
     script`c3x_get ${url} ${configuration.join("\n")} ${file} ${getOrigin(url)}`,
   ]);
 }
 
+const formatCurlOption = (name: string, value: string): string =>
+  `${name} = "${value.replace(/["\\]/g, "\\$&")}"`;
+
 function fetchFunctions(settings: DownloadRequest): Script {
-  const { proxy = null } = settings;
+  const { proxy = null, proxy_login: login = null } = settings;
+  // curl decodes percent escapes in the login.
+  const proxyOption = login === null ? "" : formatCurlOption("proxy-user", login.replaceAll("%", "%25"));
   return script`${proxy === null ? raw("") : script`export http_proxy=${proxy} https_proxy=${proxy} ftp_proxy=${proxy}`}
 c3x_ca=${settings.ca_file ?? ""} c3x_pinned=${parseDigest(settings.checksum) ?? ""}
-c3x_max_attempts=${settings.attempts ?? defaultAttempts}
+c3x_max_attempts=${settings.attempts ?? defaultAttempts} c3x_proxy_login=${proxyOption}
 ${raw(fetchLibrary)}`;
 }
 

@@ -8,6 +8,7 @@ import beginScript from "./begin-checkout.sh";
 import { listRestorableFiles, restoreBeforeSwitch } from "./delivery.ts";
 import { allowRootOwnedRepository, type GitCheckoutStatus, gitEnvironment, gitTrustChecks } from "./facts.ts";
 import fetchCommitScript from "./fetch-commit.sh";
+import { exportHttpLogin } from "./http-login.ts";
 import prepareSwitchLibrary from "./prepare-switch.sh";
 import resolveRefScript from "./resolve-ref.sh";
 import { type GitSettings, isCommit, isPgpKey } from "./schema.ts";
@@ -25,6 +26,8 @@ type CheckoutSettings = Pick<
   | "local_changes"
   | "signed_by"
   | "ssh_key_file"
+  | "login_user"
+  | "login_password"
 >;
 
 /** Returns the checkout script. It must run inside the checkout's directory, as the owner of that directory. */
@@ -33,6 +36,7 @@ export function checkOut(desired: CheckoutSettings, current: GitCheckoutStatus |
   const policy = desired.local_changes ?? "refuse";
   return lines([
     gitEnvironment(desired.ssh_key_file ?? undefined),
+    exportHttpLogin(desired, desired.url),
     gitTrustChecks,
     script`c3x_require_trusted_checkout . && c3x_require_trusted_url ${desired.url} || exit`,
     allowRootOwnedRepository(desired.url),

@@ -1,4 +1,5 @@
 /** @module Lists the references of a checkout's remote repository, and compares them with the checkout. See git-ls-remote(1). */
+
 import {
   type Diagnostic,
   definiteValue,
@@ -18,6 +19,7 @@ import {
 } from "../../framework/index.ts";
 import { asOwnerFunctions } from "../shared/run-as-owner.ts";
 import { allowRootOwnedRepository, type GitFacts, gitEnvironment, gitTrustChecks } from "./facts.ts";
+import { exportHttpLogin, type HttpLoginSettings } from "./http-login.ts";
 import { type GitSettings, isCommit } from "./schema.ts";
 
 /** The timeout for listing the references of a remote repository, in seconds. */
@@ -42,7 +44,7 @@ printf '%s\n' "$listed"`;
  * @param limit a script that sets `c3x_limit`
  */
 export function queryAsOwner(
-  settings: Pick<Planned<GitSettings>, "path" | "owner" | "ssh_key_file">,
+  settings: Pick<Planned<GitSettings>, "path" | "owner" | "ssh_key_file"> & HttpLoginSettings,
   { checkout }: GitFacts,
   url: string,
   query: Script,
@@ -57,7 +59,7 @@ c3x_require_trusted_url ${url} || exit`;
 cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
 [ "$(id -u)" = 0 ] || c3x_user=`
       : lines([enterDirectory(settings.path, true), asOwnerFunctions, raw("c3x_find_owner")]),
-    script`${limit}c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), requireTrust, query]).text}`,
+    script`${limit}c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), exportHttpLogin(settings, url), requireTrust, query]).text}`,
   ]);
 }
 
@@ -126,7 +128,7 @@ export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
  */
 export function warnOfUnreadableRemote({ remoteFailure }: GitFacts): readonly Diagnostic[] {
   if (remoteFailure === undefined) return [];
-  const detail = `The host could not read the repository: ${remoteFailure}\nThe step will fail unless an earlier step resolves this. Check url and ssh_key_file, and that the host can reach the server.`;
+  const detail = `The host could not read the repository: ${remoteFailure}\nThe step will fail unless an earlier step resolves this. Check url and the login, and that the host can reach the server.`;
   return [warningAt("url", "git-remote-unreadable", "Failed to read the Git repository", detail)];
 }
 

@@ -3,6 +3,8 @@
 import {
   absolutePath,
   bool,
+  credentialFlag,
+  credentialsKey,
   driftList,
   each,
   hostPath,
@@ -11,6 +13,7 @@ import {
   number,
   oneOf,
   onRemove,
+  rejectLineBreaks,
   rejectUrlCredentials,
   type Show,
   string,
@@ -33,7 +36,7 @@ const checkSshKey = matching(
 
 /** Validates the location of a repository. Returns an error message, or undefined if it is valid. */
 export const checkRepositoryUrl = (url: string, show: Show): string | undefined =>
-  rejectUrlCredentials(url, "use ssh_key_file, or configure a Git credential helper for the owner") ??
+  rejectUrlCredentials(url, "use login_user and login_password, or ssh_key_file") ??
   matching(/^(\/\P{Cc}*|\w[\w.@+-]*:(?!:)\P{Cc}+)$/u, "a URL, USER@SERVER:PATH or an absolute path")(
     url,
     show,
@@ -107,6 +110,25 @@ export const gitSettings = {
         : each((key) => (isPgpKey(key) ? undefined : checkSshKey(key, () => "")))(keys, show),
   }),
   owner: directoryOwnerSetting("git"),
+  login_user: string({
+    optional: true,
+    hostEffect: false,
+    description:
+      "The user name that is sent with `login_password`. Defaults to `git`, which servers accept with a token.",
+    check: rejectLineBreaks,
+  }),
+  login_password: string({
+    optional: true,
+    hostEffect: false,
+    sensitive: true,
+    writeOnly: "login_password_set",
+    credential: { refresh: true },
+    description:
+      "The password or access token for an HTTP or HTTPS `url`. It is sent only to that server, which includes submodules on the same server. It is never stored in a plan, the state or the checkout, and accepts ephemeral values. The owner of the checkout can read it while git runs. Changing it does not update the step. This setting requires Git 2.31 or later.",
+    check: rejectLineBreaks,
+  }),
+  login_password_set: credentialFlag("login_password"),
+  credentials: credentialsKey,
   ssh_key_file: string({
     optional: true,
     hostEffect: false,

@@ -153,7 +153,7 @@ chmod 755 tree && mv -- tree ${`../../${version}`}
 )`;
   const unpack = {
     ...toOperation(desired, `extract the archive into ${directory}`, body),
-    ...fetchAdvice(desired.authorization),
+    ...fetchAdvice(desired),
   };
   if (source === null) return [unpack];
   // The preconditions ensure that the file could be read during the plan.
@@ -184,7 +184,9 @@ const runBuildCommand = (desired: DesiredRelease, command: string): Script =>
     desired,
     desired.owner,
     lines([
-      ...knownEntries(desired.environment).map(([name, value]) => script`export ${`${name}=${value}`}`),
+      ...[...knownEntries(desired.environment), ...knownEntries(desired.secret_environment)].map(
+        ([name, value]) => script`export ${`${name}=${value}`}`,
+      ),
       script`printf %s ${command} | /bin/sh -ec 'eval "$(cat)"' >&2`,
     ]),
   );

@@ -1,6 +1,7 @@
 /** @module Declares the settings of `conn3x_release_directory`. */
 
 import {
+  credentialFlag,
   driftList,
   each,
   environmentVariables,
@@ -56,6 +57,13 @@ export const releaseDirectorySettings = {
       "The path of a tar or zip archive on the controller. The file may be missing if the release is already on the host.",
     check: matching(/./, "the path of a file"),
   }),
+  login_user: gitSettings.login_user,
+  login_password: {
+    ...gitSettings.login_password,
+    credential: {},
+    description: gitSettings.login_password.description.replace("`url`", "`repository`"),
+  },
+  login_password_set: gitSettings.login_password_set,
   ...fetchSettings,
   checksum: { ...fetchSettings.checksum, hostEffect: true } as const,
   strip: { ...archiveSettings.strip, inheritsHostValue: false } as const,
@@ -104,6 +112,16 @@ export const releaseDirectorySettings = {
     description: "Environment variables for the build commands.",
     check: environmentVariables,
   }),
+  secret_environment: stringMap({
+    optional: true,
+    hostEffect: false,
+    sensitive: true,
+    writeOnly: "secret_environment_set",
+    description:
+      "Environment variables with secrets for the build commands, such as the token of a package registry. They are never stored in a plan or the state, and accept ephemeral values. If they are set, the output of the build is not shown. Changing them does not build the release again.",
+    check: environmentVariables,
+  }),
+  secret_environment_set: credentialFlag("secret_environment"),
   source_sha256: string({
     computed: true,
     reveals: ["source"],
