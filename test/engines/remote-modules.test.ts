@@ -24,7 +24,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, { name,
   }
 
   if (name === "tofu")
-    test("resolves each form of a source to the same module as Conn3x", async () => {
+    test("resolves each form of a source to the same module as Conn3x", rare, async () => {
       const { served, server, home } = project;
       const repository = join(served, "team/lib.git");
       const release = (version: string, tag: string) =>

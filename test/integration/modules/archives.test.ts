@@ -49,7 +49,7 @@ describe("downloads", () => {
     expect(project.server.requests.at(-1)?.url).toBe("/download?token=s3cret%20a");
   });
 
-  test("sends the login from .netrc only to its own machine", async () => {
+  test("sends the login from .netrc only to its own machine", rare, async () => {
     const { host, routes } = project.server;
     const other = await startModuleServer(project.served);
     const [user, password] = privateLogin.split(":");

@@ -36,7 +36,7 @@ test("keeps the pinned commit after a tag has moved, until -upgrade", async () =
   expect(await project.run(0, "plan")).toContain('version = "two"');
 });
 
-test("downloads each package once, including those of nested modules and procedures", async () => {
+test("downloads each package once, including those of nested modules and procedures", rare, async () => {
   publish(repository("base"), versionModule("base"));
   publish(repository("tasks"), {
     "main.circuit.hcl": 'circuit "t" {\n step "s" {\n command {\n run = "true"\n }\n }\n}\n',
@@ -197,7 +197,7 @@ test(
   },
 );
 
-test("installs submodules, modes and linked files without running hooks or filters", async () => {
+test("installs submodules, modes and linked files without running hooks or filters", rare, async () => {
   const inner = publish(repository("inner"), versionModule("inner"));
   publish(repository("inner"), versionModule("later"));
   writeFiles(repository(), { "run.sh": "line\n" });
