@@ -135,7 +135,7 @@ describe("analyzer blocks", { timeout: 60_000 }, () => {
   ])("apply the undecided setting when mode = %s and undecided = %s", async (mode, word, expected) => {
     const text = buildCircuitText(
       writableDirectory().replace('"0777"', mode),
-      `analyzer "security" {\nundecided = ${word}\n}`,
+      `analyzer "security" {\nundecided = ${word}\nseverity = { unencrypted-state = "off" }\n}`,
     );
     const { findings, problems } = await lintText(text);
     expect([problems, findings.map(({ severity }) => severity)]).toEqual([[], expected]);

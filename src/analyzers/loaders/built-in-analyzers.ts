@@ -14,6 +14,7 @@ import { openSudoers } from "../rules/open-sudoers.ts";
 import { pipeToShell } from "../rules/pipe-to-shell.ts";
 import { plainSecret } from "../rules/plain-secret.ts";
 import type { BuiltInRule } from "../rules/rule.ts";
+import { unencryptedState } from "../rules/unencrypted-state.ts";
 import { unguardedCommand } from "../rules/unguarded-command.ts";
 import { unorderedLoop } from "../rules/unordered-loop.ts";
 import { unpinnedPackage } from "../rules/unpinned-package.ts";
@@ -21,7 +22,18 @@ import { worldWritable } from "../rules/world-writable.ts";
 import { checkFields } from "./validation.ts";
 
 export const builtInAnalyzers: ReadonlyMap<string, readonly BuiltInRule[]> = new Map([
-  ["security", [plainSecret, worldWritable, openSudoers, pipeToShell, hostKeyCheckingOff, keyOptionsPrefix]],
+  [
+    "security",
+    [
+      plainSecret,
+      worldWritable,
+      openSudoers,
+      pipeToShell,
+      hostKeyCheckingOff,
+      keyOptionsPrefix,
+      unencryptedState,
+    ],
+  ],
   [
     "reliability",
     [

@@ -308,9 +308,40 @@ const cases: Record<string, { readonly wrong: readonly string[]; readonly right:
   },
 };
 
+/** The cases above pass secrets in stored settings, which is accepted only if the state is encrypted. */
+const encrypted = "terraform {\nencryption {\nstate { enforced = true }\n}\n}";
+
 describe.each(Object.entries(cases))("%s", (id, { wrong, right }) => {
-  test.each(wrong)("reports %j", async (members) => expect(await lintMembers(members)).toEqual([id]));
-  test.each(right)("accepts %j", async (members) => expect(await lintMembers(members)).toEqual([]));
+  test.each(wrong)("reports %j", async (members) =>
+    expect(await lintMembers(members, encrypted)).toEqual([id]),
+  );
+  test.each(right)("accepts %j", async (members) =>
+    expect(await lintMembers(members, encrypted)).toEqual([]),
+  );
+});
+
+describe("unencrypted-state", () => {
+  const stored = step("file", 'path = "/srv/x";;content = "a=${var.password}"');
+  const encryption = (state: string) =>
+    `terraform {\nencryption {\nmethod "unencrypted" "a" {}\nmethod "aes_gcm" "a" {}\n${state}\n}\n}`;
+
+  test.each([
+    [stored, ""],
+    [stored, encryption("state { method = method.unencrypted.a }")],
+    [stored, encryption("plan { method = method.aes_gcm.a }")],
+    [command('creates = "/x";;environment = { A = var.password }'), ""],
+    [step("file", 'path = "/srv/x";;content = var.unset'), 'variable "unset" { sensitive = true }'],
+    [text("x"), 'output "a" {\nvalue = var.password\nsensitive = true\n}'],
+  ])("reports %j with %j", async (members, rest) =>
+    expect(await lintMembers(members, rest)).toEqual(["unencrypted-state"]),
+  );
+
+  test.each([
+    [stored, encryption("state { method = method.aes_gcm.a }")],
+    [stored, encryption("state { enforced = true }")],
+    [step("file", 'path = "/srv/x";;secret_content = var.unset'), 'variable "unset" { sensitive = true }'],
+    [`ssh {\nbecome_password = var.password\n}\n${text("x")}`, ""],
+  ])("accepts %j with %j", async (members, rest) => expect(await lintMembers(members, rest)).toEqual([]));
 });
 
 test("uses the provider's login settings when the circuit does not override them", async () => {

@@ -1,10 +1,12 @@
 /** @module Builds the top-level `conn3x` object of a JSON plan, which describes the run as a whole. */
+
 import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import { isSecretName } from "../../diagnostics/source-masking.ts";
 import { getPath, isElements, isEntries } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isNull, objectValue } from "../../values/value.ts";
+import { encryptsState } from "../encryption/encrypts-state.ts";
 import type { Plan } from "../plan.ts";
 import { createRootEvaluator } from "../static-evaluation.ts";
 import { exactJson } from "./exact-json.ts";
@@ -16,6 +18,10 @@ export const runData = (plan: Plan, configuration: Configuration): Omit<Snapshot
   hosts: countHosts(plan),
   rollouts: plan.rollouts ?? [],
   ssh: evaluateLoginDefaults(plan, configuration),
+  state_encrypted: encryptsState(configuration),
+  sensitive_outputs: [...configuration.outputs]
+    .filter(([, { sensitive }]) => sensitive)
+    .map(([name]) => name),
 });
 
 /**

@@ -33,6 +33,10 @@ export interface Snapshot {
     readonly left_out: readonly ResourceChange[];
     /** The default SSH settings from the provider's `ssh` block. Secrets, lists and maps are omitted. */
     readonly ssh: JsonObject;
+    /** Whether an `encryption` block or `TF_ENCRYPTION` encrypts the state. */
+    readonly state_encrypted: boolean;
+    /** The names of the root module's sensitive outputs, whose values are stored in the state. */
+    readonly sensitive_outputs: readonly string[];
   };
   /** The remaining plan fields, such as `prior_state`, `planned_values`, `variables` and `configuration`. */
   readonly [member: string]: unknown;
