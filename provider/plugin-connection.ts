@@ -1,12 +1,14 @@
 /**
  * @module Serves the plugin protocol on one connection.
  */
+
 import type { Socket } from "node:net";
 import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
 import type { Provider } from "../src/core/index.ts";
 import { withInternalErrorLogging } from "./internal-error-logging.ts";
 import type { LogWriter } from "./log.ts";
 import { addPluginServices, defineRawMethod } from "./plugin-services.ts";
+import * as ephemeralCalls from "./rpc/ephemeral-calls.ts";
 import * as providerCalls from "./rpc/provider-calls.ts";
 import * as resourceCalls from "./rpc/resource-calls.ts";
 import { type AnyRpcHandler, handleRpc, type RpcContext } from "./rpc/rpc.ts";
@@ -84,7 +86,11 @@ function addProviderService(
   server: Server,
   respond: (call: AnyRpcHandler, request: Buffer) => Promise<Buffer>,
 ): void {
-  const calls: readonly AnyRpcHandler[] = Object.values({ ...providerCalls, ...resourceCalls });
+  const calls: readonly AnyRpcHandler[] = Object.values({
+    ...providerCalls,
+    ...resourceCalls,
+    ...ephemeralCalls,
+  });
   for (const call of calls) {
     server.addService(
       { [call.name]: defineRawMethod("tfplugin6.Provider", call.name) },

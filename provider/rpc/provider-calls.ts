@@ -2,6 +2,7 @@
  * @module Implements the provider-level RPCs, which return schemas, configure or stop the provider, and call provider
  * functions.
  */
+import { ephemeralResourceSchemas } from "../../src/core/index.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { callProviderFunction, providerFunctions } from "../../src/host/inventory/provider-functions.ts";
 import type { ResourceSchema } from "../../src/values/schema/schema.ts";
@@ -10,7 +11,7 @@ import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { toWireSchema, wireSignatures } from "../wire/schemas.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";
-import { diagnosticsResponse, providerType, rpc } from "./rpc.ts";
+import { diagnosticsResponse, providerType, type RpcContext, rpc } from "./rpc.ts";
 
 const capabilities = {
   /**
@@ -24,12 +25,16 @@ const capabilities = {
   moveResourceState: true,
 };
 
+const listEphemeralSchemas = ({ ephemeral }: RpcContext["provider"]): ReadonlyMap<string, ResourceSchema> =>
+  ephemeral === undefined ? new Map() : ephemeralResourceSchemas;
+
 /** Lists the resource types, data sources and functions, without their schemas. */
 export const getMetadata = rpc(Provider.method.getMetadata, {
   handle: (_, { provider }) => ({
     capabilities,
     dataSources: [...provider.schema.dataSources.keys()].map((typeName) => ({ typeName })),
     resources: [...provider.schema.resources.keys()].map((typeName) => ({ typeName })),
+    ephemeralResources: [...listEphemeralSchemas(provider).keys()].map((typeName) => ({ typeName })),
     functions: providerFunctions.map(({ name }) => ({ name })),
   }),
   failed: (problems) => ({ capabilities, ...diagnosticsResponse(problems) }),
@@ -44,6 +49,7 @@ export const getProviderSchema = rpc(Provider.method.getProviderSchema, {
     provider: toWireSchema(provider.schema.provider),
     resources: toWireSchemas(provider.schema.resources),
     dataSources: toWireSchemas(provider.schema.dataSources),
+    ephemeralResources: toWireSchemas(listEphemeralSchemas(provider)),
     diagnostics: toWireDiagnostics(provider.problems ?? []),
     functions: wireSignatures(),
     capabilities,

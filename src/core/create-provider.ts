@@ -18,6 +18,7 @@ import { createWrittenObjects } from "./apply/written-objects.ts";
 import { recordPlannedProvenance } from "./claims/provenance.ts";
 import { createKeyedMutex } from "./concurrency.ts";
 import { FormerCredentials } from "./credentials/former-credentials.ts";
+import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { extractProgressLine } from "./hosts/progress-line.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
@@ -193,7 +194,9 @@ export function createProvider({
     };
     return { prepared: onProgress ? { ...request, onOutput } : request, finish };
   };
+  const ephemeral = createEphemeralResourceProvider(secrets, stopping.signal);
   return {
+    ephemeral,
     schema: kinds === registeredKinds ? providerSchema : createProviderSchema(kinds),
     problems,
     maskInMessages: secrets.registerStrings,
@@ -293,6 +296,8 @@ export function createProvider({
     stop() {
       stopping.abort();
     },
-    close: () => sessions.close(),
+    async close() {
+      await Promise.all([sessions.close(), ephemeral.closeAll()]);
+    },
   };
 }

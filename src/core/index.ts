@@ -100,3 +100,7 @@ export {
 export { isDelegated } from "./login/forget-removed-host.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
 export { describeStoredHost, describeWeakening } from "./objects/weakened-security.ts";
+export {
+  type EphemeralResourceProvider,
+  ephemeralResourceSchemas,
+} from "./ephemeral/ephemeral-resource-provider.ts";

@@ -15,6 +15,7 @@ import type { Path } from "../values/path.ts";
 import type { PlainObject } from "../values/plain-data.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
+import type { EphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 
 export interface ProviderSchema {
   readonly provider: BlockSchema;
@@ -388,6 +389,8 @@ export interface Provider {
   /** Validates the configuration of a data source without contacting a host. Unknown values are accepted. */
   validateDataConfig(type: string, config: Value): readonly Diagnostic[];
   readData(request: DataSourceReadRequest): Promise<DataSourceReadResponse>;
+  /** Methods for ephemeral resources. If omitted, the provider has no such resources. */
+  readonly ephemeral?: EphemeralResourceProvider;
   /** Converts a stored object (JSON text of any schema version) to a value of the current schema. */
   upgradeState(
     type: string,

@@ -14,3 +14,4 @@ export {
   previewSopsContent,
 } from "./encrypted-files.ts";
 export { isSopsText } from "./sops/sops-file.ts";
+export { ephemeralResourceTypes } from "./ephemeral/ephemeral-resource-types.ts";

@@ -23,7 +23,7 @@ const layers = parseTable({
   "lang/regexp": "",
   "lang/hcl": "values diagnostics",
   "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
-  secrets: "values diagnostics platform/files platform/process lang/regexp",
+  secrets: "values diagnostics platform/files platform/process lang/regexp values/schema",
   "host/shell": "values",
   "host/ssh": "values diagnostics platform/files platform/process lang/regexp host/shell",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
@@ -32,7 +32,7 @@ const layers = parseTable({
   resources: "values values/schema diagnostics lang/regexp host/shell host/login revision",
   compiler: "values values/schema diagnostics platform/files lang/hcl lang/eval secrets host/login resources",
   core: `values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
-    resources`,
+    resources platform/process`,
   plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh

@@ -39,3 +39,4 @@ export { SshConfigError } from "./config/config-lookup.ts";
 export { listConfiguredHosts } from "./config/configured-hosts.ts";
 export { matchesPatterns } from "./config/patterns.ts";
 export { findUnknownOwnerAdvice } from "./files/put-file.ts";
+export { createSemaphore } from "./semaphore.ts";

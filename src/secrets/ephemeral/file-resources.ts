@@ -1,0 +1,100 @@
+/** @module Declares the ephemeral resources that decrypt a file on the controller. */
+import { dynamic, string } from "../../values/schema/schema.ts";
+import type { EphemeralResourceType } from "./ephemeral-resource-type.ts";
+
+const path = string({
+  required: true,
+  description:
+    "The path of the encrypted file. A relative path starts in the root module's directory, so use `path.module` in a child module.",
+});
+
+const content = string({ computed: true, sensitive: true, description: "The decrypted text of the file." });
+
+export const sopsResource: EphemeralResourceType = {
+  type: "conn3x_sops",
+  example: `ephemeral "conn3x_sops" "secrets" {
+  path = "secrets.yaml"
+}
+
+resource "conn3x_file" "password" {
+  path           = "/etc/app/db-password"
+  mode           = "0600"
+  secret_content = ephemeral.conn3x_sops.secrets.data.db.password
+
+  ssh {
+    address = "192.0.2.10"
+  }
+}`,
+  schema: {
+    version: 0,
+    description:
+      "The decrypted values of a sops file. The file's MAC is verified, and the keys are found in the same way as for `provider::conn3x::sops`.",
+    attributes: {
+      path,
+      data: dynamic({
+        computed: true,
+        sensitive: true,
+        description:
+          "The decrypted document: an object for a YAML, JSON or dotenv file, and a string for a binary file.",
+      }),
+    },
+    blocks: {},
+  },
+};
+
+export const ageResource: EphemeralResourceType = {
+  type: "conn3x_age",
+  example: `ephemeral "conn3x_age" "tls_key" {
+  path = "tls.key.age"
+}
+
+resource "conn3x_file" "tls_key" {
+  path           = "/etc/ssl/private/app.key"
+  mode           = "0600"
+  secret_content = ephemeral.conn3x_age.tls_key.content
+
+  ssh {
+    address = "192.0.2.10"
+  }
+}`,
+  schema: {
+    version: 0,
+    description:
+      "The decrypted text of a file that is encrypted with age. The keys are found in the same way as for `provider::conn3x::age`.",
+    attributes: { path, content },
+    blocks: {},
+  },
+};
+
+export const ansibleVaultResource: EphemeralResourceType = {
+  type: "conn3x_ansible_vault",
+  example: `variable "vault_password" {
+  type      = string
+  ephemeral = true
+}
+
+ephemeral "conn3x_ansible_vault" "secrets" {
+  path     = "group_vars/all/vault.yml"
+  password = var.vault_password
+}
+
+resource "conn3x_file" "password" {
+  path           = "/etc/app/db-password"
+  mode           = "0600"
+  secret_content = yamldecode(ephemeral.conn3x_ansible_vault.secrets.content).db_password
+
+  ssh {
+    address = "192.0.2.10"
+  }
+}`,
+  schema: {
+    version: 0,
+    description: "The decrypted text of a file that is encrypted with `ansible-vault`.",
+    attributes: {
+      path,
+      password: string({ required: true, sensitive: true, description: "The vault password." }),
+      content,
+    },
+    blocks: {},
+  },
+};
