@@ -31,6 +31,7 @@ import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { listProcedures } from "./declare/procedure.ts";
 import { hostsLocalName } from "./generated-names.ts";
 import { type CircuitCompileResult, lowerCircuit } from "./lower/circuit.ts";
+import { collectEphemeralExpressions } from "./lower/expressions.ts";
 import { adaptToProcedure } from "./lower/procedure-steps.ts";
 import { buildProviderSettings, withProviderSettings } from "./lower/provider-settings.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
@@ -201,8 +202,15 @@ function mergeDeclarations(
   const locals = indexByName(allLocals, (local) => local.name, "local value", report);
   const cycles = findCycles(resources, locals.values());
   cycles.diagnostics.forEach(report);
+  const ephemeral = indexByName(
+    found.ephemeralResources,
+    ({ address }) => address,
+    "ephemeral resource",
+    report,
+  );
   return {
     resources,
+    ...(ephemeral.size > 0 && { ephemeralResources: [...ephemeral.values()] }),
     variables: indexByName(
       [...generated.variables, ...found.variables],
       (variable) => variable.name,
@@ -264,7 +272,7 @@ const breakLocalCycle = (local: NamedExpression, { members }: DependencyCycles):
   members.has(`local.${local.name}`) ? { ...local, expression: buildAt(local.range).broken() } : local;
 
 function compileCircuits(
-  { circuits: declared, variables, locals, skipped }: DirectoryDeclarations,
+  { circuits: declared, variables, locals, ephemeralResources, skipped }: DirectoryDeclarations,
   references: readonly CircuitHostsReference[],
   { kinds, isModule = false, hostValues, procedure }: CompileOptions,
   reportAll: DiagnosticCallback,
@@ -285,9 +293,18 @@ function compileCircuits(
     ...buildHostObjects(circuit),
     ...(circuit.hosts ? [{ name: hostsLocalName(circuit.name), expression: circuit.hosts }] : []),
   ]);
+  const ephemeralInputs = ephemeralResources.map((resource) => ({
+    name: resource.address,
+    expression: buildAt(resource.range).tuple(collectEphemeralExpressions(resource)),
+  }));
   const getValues = (own: readonly NamedExpression[]) => ({
     variables: new Map(variables.map((variable) => [variable.name, variable])),
-    locals: new Map([...hostObjects, ...locals, ...own].map(({ name, expression }) => [name, expression])),
+    locals: new Map(
+      [...hostObjects, ...ephemeralInputs, ...locals, ...own].map(({ name, expression }) => [
+        name,
+        expression,
+      ]),
+    ),
   });
   return [...circuits.values()].map((circuit) =>
     lowerCircuit(circuit, { kinds, values: getValues(circuit.locals), isModule, circuits }, report),

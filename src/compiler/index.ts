@@ -81,8 +81,11 @@ export { mayBeSkippedDeclaration } from "./check/references.ts";
 export { readDynamicBlock, getEffectiveBlockType } from "./declare/dynamic-block.ts";
 export { formatFileAndLine } from "./declare/labels.ts";
 export { literalKey, literalString } from "./hosts/literal-expressions.ts";
-export { collectResourceExpressions } from "./lower/expressions.ts";
-export { collectBodyExpressions } from "./lower/expressions.ts";
+export {
+  collectBodyExpressions,
+  collectEphemeralExpressions,
+  collectResourceExpressions,
+} from "./lower/expressions.ts";
 export { rewriteBody, rewriteExpression, visitExpression } from "./lower/rewrite-expression.ts";
 export { runOnceInstancesRoot, instancesOnHostRoot } from "./lower/step-instances.ts";
 export {
@@ -108,3 +111,5 @@ export { getShadowedName, isOverride } from "./source/configuration-files.ts";
 export { createBeforeDestroyError } from "./check/maintenance-lifecycle.ts";
 export { maintenanceRecordType } from "../resources/index.ts";
 export { mayDecryptFiles } from "./emit/decryption-calls.ts";
+export type { EphemeralResource } from "./ephemeral-model.ts";
+export { findTerraformCycles } from "./emit/secrets-provider.ts";

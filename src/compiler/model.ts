@@ -2,11 +2,13 @@
  * @module The data model of a compiled configuration directory. It holds resources, variables and other blocks as
  * syntax trees, which are either written to OpenTofu files or evaluated by the embedded engine.
  */
+
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import type { Comment } from "../lang/hcl/parse/parse.ts";
 import type { Attribute, Block, Expression, HclBody } from "../lang/hcl/syntax-tree.ts";
 import type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock } from "./analyzer-model.ts";
+import type { EphemeralResource } from "./ephemeral-model.ts";
 import type { ProcedureStepRole, ProcedureSummary } from "./procedure-model.ts";
 
 export type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock };
@@ -27,6 +29,8 @@ export interface Configuration {
    * The compiled and hand-written `conn3x_*` resources, in source order. Resources of other providers are in `unsupportedBlocks`.
    */
   readonly resources: readonly Resource[];
+  /** The `ephemeral "conn3x_…"` blocks. Absent if there are none. */
+  readonly ephemeralResources?: readonly EphemeralResource[];
   readonly variables: ReadonlyMap<string, VariableBlock>;
   readonly locals: ReadonlyMap<string, NamedExpression>;
   readonly outputs: ReadonlyMap<string, OutputBlock>;

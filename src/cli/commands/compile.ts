@@ -13,6 +13,7 @@ import {
   emitJson,
   emitTree,
   findEmbeddedOnlyFeatures,
+  findTerraformCycles,
   type GeneratedFileAction,
   type GeneratedFileChanges,
   type GeneratedFilesInDirectory,
@@ -52,7 +53,10 @@ export async function runCompile({ terminal, options }: CommandContext<CompileOp
   const hostDiagnostics = validateCircuitHosts(configuration);
   terminal.report(hostDiagnostics);
   if (hasErrors(hostDiagnostics)) return 1;
-  terminal.report(collectConfigurations(configuration).flatMap(findEmbeddedOnlyFeatures));
+  terminal.report([
+    ...collectConfigurations(configuration).flatMap(findEmbeddedOnlyFeatures),
+    ...findTerraformCycles(configuration),
+  ]);
 
   const check = options.flag("check");
   const base = options.value("out") ?? ".";

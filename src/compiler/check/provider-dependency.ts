@@ -1,12 +1,15 @@
 /**
  * @module Detects expressions that depend on the Conn3x provider. The provider configuration must not contain them,
- * because OpenTofu configures a provider before it uses the provider's resources, data sources or functions.
+ * because OpenTofu configures a provider before it uses the provider's resources, data sources or functions. Ephemeral
+ * resources and the functions that decrypt secrets are exempt, because a second provider configuration serves them.
  */
+
 import type { LoopVariableNames } from "../../lang/hcl/subexpressions.ts";
-import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { AttributeAccess, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isDecryptionFunction } from "../../secrets/index.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 
-/** The expressions of local values, keyed by name. */
+/** The expressions of local values, keyed by name, and the arguments of ephemeral resources as tuples, keyed by address. */
 export type LocalValues = ReadonlyMap<string, Expression>;
 
 /**
@@ -25,7 +28,7 @@ export function isStaticExpression(
     expression,
     locals,
     (node, bound) =>
-      (node.kind === "call" && node.name.startsWith("provider::")) ||
+      (node.kind === "call" && node.name.startsWith("provider::") && !isDecryptionFunction(node.name)) ||
       (node.kind === "variable" && !bound.has(node.name) && !allowed.has(node.name)) ||
       (node.kind === "attributeAccess" && node.name === "facts"),
   );
@@ -34,7 +37,8 @@ export function isStaticExpression(
 /** Checks whether an expression uses a Conn3x resource, data source or function, directly or through local values. */
 export const dependsOnProvider = (expression: Expression, locals: LocalValues): boolean =>
   someSubexpression(expression, locals, (node, bound) => {
-    if (node.kind === "call") return node.name.startsWith("provider::conn3x::");
+    if (node.kind === "call")
+      return node.name.startsWith("provider::conn3x::") && !isDecryptionFunction(node.name);
     if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return false;
     const root = node.object.name;
     return (
@@ -78,11 +82,21 @@ function someSubexpression(
   for (const next of reachable) {
     visitExpression(next, (node, bound) => {
       found ||= matches(node, bound);
-      if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return;
-      const local = node.object.name === "local" && !bound.has("local") ? locals.get(node.name) : undefined;
-      if (local !== undefined) reachable.add(local);
+      const key = node.kind === "attributeAccess" ? getValueKey(node, bound) : undefined;
+      const value = key === undefined ? undefined : locals.get(key);
+      if (value !== undefined) reachable.add(value);
     });
     if (found) return true;
   }
   return false;
+}
+
+/** Returns the key in {@link LocalValues} that a reference such as `local.a` or `ephemeral.conn3x_sops.b` selects. */
+function getValueKey({ object, name }: AttributeAccess, bound: LoopVariableNames): string | undefined {
+  const isRoot = (node: Expression, root: string): boolean =>
+    node.kind === "variable" && node.name === root && !bound.has(root);
+  if (isRoot(object, "local")) return name;
+  return object.kind === "attributeAccess" && isRoot(object.object, "ephemeral")
+    ? `ephemeral.${object.name}.${name}`
+    : undefined;
 }

@@ -14,14 +14,26 @@ import { invalidExpressionRoot } from "../../lang/hcl/syntax-tree.ts";
 import { typeAddress } from "../../values/address.ts";
 import { isGeneratedName } from "../calls/module-interface-names.ts";
 import { isHostsLocalName, splitCircuitLocalName } from "../generated-names.ts";
-import { collectIteratorNames, collectResourceExpressions } from "../lower/expressions.ts";
+import {
+  collectEphemeralExpressions,
+  collectIteratorNames,
+  collectResourceExpressions,
+} from "../lower/expressions.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { Configuration, SkippedDeclarations } from "../model.ts";
 
 /** The parts of a configuration that can contain references or be referred to. */
 export type DeclaredObjects = Pick<
   Configuration,
-  "resources" | "variables" | "locals" | "outputs" | "modules" | "checks" | "analyzers" | "unsupportedBlocks"
+  | "resources"
+  | "ephemeralResources"
+  | "variables"
+  | "locals"
+  | "outputs"
+  | "modules"
+  | "checks"
+  | "analyzers"
+  | "unsupportedBlocks"
 >;
 
 /**
@@ -74,13 +86,22 @@ export function findUndeclared(
 }
 
 /** The names that can start a reference in any block, such as `var` in `var.region`. */
-const globalRoots: readonly string[] = ["var", "local", "module", "data", "path", "terraform", "tofu"];
+const globalRoots: readonly string[] = [
+  "var",
+  "local",
+  "module",
+  "data",
+  "ephemeral",
+  "path",
+  "terraform",
+  "tofu",
+];
 
 /**
  * The names that can start a reference only in certain blocks, such as `each` and `self`. Misuse is reported during
  * evaluation.
  */
-const contextualRoots: readonly string[] = ["each", "count", "self", "ephemeral", invalidExpressionRoot];
+const contextualRoots: readonly string[] = ["each", "count", "self", invalidExpressionRoot];
 
 /**
  * The names that can start a reference only inside a `circuit` block. The compiler has already rewritten their valid
@@ -119,11 +140,14 @@ function unknownRootError({ name, ...range }: VariableExpression): Diagnostic {
  * a longer or incomplete reference, such as `var.x.y` or `data.aws_ami`.
  */
 function getRootName({ object }: AttributeAccess): string | undefined {
-  if (object.kind === "variable") return object.name === "data" ? undefined : object.name;
-  const isData =
-    object.kind === "attributeAccess" && object.object.kind === "variable" && object.object.name === "data";
-  return isData ? "data" : undefined;
+  if (object.kind === "variable") return typedRoots.includes(object.name) ? undefined : object.name;
+  const root =
+    object.kind === "attributeAccess" && object.object.kind === "variable" ? object.object.name : "";
+  return typedRoots.includes(root) ? root : undefined;
 }
+
+/** The root names that are followed by a resource type and a name. */
+const typedRoots: readonly string[] = ["data", "ephemeral"];
 
 /**
  * Returns an error for each `depends_on` element that names an undeclared module or resource.
@@ -136,7 +160,11 @@ export function findUndeclaredDependencies(
 ): readonly Diagnostic[] {
   const resources = groupResourceNames(declared);
   const found: Diagnostic[] = [];
-  for (const { dependsOnRanges } of [...declared.resources, ...declared.modules.values()]) {
+  for (const { dependsOnRanges } of [
+    ...declared.resources,
+    ...(declared.ephemeralResources ?? []),
+    ...declared.modules.values(),
+  ]) {
     for (const [address, range] of dependsOnRanges ?? []) {
       const names = address.split(".");
       const [type, name] = [names.slice(0, -1).join("."), names.at(-1)!];
@@ -165,11 +193,13 @@ const valueRoots: readonly string[] = ["var", "local"];
  */
 function groupResourceNames({
   resources,
+  ephemeralResources = [],
   unsupportedBlocks,
 }: DeclaredObjects): ReadonlyMap<string, DeclaredNameSet> {
   const names = new Map<string, Set<string>>();
   const add = (type: string, name: string) => names.set(type, (names.get(type) ?? new Set()).add(name));
   for (const resource of resources) add(typeAddress(resource), resource.name);
+  for (const { type, name } of ephemeralResources) add(`ephemeral.${type}`, name);
   for (const { block } of unsupportedBlocks) {
     const [type, name] = block.labels;
     if (type === undefined || name === undefined) continue;
@@ -189,8 +219,8 @@ function checkReference(
   if (root === "var") return checkAccessDeclared(node, "variable", variables);
   if (root === "local") return checkLocalDeclared(node, locals);
   if (root === "module") return checkModuleDeclared(node.name, modules, node);
-  if (root === "data") {
-    const type = `data.${(node.object as AttributeAccess).name}`;
+  if (typedRoots.includes(root)) {
+    const type = `${root}.${(node.object as AttributeAccess).name}`;
     return checkAccessDeclared(node, type, resources.get(type) ?? noNames);
   }
   // Among the remaining root names, only resource types contain an underscore.
@@ -284,6 +314,7 @@ function checkNameDeclared(
 /** Returns every expression in the configuration that the engine evaluates. */
 export const collectAllExpressions = ({
   resources,
+  ephemeralResources = [],
   variables,
   locals,
   outputs,
@@ -293,6 +324,7 @@ export const collectAllExpressions = ({
 }: DeclaredObjects): readonly Expression[] => [
   ...analyzers.flatMap(({ settings }) => [...settings.values()]),
   ...resources.flatMap(collectResourceExpressions),
+  ...ephemeralResources.flatMap(collectEphemeralExpressions),
   ...[...variables.values()].flatMap(({ validations }) =>
     validations.flatMap(({ condition, message }) => [condition, message]),
   ),

@@ -6,7 +6,9 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { providerBlock } from "../../host/login/index.ts";
 import type { Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { isEmptyAlias } from "../check/provider-inputs.ts";
 import { checkSettings } from "../check/settings.ts";
+import type { EphemeralResource } from "../ephemeral-model.ts";
 import { resourceName } from "../generated-names.ts";
 import type {
   AnalyzerBlock,
@@ -32,6 +34,7 @@ import { declareAnalyzer } from "./analyzer.ts";
 import { declareCheck } from "./check.ts";
 import { declareCircuit } from "./circuit.ts";
 import { type CircuitDeclaration, type KindRegistry, listMaintenanceActions } from "./declaration.ts";
+import { declareEphemeralResource } from "./ephemeral-resource.ts";
 import { checkNoLabels } from "./labels.ts";
 import { declareLocals, declareOutput } from "./locals-and-outputs.ts";
 import { declareModule } from "./module.ts";
@@ -46,6 +49,7 @@ export interface DirectoryDeclarations {
   /** The procedures that are not being compiled. */
   readonly procedures: ProcedureSummary[];
   readonly resources: Resource[];
+  readonly ephemeralResources: EphemeralResource[];
   readonly variables: VariableBlock[];
   readonly locals: NamedExpression[];
   readonly outputs: OutputBlock[];
@@ -86,6 +90,7 @@ export function declareAll(
     circuits: [],
     procedures: [],
     resources: [],
+    ephemeralResources: [],
     variables: [],
     locals: [],
     outputs: [],
@@ -133,7 +138,9 @@ function declare(block: Block, found: DirectoryDeclarations, context: Declaratio
   }
   const unsupported = findUnsupported(block);
   found.unsupportedBlocks.push(...unsupported);
-  if (unsupported.length > 0 && !alwaysReadBlockTypes.includes(block.type)) return;
+  // An ephemeral resource that only external engines can open may still need the second provider configuration.
+  const isOwnEphemeral = block.type === "ephemeral" && block.labels[0]!.value.startsWith("conn3x_");
+  if (unsupported.length > 0 && !alwaysReadBlockTypes.includes(block.type) && !isOwnEphemeral) return;
   readerByBlockType[block.type]?.(block, found, context);
 }
 
@@ -161,12 +168,17 @@ const readerByBlockType: Readonly<Record<string, BlockReader>> = {
   output: (block, found, { report }) => void pushIfDefined(found.outputs, declareOutput(block, report)),
   provider: (block, found, { report }) => {
     checkProvider(block, report);
-    found.providers.push(block);
+    // An empty alias only breaks a cycle in OpenTofu and Terraform. The embedded engine has no such cycle.
+    if (!isEmptyAlias(block)) found.providers.push(block);
   },
   resource: (block, found, { kinds, report }) => {
     if (!pushIfDefined(found.resources, declareResource(block, kinds, report)))
       found.skipped.blocks.add("resource");
     if (hasGap(block)) found.skipped.members.add(block.labels[1]!.value);
+  },
+  ephemeral: (block, found, { report }) => {
+    if (!pushIfDefined(found.ephemeralResources, declareEphemeralResource(block, report)))
+      found.skipped.blocks.add("resource");
   },
   module: (block, found, { modules, report }) => {
     if (!pushIfDefined(found.modules, declareModule(block, modules, report)))

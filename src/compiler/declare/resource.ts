@@ -64,8 +64,8 @@ export function declareResource(
 }
 
 /** Returns the type and name labels of a resource block, or undefined after reporting invalid labels. */
-function readResourceLabels(
-  { labels, header }: Block,
+export function readResourceLabels(
+  { type: keyword, labels, header }: Block,
   report: DiagnosticCallback,
 ): readonly [BlockLabel, BlockLabel] | undefined {
   const [type, name, extra] = labels;
@@ -75,7 +75,7 @@ function readResourceLabels(
     errorDiagnostic(
       "invalid-block-labels",
       "Invalid resource block labels",
-      'The block must have the form resource "type" "name" { … }. The name must start with a letter or underscore and may contain only letters, digits, underscores and dashes.',
+      `The block must have the form ${keyword} "type" "name" { … }. The name must start with a letter or underscore and may contain only letters, digits, underscores and dashes.`,
       { range: header },
     ),
   );
@@ -101,7 +101,7 @@ function splitResourceBody({ body }: Block, report: DiagnosticCallback) {
  * Reports `circuit.*`, `step.*` and `handler.*` references in the `depends_on` of a plain `resource` block. The block
  * is passed to OpenTofu unchanged, and OpenTofu cannot resolve them.
  */
-function reportCircuitNames({ expression }: Attribute, report: DiagnosticCallback): void {
+export function reportCircuitNames({ expression }: Attribute, report: DiagnosticCallback): void {
   if (expression.kind !== "tuple") return;
   for (const item of expression.items) {
     const root = getReferencePath(item)?.[0];

@@ -23,6 +23,7 @@ import type { EmitOptions } from "./emit-options.ts";
 import { getGeneratedProviderSource, getOverrideSource, listSourceOverrides } from "./override-file.ts";
 import { relocateBlock } from "./relocate-block.ts";
 import { wrapInBody } from "./resource-block.ts";
+import { emitSecretsProvider, withSecretsProvider } from "./secrets-provider.ts";
 import { printSourceCheck } from "./source-check.ts";
 import { attachComments } from "./source-comments.ts";
 
@@ -44,7 +45,10 @@ export function emitHcl(
   const source = getOverrideSource(configuration);
   if (source !== undefined)
     outputs.set(overrideFileName, withHeader(source, emitOverride(configuration, options)));
-  return outputs;
+  return new Map([
+    ...outputs,
+    ...emitSecretsProvider(configuration, options, (block) => prepareBlock(block, configuration)),
+  ]);
 }
 
 function emitOverride(configuration: Configuration, options: EmitOptions): string {
@@ -93,7 +97,8 @@ function replaceCircuits(source: ParsedFile, configuration: Configuration): stri
     written += text.slice(from, item.start);
     written += needsCompiling(item)
       ? emitCircuit(item, configuration, source.comments)
-      : rewriteCircuitHosts(item) === item && relocateBlock(item, configuration) === item
+      : rewriteCircuitHosts(withSecretsProvider(item, configuration)) === item &&
+          relocateBlock(item, configuration) === item
         ? rewriteConcealedReferencesInText(item)
         : printBlock(item, configuration);
     from = item.end;
@@ -116,7 +121,7 @@ const printSyntaxTree = (source: ParsedFile, configuration: Configuration): stri
     .join("\n\n")}\n`;
 
 const printBlock = (block: Block, configuration: Configuration): string =>
-  printBody(wrapInBody(prepareBlock(block, configuration))).trimEnd();
+  printBody(wrapInBody(prepareBlock(withSecretsProvider(block, configuration), configuration))).trimEnd();
 
 function emitCircuit(block: Block, configuration: Configuration, comments: readonly Comment[]): string {
   const compiled = listCompiledBlocks(block, configuration);

@@ -1,4 +1,5 @@
 /** @module Emits a compiled configuration as equivalent OpenTofu files in JSON syntax. */
+
 import { basename } from "node:path";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withJsonHeader } from "../outputs/generated-file-header.ts";
@@ -13,6 +14,7 @@ import type { EmitOptions } from "./emit-options.ts";
 import { BlockTree, blockToJson } from "./json-body.ts";
 import { expressionToJson } from "./json-expression.ts";
 import { getGeneratedProviderSource, getOverrideSource, listSourceOverrides } from "./override-file.ts";
+import { emitSecretsProvider, withSecretsProvider } from "./secrets-provider.ts";
 import { sourceCheckToJson } from "./source-check.ts";
 
 /**
@@ -43,7 +45,10 @@ export function emitJson(
     const module = calls.length === 0 ? {} : { module: Object.fromEntries(calls) };
     outputs.set(`${overrideFileName}.json`, withJsonHeader(source, { terraform, ...provider, ...module }));
   }
-  return outputs;
+  return new Map([
+    ...outputs,
+    ...emitSecretsProvider(configuration, options, (block) => prepareBlock(block, configuration)),
+  ]);
 }
 
 function emitFile(
@@ -56,7 +61,7 @@ function emitFile(
     if (item.kind !== "block") continue;
     const blocks = needsCompiling(item)
       ? listCompiledBlocks(item, configuration)
-      : [{ block: prepareBlock(item, configuration), origin: undefined }];
+      : [{ block: prepareBlock(withSecretsProvider(item, configuration), configuration), origin: undefined }];
     for (const { block, origin } of blocks) {
       tree.add([block.type, ...block.labels.map((label) => label.value)], blockToJson(block, origin));
     }

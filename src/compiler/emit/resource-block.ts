@@ -106,7 +106,8 @@ export function movedBlock({ from, to, range }: MovedBlock): Block {
   ]);
 }
 
-function withLabels(block: Block, labels: readonly string[]): Block {
+/** Returns a copy of a block with the given quoted labels. */
+export function withLabels(block: Block, labels: readonly string[]): Block {
   const { file, start, end } = block;
   return { ...block, labels: labels.map((value): BlockLabel => ({ value, quoted: true, file, start, end })) };
 }

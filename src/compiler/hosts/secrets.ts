@@ -351,7 +351,7 @@ const secretFromProviderError = (secret: Expression): Diagnostic =>
   errorDiagnostic(
     "login-secret-from-provider",
     "A login secret cannot come from a Conn3x resource or function",
-    "Login secrets become part of the provider configuration, which all Conn3x resources and functions depend on, so this would create a dependency cycle. Use a variable, a file or a resource of another provider instead.",
+    "Login secrets become part of the provider configuration, which all Conn3x resources and functions depend on, so this would create a dependency cycle. Use a variable, a file or a resource of another provider instead. Ephemeral resources and the functions that decrypt files are also allowed.",
     { range: secret },
   );
 

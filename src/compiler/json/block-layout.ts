@@ -113,6 +113,10 @@ export function getBlockLayout(
       return path.at(-2)?.startsWith("conn3x_")
         ? layoutFromLabelCounts({ ...resourceBlocks, ssh: 0 })
         : argumentsOnly;
+    case "ephemeral":
+      return path.at(-2)?.startsWith("conn3x_")
+        ? layoutFromLabelCounts({ lifecycle: 0, dynamic: 1, approle: 0, jwt: 0 })
+        : argumentsOnly;
     case "verify":
       return verifyLayout;
     case "content":

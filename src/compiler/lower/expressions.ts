@@ -1,5 +1,7 @@
 /** @module Collects the expressions in a resource or block body. */
+
 import { type Expression, findAttribute, type HclBody } from "../../lang/hcl/syntax-tree.ts";
+import type { EphemeralResource } from "../ephemeral-model.ts";
 import type { Resource } from "../model.ts";
 
 /** Returns every expression that the engine evaluates for a resource, including its `lifecycle` conditions. */
@@ -15,6 +17,16 @@ export function collectResourceExpressions({
     ...(lifecycle === undefined ? [] : collectBodyExpressions(withoutIgnoreChanges(lifecycle))),
   ];
 }
+
+/** Returns every expression that the engine evaluates to open an ephemeral resource. */
+export const collectEphemeralExpressions = ({
+  forEach,
+  count,
+  body,
+}: EphemeralResource): readonly Expression[] => [
+  ...[forEach, count].filter((expression) => expression !== undefined),
+  ...collectBodyExpressions(body),
+];
 
 /** Removes `ignore_changes` from a `lifecycle` body, because it lists setting names rather than values. */
 const withoutIgnoreChanges = (lifecycle: HclBody): HclBody => ({

@@ -1,6 +1,11 @@
 /** @module Plans the changes that update the generated files in a directory and remove stale ones. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { normaliseLineEndings, overrideFileName, readHeader } from "./generated-file-header.ts";
+import {
+  normaliseLineEndings,
+  overrideFileName,
+  readHeader,
+  secretsFileNames,
+} from "./generated-file-header.ts";
 
 export type GeneratedFileAction =
   | { readonly action: "write"; readonly name: string; readonly text: string }
@@ -15,7 +20,8 @@ export interface GeneratedFileChanges {
 
 /** Checks whether a file name is one that the compiler could generate. */
 export const mayBeOutput = (name: string): boolean =>
-  name === overrideFileName || /\.circuit\.tf(\.json)?$/.test(name) || name === `${overrideFileName}.json`;
+  /\.circuit\.tf(\.json)?$/.test(name) ||
+  [overrideFileName, `${overrideFileName}.json`, ...Object.values(secretsFileNames)].includes(name);
 
 /**
  * Compares the generated files with the contents of a directory, and returns the files to write and remove.

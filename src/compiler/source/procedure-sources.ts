@@ -132,6 +132,7 @@ function listDeclarations(block: Block): readonly (readonly [string, BodyItem])[
       return [[labels, block]];
     case "circuit":
     case "data":
+    case "ephemeral":
     case "module":
       return [[`${block.type}.${labels}`, block]];
     default:
@@ -168,7 +169,10 @@ function listReferences(item: BodyItem): readonly { readonly name: string; reado
   for (const expression of item.kind === "block" ? collectBodyExpressions(item.body) : [item.expression]) {
     visitExpression(expression, (node, bound) => {
       const path = node.kind === "attributeAccess" ? getReferencePath(node) : undefined;
-      if (path?.length === (path?.[0] === "data" ? 3 : 2) && !bound.has(path[0]!))
+      if (
+        path?.length === (path?.[0] === "data" || path?.[0] === "ephemeral" ? 3 : 2) &&
+        !bound.has(path[0]!)
+      )
         found.push({ name: path.join("."), range: node });
     });
   }

@@ -2,8 +2,10 @@
  * @module Identifies OpenTofu blocks that only external engines support, and explains why the embedded engine rejects
  * them.
  */
+
 import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
+import { isEmptyAlias, isSecretsReference } from "../check/provider-inputs.ts";
 import { maskSourceCredentials, parseRemoteSource } from "../packages/remote-source.ts";
 import { findSourceExpression, isLocalSource, isUnprefixedPath, readModuleSource } from "./module-source.ts";
 import { checkRequiredVersion } from "./required-version.ts";
@@ -41,7 +43,9 @@ export function explainUnsupportedBlock(block: Block): string | undefined {
     case "data":
       return isConn3xType(block.labels[0]?.value) ? undefined : otherProviderReason(block);
     case "ephemeral":
-      return notSupportedReason("Ephemeral resources");
+      return isConn3xType(block.labels[0]?.value)
+        ? explainUnsupportedEphemeral(block)
+        : otherProviderReason(block);
     case "provider":
       return block.labels[0]?.value === "conn3x"
         ? explainUnsupportedProvider(block)
@@ -78,8 +82,18 @@ function explainUnsupportedResource(block: Block): string | undefined {
   return undefined;
 }
 
+/** The nested blocks of an ephemeral resource that only OpenTofu and Terraform evaluate. */
+export const externalEngineBlocks: readonly string[] = ["lifecycle", "dynamic"];
+
+function explainUnsupportedEphemeral(block: Block): string | undefined {
+  const type = externalEngineBlocks.find((one) => hasItem(block, "block", one));
+  return type && notSupportedReason(`"${type}" blocks in ephemeral resources`);
+}
+
 const explainUnsupportedProvider = (block: Block): string | undefined =>
-  hasItem(block, "attribute", "alias") ? notSupportedReason("Multiple provider configurations") : undefined;
+  hasItem(block, "attribute", "alias") && !isEmptyAlias(block)
+    ? notSupportedReason("Multiple provider configurations")
+    : undefined;
 
 function explainUnsupportedCheck({ body }: Block): string | undefined {
   const data = body.items.find((item): item is Block => item.kind === "block" && item.type === "data");
@@ -112,10 +126,12 @@ function explainUnsupportedModule(block: Block): string | undefined {
     : undefined;
 }
 
-/** Checks whether a `providers` argument passes only default provider configurations, as in `{ conn3x = conn3x }`. */
+/** Checks whether a `providers` argument passes only default configurations, as in `{ conn3x = conn3x }`, or `conn3x.secrets`. */
 const hasOnlyDefaultProviders = (expression: Expression): boolean =>
   expression.kind === "object" &&
-  expression.items.every(({ key, value }) => key.kind === "variable" && value.kind === "variable");
+  expression.items.every(
+    ({ key, value }) => key.kind === "variable" && (value.kind === "variable" || isSecretsReference(value)),
+  );
 
 /**
  * Returns the reason why the embedded engine does not support a `terraform` block, or undefined if it does. The backend
