@@ -6,10 +6,11 @@ import { parseDriftPolicy } from "../revision/drift-policy.ts";
 import { type InstanceKey, instanceAddress } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import { openEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
-import { configureProvider } from "./evaluate/resources/provider-config.ts";
+import { configureProvider, listProviderExpressions } from "./evaluate/resources/provider-config.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
@@ -53,6 +54,9 @@ export async function detectDrift(
     { configuration, schema: provider.schema, variables, functions, planTime },
     problems,
   );
+  await openEphemeralResources(loaded, provider, problems, () => [
+    listProviderExpressions(loaded.evalContext),
+  ]);
   if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
   const { file, problem } = await peekState(options.statePath);
   if (problem !== undefined) problems.report(problem);

@@ -19,6 +19,7 @@ import { groupBy } from "../values/group-by.ts";
 import { isEntries } from "../values/nested-values.ts";
 import { isNull } from "../values/value.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import { openEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
 import { isHostSelected } from "./evaluate/hosts/host-pattern.ts";
 import { getInventory, Inventory } from "./evaluate/hosts/inventory.ts";
 import { createLoginEvaluation, type LoginEvaluation } from "./evaluate/hosts/login-evaluation.ts";
@@ -32,7 +33,7 @@ import { createFunctions } from "./evaluate/names/functions.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { expandResource, listInstanceKeys } from "./evaluate/resources/instance-expansion.ts";
 import { circuitNames, getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
-import { configureProvider } from "./evaluate/resources/provider-config.ts";
+import { configureProvider, listProviderExpressions } from "./evaluate/resources/provider-config.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { createHostLimiter } from "./plan/host-limiter.ts";
@@ -68,23 +69,18 @@ export interface HostListOptions {
   readonly variables: readonly VariableInput[];
 }
 
-/**
- * Lists the hosts of every `circuit` block in configuration order, without connecting to them. Each host's SSH settings
- * come from the first step in which they are fully known.
- * @param names filters such as `-limit`. If it is set, blocks that require OpenTofu or Terraform do not cause errors.
- */
-function listCircuitHosts(
-  options: HostListOptions & Partial<LoginEvaluation> & { readonly needsLogin?: HostFilter },
-  names?: RunFilterOptions,
-): {
-  readonly hosts: readonly HostWithSshSettings[];
-  /** The hosts whose SSH settings are not known yet. */
-  readonly withoutLogin: readonly CircuitAndHostName[];
-  /** The hosts whose first step has unknown SSH settings, including those that use the settings of a later step. */
-  readonly partlyUnknown: readonly CircuitAndHostName[];
-  readonly inventory: Inventory;
-  readonly diagnostics: readonly Diagnostic[];
-} {
+/** A configuration that has been loaded to list its hosts. */
+interface HostSource {
+  readonly loaded: LoadedConfiguration;
+  readonly provider: Provider;
+  readonly problems: DiagnosticCollector;
+}
+
+/** @param ignoreUnsupportedBlocks whether blocks that require OpenTofu or Terraform are accepted */
+function loadHostSource(
+  options: HostListOptions & Partial<LoginEvaluation>,
+  ignoreUnsupportedBlocks = false,
+): HostSource {
   const { configuration, provider, variables } = options;
   const problems = new DiagnosticCollector();
   const planTime = new Date();
@@ -96,11 +92,38 @@ function listCircuitHosts(
       variables,
       functions,
       planTime,
-      ignoreUnsupportedBlocks: names !== undefined,
+      ignoreUnsupportedBlocks,
     },
     problems,
   );
   const loaded = problems.failed ? unobserved : (options.observe?.(unobserved) ?? unobserved);
+  return { loaded, provider, problems };
+}
+
+/** Opens the ephemeral resources that the logins depend on, and no others. */
+const openLoginSecrets = ({ loaded, provider, problems }: HostSource): Promise<void> =>
+  openEphemeralResources(loaded, provider, problems, () => [
+    listProviderExpressions(loaded.evalContext, ["ssh", "circuit_logins"]),
+  ]);
+
+/**
+ * Lists the hosts of every `circuit` block in configuration order, without connecting to them. Each host's SSH settings
+ * come from the first step in which they are fully known.
+ * @param names filters such as `-limit`
+ */
+function listCircuitHosts(
+  { loaded, provider, problems, needsLogin }: HostSource & { readonly needsLogin?: HostFilter },
+  names?: RunFilterOptions,
+): {
+  readonly hosts: readonly HostWithSshSettings[];
+  /** The hosts whose SSH settings are not known yet. */
+  readonly withoutLogin: readonly CircuitAndHostName[];
+  /** The hosts whose first step has unknown SSH settings, including those that use the settings of a later step. */
+  readonly partlyUnknown: readonly CircuitAndHostName[];
+  readonly inventory: Inventory;
+  readonly diagnostics: readonly Diagnostic[];
+} {
+  const { configuration } = loaded;
   let configured: ProviderSshSettings = { sshDefaults: undefined, circuitLogins: undefined };
   const capturingProvider: Provider = {
     ...provider,
@@ -138,7 +161,7 @@ function listCircuitHosts(
       const { circuit, host } = subject;
       if (!selection.includes(resource.address, subject)) continue;
       if (circuit === undefined || host === undefined || found.has(`${circuit}/${host}`)) continue;
-      const isNeeded = options.needsLogin?.({ circuit, host }, getInventory(loaded)) ?? true;
+      const isNeeded = needsLogin?.({ circuit, host }, getInventory(loaded)) ?? true;
       const ssh = isNeeded ? logins.forInstance(resource.address, key) : undefined;
       const login = ssh === undefined || isNull(ssh) ? undefined : resolveConfiguredLogin(configured, ssh);
       if (login !== undefined && !("problem" in login)) {
@@ -159,16 +182,18 @@ function listCircuitHosts(
 /**
  * Returns the deduplicated hosts that match `-circuit` and `-limit`, without connecting to them. Reports an error if no
  * host matches. Encrypted files and variables without a default are required only if these hosts' logins use them.
+ * Ephemeral resources are opened only if one of these logins is unknown without them.
  */
-export function selectHosts(
+export async function selectHosts(
   options: HostListOptions,
   { circuits, limits }: { readonly circuits: readonly string[]; readonly limits: readonly string[] },
-): { readonly hosts: readonly TargetHost[]; readonly diagnostics: readonly Diagnostic[] } {
-  const list = (decrypts: boolean) => {
+): Promise<{ readonly hosts: readonly TargetHost[]; readonly diagnostics: readonly Diagnostic[] }> {
+  const list = async (decrypts: boolean, opensResources = false) => {
     const evaluation = createLoginEvaluation(options.configuration, options.variables, decrypts);
+    const source = loadHostSource({ ...options, ...evaluation });
+    if (opensResources) await openLoginSecrets(source);
     const listed = listCircuitHosts({
-      ...options,
-      ...evaluation,
+      ...source,
       needsLogin: createHostFilter(circuits, limits),
     });
     const candidates = filterHosts(
@@ -183,9 +208,12 @@ export function selectHosts(
       (limits.length === 0 || listed.inventory.incomplete.length === 0);
     return { ...listed, isComplete, unavailable: isComplete ? [] : evaluation.listUnavailable() };
   };
-  const withoutKeys = list(false);
-  const { hosts, withoutLogin, inventory, diagnostics, unavailable } =
-    withoutKeys.isComplete || !mayDecryptFiles(options.configuration) ? withoutKeys : list(true);
+  const modules = [...walkConfigurations(options.configuration)];
+  let result = await list(false);
+  if (!result.isComplete && mayDecryptFiles(options.configuration)) result = await list(true);
+  if (!result.isComplete && modules.some(({ configuration }) => configuration.ephemeralResources))
+    result = await list(true, true);
+  const { hosts, withoutLogin, inventory, diagnostics, unavailable } = result;
   if (unavailable.length > 0) return { hosts: [], diagnostics: unavailable };
   // After an error the host list may be incomplete, so return early instead of reporting misleading "unknown host"
   // errors.
@@ -256,7 +284,7 @@ export function createHostNameLookup(
     backend: undefined,
     diagnostics: [],
   };
-  const { hosts } = listCircuitHosts({ ...options, configuration });
+  const { hosts } = listCircuitHosts(loadHostSource({ ...options, configuration }));
   const names = new Map(hosts.toReversed().map(({ host, login }) => [endpointKey(login), host]));
   return (endpoint) => names.get(endpointKey(endpoint));
 }
@@ -295,7 +323,9 @@ async function findSkippedHosts(
   );
   if (!circuits.some(({ skipsUnreachable }) => skipsUnreachable)) return [];
   const window = createHostLimiter();
-  const byName = groupBy(listCircuitHosts(options, names).hosts, ({ host }) => host);
+  const source = loadHostSource(options, true);
+  await openLoginSecrets(source);
+  const byName = groupBy(listCircuitHosts(source, names).hosts, ({ host }) => host);
   const skipped = [...byName].map(async ([host, entries]) => {
     if (!entries.every(({ isOptional }) => isOptional)) return [];
     const unreachable = await window.run(host, () =>

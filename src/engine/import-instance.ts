@@ -5,11 +5,12 @@ import type { Provider } from "../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { formatAddress, instanceAddress, parseAddress, splitResourceAddress } from "../values/address.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import { openEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { expandResource, hasKey } from "./evaluate/resources/instance-expansion.ts";
-import { configureProvider } from "./evaluate/resources/provider-config.ts";
+import { configureProvider, listProviderExpressions } from "./evaluate/resources/provider-config.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
@@ -52,6 +53,9 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
     { configuration, schema: provider.schema, variables, functions, planTime },
     problems,
   );
+  await openEphemeralResources(loaded, provider, problems, () => [
+    listProviderExpressions(loaded.evalContext),
+  ]);
   if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
   if (!problems.failed && target !== undefined) checkConfigured(target, loaded, problems);
   if (problems.failed || target === undefined) return problems.all;

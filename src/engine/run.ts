@@ -6,6 +6,7 @@ import { resourceAddress } from "../values/address.ts";
 import { applyPlan } from "./apply/apply-plan.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import { openEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
@@ -36,6 +37,7 @@ import {
   type RecordingProvider,
 } from "./saved/provider-recording.ts";
 import { checkStaleness, configurationDigest, writeSavedPlan } from "./saved/saved-plan.ts";
+import { listEvaluatedExpressions } from "./select/evaluated-expressions.ts";
 import { runOnceWarnings } from "./select/run-once.ts";
 import { createSelection, type InstanceSelection } from "./select/selection.ts";
 import { selectedWorkspace } from "./state/backend/workspace.ts";
@@ -84,6 +86,9 @@ export async function startRun(requested: RunOptions): Promise<RunAwaitingApply>
   const loaded = loadForEvaluation(
     { configuration, schema: provider.schema, variables, functions, planTime },
     problems,
+  );
+  await openEphemeralResources(loaded, provider, problems, () =>
+    listEvaluatedExpressions(loaded, options, options.mode),
   );
   if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
   if (problems.failed) return createFailedRun(problems.all);

@@ -13,6 +13,7 @@ import { isUnknown } from "../values/value.ts";
 import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
 import { addFailingHosts } from "./evaluate/add-hosts-to-errors.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import { validateEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
 import { checkRollout } from "./evaluate/hosts/host-schedule.ts";
 import { getInventory } from "./evaluate/hosts/inventory.ts";
 import {
@@ -85,6 +86,7 @@ export function validateConfiguration(
   const scopes = createScopeFactory(loaded.evalContext, values, (problem) => problems.report(problem));
   checkRollouts(loaded, scopes, problems);
   checkImports(loaded, problems);
+  validateEphemeralResources(loaded, provider, problems);
   const holders = validateResources(loaded, values, { scopes, provider, problems, visit });
   if (configuration.procedure === undefined) problems.reportAll(findConflicts(holders, false));
   evaluateNamedValues(scopes, loaded);

@@ -106,7 +106,7 @@ async function openHosts(context: CommandContext<AdHocOption>, report: HostRunne
   const selection = { circuits: options.list("circuit"), limits: options.list("limit") };
   const { hosts, diagnostics: hostProblems } = hasErrors(diagnostics)
     ? { hosts: [], diagnostics: [] }
-    : selectHosts({ configuration, provider, variables }, selection);
+    : await selectHosts({ configuration, provider, variables }, selection);
   const all = [...diagnostics, ...hostProblems];
   report(all);
   return hasErrors(all)

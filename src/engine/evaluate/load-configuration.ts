@@ -88,6 +88,8 @@ export interface LoadedConfiguration {
   readonly types: ReadonlyMap<string, ResourceTypeInfo>;
   /** The resources by address, in dependency order. */
   readonly resources: ReadonlyMap<string, LoadedResource>;
+  /** Looks up the resources and named values that expressions depend on. */
+  readonly references: ResourceDependencyLookup;
   /** All module instances, starting with the root module. */
   readonly modules: readonly ModuleInstance[];
   /** The `circuit` blocks that define their own `hosts`, keyed by full name, such as `web` or `module.a["x"].web`. */
@@ -164,6 +166,7 @@ export function loadForEvaluation(
     ]),
     functions,
     workspace: selectedWorkspace(process.env),
+    ephemeralValues: new Map<string, Value>(),
   };
   const modules = [...moduleInstances(root)];
   const index = buildReferenceIndex(root, ofText);
@@ -183,6 +186,7 @@ export function loadForEvaluation(
     configuration,
     planTime: options.planTime,
     types,
+    references: index,
     modules,
     circuits: new Map(modules.flatMap(listCircuits)),
     resources: loadResources(

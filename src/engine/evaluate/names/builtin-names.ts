@@ -27,6 +27,7 @@ export const reservedRoots = new Set([
   "terraform",
   "tofu",
   "data",
+  "ephemeral",
   "module",
   "self",
 ]);

@@ -26,6 +26,8 @@ export interface EvaluationContext {
   readonly resourceTypes: ReadonlySet<string>;
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
   readonly workspace: string;
+  /** The values of the ephemeral resources that have been opened, by full address. All others are unknown. */
+  readonly ephemeralValues: Map<string, Value>;
   /**
    * An optional hook that is tried before a reference is resolved normally. It returns undefined to fall back to normal
    * resolution.

@@ -3,6 +3,7 @@
  * and module outputs (rule X4).
  */
 
+import { collectEphemeralExpressions } from "../../../compiler/index.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { type ExpressionReference, findReferences } from "../../../lang/eval/references.ts";
@@ -21,6 +22,12 @@ import {
 import { hasKey } from "../resources/instance-expansion.ts";
 import { instanceKeyFromStep } from "./traversal.ts";
 
+/** Expressions together with the module in whose scope they are evaluated. */
+export interface ModuleExpressions {
+  readonly module: ModuleInstance;
+  readonly expressions: readonly Expression[];
+}
+
 /** Looks up the resources that expressions, locals, variables and outputs depend on. */
 export interface ResourceDependencyLookup {
   /** Returns true if a local, variable or output does not depend on any resource, even indirectly. */
@@ -32,6 +39,11 @@ export interface ResourceDependencyLookup {
    * `depends_on` of an output or module.
    */
   valuesOf(module: ModuleInstance, expressions: readonly Expression[]): readonly string[];
+  /**
+   * Returns the full names of the locals, variables, outputs and ephemeral resources that are needed to evaluate
+   * expressions. Each name comes after the names that it depends on.
+   */
+  namesOf(uses: readonly ModuleExpressions[]): readonly string[];
   /** Resolves the entries of a `depends_on` list in a module to resource addresses. */
   resolveDependsOn(module: ModuleInstance, dependsOn: readonly string[]): readonly string[];
 }
@@ -109,6 +121,16 @@ export function buildReferenceIndex(
   return {
     isFixed: (name) => isEmpty(name) && isEmpty(validationNodeName(name)),
     resolveDependsOn,
+    namesOf(uses) {
+      const needed = new Set(
+        uses.flatMap(({ module, expressions }) =>
+          expressions.flatMap((one) => classifyReferences(one, module).values),
+        ),
+      );
+      // The loop also visits the names that it adds.
+      for (const name of needed) for (const other of direct.get(name) ?? []) needed.add(other);
+      return names.filter((name) => needed.has(name));
+    },
     resourcesOf: createResourceFinder(all),
     valuesOf: createResourceFinder(propagateResources(read, direct, names)),
   };
@@ -181,6 +203,14 @@ function* listValueDeclarations(module: ModuleInstance): Iterable<NamedValueDecl
       dependsOn: dependsOn ?? [],
       range,
     };
+  for (const resource of configuration.ephemeralResources ?? [])
+    yield {
+      name: inModule(module.address, resource.address),
+      expressions: collectEphemeralExpressions(resource),
+      scopeModule: module,
+      dependsOn: [],
+      range: resource.range,
+    };
   if (caller === undefined) return;
   for (const [name, expression] of caller.call.inputs)
     yield {
@@ -228,6 +258,8 @@ function classifyReferences(expression: Expression, module: ModuleInstance) {
     if (isDirectLookupRoot(root)) resources.push(inModule(module.address, name));
     else if (root === "local" || root === "var") values.push(qualifiedValueName(module, root, name));
     else if (root === "module") values.push(...referencedOutputs(module.called(name), rest));
+    else if (root === "ephemeral" && rest[0] !== undefined && "attribute" in rest[0])
+      values.push(inModule(module.address, `ephemeral.${name}.${rest[0].attribute}`));
     else {
       const [next] = rest;
       const isData = root === "data" && next !== undefined && "attribute" in next;

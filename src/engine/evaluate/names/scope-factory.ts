@@ -2,8 +2,10 @@
  * @module Creates the scopes in which expressions are evaluated. A scope resolves references to variables, locals,
  * module outputs, resources, `path`, `each` and `count`.
  */
+
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
+import { resolveEphemeral } from "../ephemeral/resolve-ephemeral.ts";
 import { isDirectLookupRoot, resolveDirectLookup } from "../hosts/optimize-step-references.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { resolveModule } from "../modules/module-outputs.ts";
@@ -70,6 +72,7 @@ export function createScopeFactory(
         if (isResource) return resolveResource(resources, `${root}.${name}`, steps, module, accesses);
         if (root === "var") return resolveVariable(resolver, name, steps[1], module, accesses);
         if (root === "data") return resolveData(resources, name, steps, module, accesses);
+        if (root === "ephemeral") return resolveEphemeral(evalContext, name, steps[1], module);
         if (root === "local") return resolveLocal(resolver, name, steps[1], module, accesses);
         if (root === "module") return resolveModule(resolver, steps, name, module, accesses);
         return resolveBuiltinName(root, name, self, module, evalContext.workspace);

@@ -27,12 +27,20 @@ export function createUnknownNameResolver(
   const addresses = new Set(unsupportedBlocks.flatMap(({ block }) => blockAddress(block) ?? []));
   const types = new Set(unsupportedBlocks.flatMap(({ block }) => otherProviderType(block) ?? []));
   const declared = new Set(configuration.resources.map(({ type }) => type));
+  const ephemeral = new Set(configuration.ephemeralResources?.map(({ address }) => address));
   // The compiler has already reported references to undeclared resource types.
   const isUndeclared = (root: string): boolean => root.includes("_") && !declared.has(root);
   return (root, steps) => {
-    const [first] = steps;
+    const [first, second] = steps;
     const name =
       first === undefined || "index" in first ? "" : "attribute" in first ? first.attribute : first.key;
+    if (
+      root === "ephemeral" &&
+      second !== undefined &&
+      "attribute" in second &&
+      ephemeral.has(`${root}.${name}.${second.attribute}`)
+    )
+      return undefined;
     return root === invalidExpressionRoot ||
       alwaysUnknownRoots.has(root) ||
       types.has(root) ||

@@ -1,6 +1,6 @@
 /** @module Evaluates the `provider "conn3x"` block before any resource is read. */
 
-import type { Configuration } from "../../../compiler/index.ts";
+import { type Configuration, collectBodyExpressions } from "../../../compiler/index.ts";
 import type { Provider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Block } from "../../../lang/hcl/syntax-tree.ts";
@@ -10,6 +10,7 @@ import { markedStrings, registerSensitiveSettings } from "../../../values/secret
 import { nullValue } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../diagnostic-collector.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
+import type { ModuleExpressions } from "../names/reference-index.ts";
 import { createScopeFactory } from "../names/scope-factory.ts";
 import { withoutSecrets } from "../redact-diagnostics.ts";
 import { createBodyDecoder } from "./body-decoder.ts";
@@ -42,6 +43,24 @@ export function configureProvider(
   const report = (found: readonly Diagnostic[]): boolean =>
     problems.reportAll(addSettingRanges(withoutSecrets(found, config, marks), block));
   if (report(provider.validateProviderConfig(config))) report(provider.configure(config));
+}
+
+/**
+ * Returns the expressions of the provider block.
+ *
+ * @param names the settings and nested blocks to include. By default, all are included.
+ */
+export function listProviderExpressions(
+  { root }: EvaluationContext,
+  names?: readonly string[],
+): ModuleExpressions {
+  const expressions = root.configuration.providers.flatMap(({ body }) => {
+    const items = body.items.filter(
+      (item) => names?.includes(item.kind === "block" ? item.type : item.name) ?? true,
+    );
+    return collectBodyExpressions({ ...body, items });
+  });
+  return { module: root, expressions };
 }
 
 /** Points each diagnostic that lacks a source location at the relevant argument in the `provider` block. */

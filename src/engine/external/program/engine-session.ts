@@ -7,6 +7,7 @@ import { join } from "node:path";
 import {
   type Configuration,
   findDeclaredProviderSource,
+  findTerraformCycles,
   isOverride,
   providerSource,
   qualifyProviderSource,
@@ -121,6 +122,10 @@ export async function openSession(
   if ("problem" in found) return { problems: [found.problem] };
   const encryption = found.program.product === "Terraform" ? checkEncryption(configuration) : undefined;
   if (encryption !== undefined) return { problems: [encryption] };
+  // Terraform would fail too, but its message does not name the remedy.
+  const cycles =
+    found.program.product === "Terraform" && setup.reads ? findTerraformCycles(configuration) : [];
+  if (cycles.length > 0) return { problems: cycles.map((warning) => ({ ...warning, severity: "error" })) };
   const prepared = (await setup.prepare?.()) ?? [];
   if (hasErrors(prepared)) return { problems: prepared };
   const { program } = found;
