@@ -8,6 +8,7 @@ import { sshBlock } from "../../host/login/index.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { driftBlock } from "../../resources/framework/settings.ts";
 import { dataSources, documentedKinds } from "../../resources/index.ts";
+import { ephemeralResourceTypes } from "../../secrets/index.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import { commandSet } from "../commands.ts";
 import { getCommandPagePath, renderCommandPage } from "./command-page.ts";
@@ -40,6 +41,7 @@ export function referencePages(): ReadonlyMap<string, string> {
     ...rulePages(),
     ["errors.md", errorsPage()],
     ["data.md", dataPage()],
+    ["ephemeral.md", ephemeralPage()],
     ["functions.md", functionsPage()],
     ...all.map((kind): [string, string] => [getKindPagePath(kind), renderKindPage(kind)]),
     ...commands.map((command): [string, string] => [
@@ -65,7 +67,7 @@ function indexPage(all: readonly KindReference[]): string {
     ),
     "Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. The `ssh` block of a circuit has the same settings. [The circuit language](language.md) describes the rest of the syntax.",
     "[`host.facts`](facts.md) contains information that Conn3x gathers from each host. You can reference it without adding a step.",
-    "[Data sources](data.md) read files, command output and facts from hosts. [Provider functions](functions.md) load hosts from Ansible inventories and `ssh_config` files.",
+    "[Data sources](data.md) read files, command output and facts from hosts. [Ephemeral resources](ephemeral.md) read secrets from Vault, OpenBao and encrypted files. [Provider functions](functions.md) load hosts from Ansible inventories and `ssh_config` files.",
     "See [Rules](rules.md) for the checks that `conn3x lint` and the built-in analyzers perform. See [Diagnostic codes](diagnostics.md) for the codes that identify errors and warnings in `-json` output. For the causes of common errors and their fixes, see [Errors and warnings explained](errors.md).",
     "## Commands",
     table(
@@ -93,6 +95,21 @@ const dataPage = (): string =>
       codeBlock("hcl", example),
       Object.values(schema.attributes).some(isConfigurable) ? settingsTable(schema) : "",
       attributesTable(schema),
+    ]),
+  );
+
+/** Renders the reference page of the ephemeral resources. */
+const ephemeralPage = (): string =>
+  page(
+    "# Ephemeral resources",
+    "An `ephemeral` block reads a secret on the machine that runs Conn3x. Its values are never stored in a state or a plan. [The language reference](language.md#ephemeral-resources) describes where you can use them and when they are read.",
+    ...[...ephemeralResourceTypes.values()].flatMap(({ type, schema, example }) => [
+      `## ${code(type)}`,
+      schema.description,
+      codeBlock("hcl", example),
+      settingsTable(schema),
+      attributesTable(schema),
+      ...blockSections(schema).map((section) => section.replace(/^## /, "### ")),
     ]),
   );
 

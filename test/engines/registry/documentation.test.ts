@@ -17,6 +17,7 @@ interface ProviderJson {
   readonly provider: { readonly block: BlockJson };
   readonly resource_schemas: Record<string, { readonly block: BlockJson }>;
   readonly data_source_schemas: Record<string, { readonly block: BlockJson }>;
+  readonly ephemeral_resource_schemas: Record<string, { readonly block: BlockJson }>;
   readonly functions: Record<string, unknown>;
 }
 
@@ -75,6 +76,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       ["index.md", schema.provider.block],
       ...inFolder("resources", schema.resource_schemas),
       ...inFolder("data-sources", schema.data_source_schemas),
+      ...inFolder("ephemeral-resources", schema.ephemeral_resource_schemas),
     ]);
     const functions = Object.keys(schema.functions).map((name) => `functions/${name}.md`);
     expect([...pages.keys()].sort()).toEqual([...blocks.keys(), ...functions].sort());

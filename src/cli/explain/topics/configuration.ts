@@ -156,7 +156,7 @@ step "ready" {
       codes: ["ephemeral-value-not-allowed"],
       title: "An ephemeral value would be stored",
       cause: [
-        "Ephemeral variables, and values that are derived from them, must never be written to the state or a saved plan. They therefore cannot be used in ordinary settings, as instance keys, or in `count`.",
+        "Ephemeral variables and resources, and values that are derived from them, must never be written to the state or a saved plan. They therefore cannot be used in ordinary settings, as instance keys, or in `count`.",
       ],
       fix: [
         "Use the ephemeral value only in `secret_content`, in the provider block, or in a login secret such as `password`. A circuit's login secrets can be ephemeral only in the root module. To pass the value into or out of a module, declare the module's variable or output with `ephemeral = true`.",

@@ -2,11 +2,13 @@
  * @module Generates the provider's documentation in the format of the OpenTofu and Terraform registries.
  * Source: https://developer.hashicorp.com/terraform/registry/providers/docs
  */
+
 import { providerSource } from "../../../compiler/index.ts";
 import { describeImportIdentity, providerSchema } from "../../../core/index.ts";
 import { type ProviderFunction, providerFunctions } from "../../../host/inventory/provider-functions.ts";
 import type { Kind } from "../../../resources/framework/kind.ts";
 import { dataSources, kinds } from "../../../resources/index.ts";
+import { ephemeralResourceTypes } from "../../../secrets/index.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { code, codeBlock, page } from "../markdown.ts";
 import { firstSentence } from "../resource-type-page.ts";
@@ -28,6 +30,10 @@ export function registryPages(): ReadonlyMap<string, string> {
     ...[...dataSources.values()].map(({ type, schema, example }): [string, string] => [
       `data-sources/${getFileName(type)}`,
       page(...renderTypeSections("Data Source", type, schema, example)),
+    ]),
+    ...[...ephemeralResourceTypes.values()].map(({ type, schema, example }): [string, string] => [
+      `ephemeral-resources/${getFileName(type)}`,
+      page(...renderTypeSections("Ephemeral Resource", type, schema, example)),
     ]),
     ...providerFunctions.map((definition): [string, string] => [
       `functions/${definition.name}.md`,
@@ -56,7 +62,7 @@ const renderIntroduction = (
 ];
 
 const renderTypeSections = (
-  category: "Resource" | "Data Source",
+  category: "Resource" | "Data Source" | "Ephemeral Resource",
   type: string,
   schema: BlockSchema,
   example: string,
