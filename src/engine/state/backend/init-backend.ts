@@ -84,7 +84,8 @@ export async function initBackend(options: InitBackendOptions): Promise<InitBack
     detectBackendChange(record, declaration) ??
     (areSettingsEqual(record?.given ?? {}, given) ? undefined : "other");
   const { problem } = await peekState(options.withEncryption(usable));
-  if (problem !== undefined) return { diagnostics: [problem] };
+  // An unusable journal must not stop `init`, because the commands that explain and discard it need the backend.
+  if (problem !== undefined && !problem.code.startsWith("state-journal-")) return { diagnostics: [problem] };
   const previous = record ?? { type: "local", block: {}, given: {} };
   const moved =
     change === undefined || elsewhere === "leave"
@@ -197,12 +198,12 @@ async function migrateState(
   { elsewhere, lockTimeout }: InitBackendOptions,
 ): Promise<InitBackendResult> {
   if (before.name === usable.name) return { diagnostics: [] };
-  const destination = await peekState(usable);
-  if (destination.problem !== undefined) return { diagnostics: [destination.problem] };
   const source = await peekState(before);
   if (source.problem !== undefined) return { diagnostics: [source.problem] };
-  if (isEmptyState(source.file) || isAlreadyMigrated(source.file, destination.file))
-    return { diagnostics: [] };
+  if (isEmptyState(source.file)) return { diagnostics: [] };
+  const destination = await peekState(usable);
+  if (destination.problem !== undefined) return { diagnostics: [destination.problem] };
+  if (isAlreadyMigrated(source.file, destination.file)) return { diagnostics: [] };
   if (elsewhere === "refuse") return { diagnostics: [migrationRequiredError(before, source.file, usable)] };
   if (
     destination.file.lineage !== "" &&
