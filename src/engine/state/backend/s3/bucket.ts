@@ -51,6 +51,9 @@ export interface Bucket {
   close(): void;
 }
 
+/** Thrown if the credentials are valid but lack the permission for a request. */
+export class AccessDeniedError extends BackendError {}
+
 /** Creates the client. The first request loads the AWS SDK and obtains the credentials. */
 export function createBucket(settings: S3Settings): Bucket {
   const { bucket: Bucket, encryption, connection } = settings;
@@ -79,7 +82,8 @@ export function createBucket(settings: S3Settings): Bucket {
     try {
       return await request(await connect());
     } catch (error) {
-      throw new BackendError(code, summary, `${describe(key)}: ${describeAwsError(error, secrets)}.`);
+      const Failure = (error as Error).name === "AccessDenied" ? AccessDeniedError : BackendError;
+      throw new Failure(code, summary, `${describe(key)}: ${describeAwsError(error, secrets)}.`);
     }
   }
 

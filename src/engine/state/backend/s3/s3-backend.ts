@@ -7,6 +7,7 @@ import { requestFailures, type StateBackend } from "../../state-backend.ts";
 import { listConnectionWarnings } from "../connection-problem.ts";
 import { createRemoteBackend } from "../state-server.ts";
 import { createBucket } from "./bucket.ts";
+import { createS3SegmentStore } from "./s3-journal.ts";
 import { createS3Lock } from "./s3-lock.ts";
 import { getStateKey, type S3Settings } from "./s3-settings.ts";
 
@@ -15,6 +16,7 @@ export function createS3Backend(settings: S3Settings, workspace: string): StateB
   const bucket = createBucket(settings);
   const key = getStateKey(settings, workspace);
   const name = bucket.describe(key);
+  const { holdsLock, ...locking } = createS3Lock(bucket, settings, key);
   return createRemoteBackend("s3", name, {
     name,
     cautions: listCautions(settings),
@@ -25,7 +27,8 @@ export function createS3Backend(settings: S3Settings, workspace: string): StateB
     async write(content) {
       await bucket.put(key, content, requestFailures.write, { tags: settings.stateTags });
     },
-    ...createS3Lock(bucket, settings, key),
+    ...locking,
+    segments: createS3SegmentStore(bucket, settings, key, holdsLock),
     workspaces: {
       async list() {
         const prefix = settings.workspacePrefix === "" ? "" : `${settings.workspacePrefix}/`;

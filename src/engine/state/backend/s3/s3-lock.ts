@@ -16,11 +16,12 @@ import type { S3Settings } from "./s3-settings.ts";
 /** How often to write the lock if each holder releases it before its lock info can be read. */
 const maxAttempts = 5;
 
-export function createS3Lock(
-  bucket: Bucket,
-  settings: S3Settings,
-  stateKey: string,
-): Pick<StateServer, "lock" | "forceUnlock"> {
+export interface S3Lock extends Pick<StateServer, "lock" | "forceUnlock"> {
+  /** Checks that the lock which this client acquired is still in place. It is absent without `use_lockfile`. */
+  readonly holdsLock?: () => Promise<boolean>;
+}
+
+export function createS3Lock(bucket: Bucket, settings: S3Settings, stateKey: string): S3Lock {
   if (!settings.usesLockFile)
     return {
       lock: async () => ({ release: async () => undefined }),
@@ -29,6 +30,7 @@ export function createS3Lock(
     };
   const key = `${stateKey}.tflock`;
   const name = bucket.describe(key);
+  let ownId: string | undefined;
 
   async function readLock(failure: DiagnosticCodeAndSummary) {
     const object = await bucket.get(key, failure);
@@ -89,6 +91,7 @@ export function createS3Lock(
     async lock(info) {
       try {
         const held = await acquire(info);
+        ownId = info.ID;
         return held === undefined ? { release: () => release(info) } : { held };
       } catch (error) {
         // A request may have created the lock although it failed.
@@ -96,6 +99,7 @@ export function createS3Lock(
         throw error;
       }
     },
+    holdsLock: async () => ownId !== undefined && (await readLock(requestFailures.write))?.info?.ID === ownId,
     async forceUnlock(id) {
       const problem = await remove(id, requestFailures.forceUnlock);
       return problem === undefined ? undefined : unlockError(problem);
