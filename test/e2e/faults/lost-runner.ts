@@ -68,7 +68,7 @@ export function createRunners(options: {
   readonly parent: string;
 }) {
   const { program, lab, hosts, state, parent } = options;
-  const env = { PATH: process.env.PATH!, HOME: parent, ...state.env };
+  const env = { PATH: process.env.PATH!, HOME: parent, CHECKPOINT_DISABLE: "1", ...state.env };
   let cwd: string | undefined;
   const run = (...args: readonly string[]) => program.run(args, { cwd: cwd!, env });
   async function succeed(...args: readonly string[]): Promise<string> {
@@ -96,7 +96,7 @@ export function createRunners(options: {
       if (status === 0) return;
       const id = /conn3x force-unlock ([\w-]+)/.exec(stderr.replace(/[\s│]+/g, " "))?.[1];
       expect(id, stderr).toBeDefined();
-      await succeed("force-unlock", "-force", id!);
+      await succeed("force-unlock", "-force", id!, ...args.filter((arg) => arg.startsWith("-engine=")));
       await succeed(...args);
     },
     async applyAndKill(moment: KillMoment | undefined): Promise<KilledApply> {
