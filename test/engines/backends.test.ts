@@ -10,11 +10,15 @@ import { createHttpBackend } from "../../src/engine/state/backend/http-backend.t
 import { parseHttpSettings } from "../../src/engine/state/backend/http-settings.ts";
 import { createPgBackend } from "../../src/engine/state/backend/pg-backend.ts";
 import { parsePgSettings } from "../../src/engine/state/backend/pg-settings.ts";
+import { createS3Backend } from "../../src/engine/state/backend/s3/s3-backend.ts";
+import { parseS3Settings } from "../../src/engine/state/backend/s3/s3-settings.ts";
 import { startHttpStateServer } from "../../src/engine/testing/http-state-server.ts";
 import { findPostgres, startPostgres } from "../../src/engine/testing/postgres.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
+import { findTestProgram } from "./programs.ts";
+import { s3Keys, startS3Server } from "./s3-server.ts";
 
 /** A running server that stores a state. */
 interface StateServer {
@@ -56,10 +60,23 @@ async function startPgServer(programs: string): Promise<StateServer> {
   };
 }
 
+async function startBucket(program: string): Promise<StateServer> {
+  const server = await startS3Server(program);
+  const { block, settings } = await server.createBucket();
+  return {
+    settings: block,
+    secret: `secret_key=${s3Keys.secret_key}`,
+    backend: () => createS3Backend(parseS3Settings(settings, {}, () => {})!, "default"),
+    close: server.close,
+  };
+}
+
+const weed = findTestProgram("weed");
 const postgres = findPostgres();
 const backends = [
   { type: "http", start: startHttpServer },
   ...(postgres === undefined ? [] : [{ type: "pg", start: () => startPgServer(postgres) }]),
+  ...(weed === undefined ? [] : [{ type: "s3", start: () => startBucket(weed) }]),
 ];
 
 /** Each test runs about a dozen commands, possibly on a busy machine. */
@@ -97,6 +114,9 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     await stateServer?.close();
   });
 
+  // `s3-backend.test.ts` covers that backend by default.
+  const slow = { tags: type === "s3" ? ["exhaustive"] : [] };
+
   const block = (settings: string): string => `terraform {\n  backend "${type}" {\n${settings}\n  }\n}\n`;
 
   const init = async (...more: readonly string[]) => {
@@ -106,7 +126,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     return result;
   };
 
-  test("requires init, which stores the settings privately and never prints them", async () => {
+  test("requires init, which stores the settings privately and never prints them", slow, async () => {
     const early = await conn3x("plan");
     expect(early.status).toBe(1);
     expect(early.stderr).toContain("Backend initialization required");
@@ -136,27 +156,31 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     expect(JSON.parse((await conn3x("state", "pull")).stdout).serial).toBe(99);
   });
 
-  test("makes every command that writes the state fail while another process holds the lock", async () => {
-    await init();
-    await conn3x("apply", "-auto-approve");
-    const other = stateServer.backend();
-    const { lock } = await other.lock({ operation: "OperationTypeApply", timeout: 0 });
-    try {
-      for (const args of [["plan"], ["apply", "-auto-approve"], ["state", "rm", "conn3x_file.web__page"]]) {
-        const result = await conn3x(...args);
-        expect(result.status).toBe(1);
-        expect(result.stderr).toContain("Error acquiring the state lock");
+  test(
+    "makes every command that writes the state fail while another process holds the lock",
+    slow,
+    async () => {
+      await init();
+      await conn3x("apply", "-auto-approve");
+      const other = stateServer.backend();
+      const { lock } = await other.lock({ operation: "OperationTypeApply", timeout: 0 });
+      try {
+        for (const args of [["plan"], ["apply", "-auto-approve"], ["state", "rm", "conn3x_file.web__page"]]) {
+          const result = await conn3x(...args);
+          expect(result.status).toBe(1);
+          expect(result.stderr).toContain("Error acquiring the state lock");
+        }
+        // The drift command only reads the state, so it needs no lock.
+        expect((await conn3x("drift")).status).toBe(0);
+      } finally {
+        await lock!.release();
+        await other.close();
       }
-      // The drift command only reads the state, so it needs no lock.
-      expect((await conn3x("drift")).status).toBe(0);
-    } finally {
-      await lock!.release();
-      await other.close();
-    }
-    expect((await conn3x("plan", "-lock-timeout=5s")).status).toBe(0);
-  });
+      expect((await conn3x("plan", "-lock-timeout=5s")).status).toBe(0);
+    },
+  );
 
-  test("migrates a local state to the backend and back with -migrate-state", async () => {
+  test("migrates a local state to the backend and back with -migrate-state", slow, async () => {
     rmSync(join(site.directory, "backend.tf"));
     await conn3x("apply", "-auto-approve");
     writeFileSync(join(site.directory, "backend.tf"), block(stateServer.settings));

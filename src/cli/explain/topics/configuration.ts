@@ -187,7 +187,7 @@ moved {
       codes: ["external-engine-required"],
       title: "The configuration needs OpenTofu or Terraform",
       cause: [
-        "The configuration uses a feature that the embedded engine does not support, such as resources of another provider, a module from a registry, or a backend other than `local`, `http` and `pg`.",
+        "The configuration uses a feature that the embedded engine does not support, such as resources of another provider, a module from a registry, or a backend other than `local`, `http`, `pg` and `s3`.",
       ],
       fix: ["Install OpenTofu or Terraform, and select it with `-engine`:"],
       example: shell("conn3x init -engine=tofu", "conn3x plan -engine=tofu"),
