@@ -17,6 +17,7 @@ import { findInvalidInstanceReferences } from "./check/instance-references.ts";
 import { checkCreateBeforeDestroy } from "./check/maintenance-lifecycle.ts";
 import { findMissingOutputs } from "./check/module-references.ts";
 import { checkMoved } from "./check/moved-blocks.ts";
+import { listEphemeralInputs } from "./check/provider-dependency.ts";
 import {
   collectAllExpressions,
   type DeclaredObjects,
@@ -31,7 +32,6 @@ import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { listProcedures } from "./declare/procedure.ts";
 import { hostsLocalName } from "./generated-names.ts";
 import { type CircuitCompileResult, lowerCircuit } from "./lower/circuit.ts";
-import { collectEphemeralExpressions } from "./lower/expressions.ts";
 import { adaptToProcedure } from "./lower/procedure-steps.ts";
 import { buildProviderSettings, withProviderSettings } from "./lower/provider-settings.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
@@ -293,10 +293,7 @@ function compileCircuits(
     ...buildHostObjects(circuit),
     ...(circuit.hosts ? [{ name: hostsLocalName(circuit.name), expression: circuit.hosts }] : []),
   ]);
-  const ephemeralInputs = ephemeralResources.map((resource) => ({
-    name: resource.address,
-    expression: buildAt(resource.range).tuple(collectEphemeralExpressions(resource)),
-  }));
+  const ephemeralInputs = listEphemeralInputs(ephemeralResources);
   const getValues = (own: readonly NamedExpression[]) => ({
     variables: new Map(variables.map((variable) => [variable.name, variable])),
     locals: new Map(

@@ -7,10 +7,20 @@
 import type { LoopVariableNames } from "../../lang/hcl/subexpressions.ts";
 import type { AttributeAccess, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isDecryptionFunction } from "../../secrets/index.ts";
+import type { EphemeralResource } from "../ephemeral-model.ts";
+import { collectEphemeralExpressions } from "../lower/expressions.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
 
 /** The expressions of local values, keyed by name, and the arguments of ephemeral resources as tuples, keyed by address. */
 export type LocalValues = ReadonlyMap<string, Expression>;
+
+/** Returns the entries of {@link LocalValues} for ephemeral resources. */
+export const listEphemeralInputs = (resources: readonly EphemeralResource[] = []) =>
+  resources.map((resource) => ({
+    name: resource.address,
+    expression: buildAt(resource.range).tuple(collectEphemeralExpressions(resource)),
+  }));
 
 /**
  * Checks whether an expression depends only on input variables, paths and built-in functions, directly or through local

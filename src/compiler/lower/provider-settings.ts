@@ -20,7 +20,7 @@ import { buildAt } from "./syntax-builder.ts";
  */
 export function buildProviderSettings(
   circuits: readonly CircuitCompileResult[],
-  declared: Pick<Configuration, "resources" | "modules" | "locals">,
+  declared: Pick<Configuration, "resources" | "ephemeralResources" | "modules" | "locals">,
   { kinds, isModule = false }: { readonly kinds: KindRegistry; readonly isModule?: boolean },
 ): readonly Attribute[] {
   const hosts = circuits.flatMap(({ current }) => current.addresses ?? []);

@@ -74,7 +74,7 @@ interface ParsedExpressionReference {
 function splitReference(root: string, steps: readonly PathStep[]): ParsedExpressionReference {
   const [name, ...after] = steps;
   if (name === undefined) return { subject: root, rest: [], containers: [] };
-  if (root === "data") return splitReference(appendStep(root, name), after);
+  if (root === "data" || root === "ephemeral") return splitReference(appendStep(root, name), after);
   const first = appendStep(root, name);
   if (rootsWithoutInstances.has(root)) return { subject: first, rest: after, containers: [] };
   const key = getStepKey(after[0]);

@@ -13,7 +13,7 @@ import {
   needsCredential,
 } from "../../../values/schema/credential-settings.ts";
 import { callVariable } from "../../calls/module-interface-names.ts";
-import { isAvailableToProvider } from "../../check/provider-dependency.ts";
+import { isAvailableToProvider, listEphemeralInputs } from "../../check/provider-dependency.ts";
 import type { KindRegistry } from "../../declare/declaration.ts";
 import type { Configuration, ModuleCall, Resource, VariableBlock } from "../../model.ts";
 import { readNamedReference } from "../../per-host/host-values.ts";
@@ -58,13 +58,14 @@ export function withCredentialsKey(resource: Resource, kinds: KindRegistry, isCa
   return { ...resource, body, hasGeneratedCredentials: true };
 }
 
-type Declarations = Pick<Configuration, "resources" | "modules" | "locals">;
+type Declarations = Pick<Configuration, "resources" | "ephemeralResources" | "modules" | "locals">;
 
 /** Builds the expressions for `circuit_credentials`. Each evaluates to a map of credentials by entry name. */
 export function buildCredentialMaps(declared: Declarations, kinds: KindRegistry): readonly Expression[] {
   const maps = listMaps(declared, kinds);
   if (maps.length === 0) return maps;
-  const locals = new Map([...declared.locals].map(([name, { expression }]) => [name, expression]));
+  const values = [...declared.locals.values(), ...listEphemeralInputs(declared.ephemeralResources)];
+  const locals = new Map(values.map(({ name, expression }) => [name, expression]));
   return maps.filter((map) => isAvailableToProvider(map, locals));
 }
 
