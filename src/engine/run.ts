@@ -87,9 +87,11 @@ export async function startRun(requested: RunOptions): Promise<RunAwaitingApply>
     { configuration, schema: provider.schema, variables, functions, planTime },
     problems,
   );
-  await openEphemeralResources(loaded, provider, problems, () =>
-    listEvaluatedExpressions(loaded, options, options.mode),
-  );
+  // Displaying a saved plan needs no secrets.
+  if (saved === undefined || options.operation !== "OperationTypePlan")
+    await openEphemeralResources(loaded, provider, problems, () =>
+      listEvaluatedExpressions(loaded, options, options.mode),
+    );
   if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
   if (problems.failed) return createFailedRun(problems.all);
   const backend = toBackend(options.statePath);
