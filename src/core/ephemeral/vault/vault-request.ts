@@ -50,7 +50,7 @@ export async function sendVaultRequest(
       // A standby node responds with 412 until it has replicated a new token.
       if (status < 500 && status !== 412 && status !== 429) return response;
       reason = describeResponse(response);
-      if (status === 503 && /\bsealed\b/.test(reason)) throw sealedError(connection);
+      if (status === 503 && /\bis sealed\b/.test(response.text)) throw sealedError(connection);
     } catch (error) {
       if (!(error instanceof HttpError)) throw error;
       reason = error.message;
