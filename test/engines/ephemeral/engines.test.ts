@@ -165,6 +165,26 @@ describe.skipIf(lacksPrograms)("ephemeral resources", () => {
       expect(readdirSync(join(workspace.directory, "out"))).toEqual([".keep"]);
     });
 
+    test(`${title}: passes a step's credential from Vault to the refresh`, {
+      tags: ["exhaustive"],
+    }, async () => {
+      const { workspace, apply } = start();
+      const step = `step "token" {
+        command {
+          run                = "printf %s \\"$TOKEN\\" >\${path.cwd}/out/token"
+          unless             = "grep -qx \\"$TOKEN\\" \${path.cwd}/out/token"
+          secret_environment = { TOKEN = ephemeral.conn3x_vault_secret.a.data.value }
+        }
+      }`;
+      const text = vaultSecret("a") + circuit('provider::conn3x::sops("s.yaml").login', step);
+      await apply(text);
+      expect(readOutput(workspace, "token")).toBe("planted-for-a");
+      const output = await apply(text);
+      expect(output).toContain("No changes");
+      expect(output).not.toMatch(/credential/i);
+      expect(findLeaks(workspace)).toEqual([]);
+    });
+
     test(`${title}: takes secrets from .tf files and child modules`, { tags: ["exhaustive"] }, async () => {
       const selection = engine.name === "terraform" ? "provider = conn3x.secrets" : "";
       writeFileSync(join(keys, "password"), "vault password");
