@@ -68,14 +68,13 @@ resource "conn3x_file" "tls_key" {
 
 export const ansibleVaultResource: EphemeralResourceType = {
   type: "conn3x_ansible_vault",
-  example: `variable "vault_password" {
-  type      = string
-  ephemeral = true
+  example: `ephemeral "conn3x_age" "vault_password" {
+  path = "vault-password.age"
 }
 
 ephemeral "conn3x_ansible_vault" "secrets" {
   path     = "group_vars/all/vault.yml"
-  password = var.vault_password
+  password = chomp(ephemeral.conn3x_age.vault_password.content)
 }
 
 resource "conn3x_file" "password" {
