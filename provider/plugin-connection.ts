@@ -86,11 +86,11 @@ function addProviderService(
   server: Server,
   respond: (call: AnyRpcHandler, request: Buffer) => Promise<Buffer>,
 ): void {
-  const calls: readonly AnyRpcHandler[] = Object.values({
-    ...providerCalls,
-    ...resourceCalls,
-    ...ephemeralCalls,
-  });
+  const calls: readonly AnyRpcHandler[] = [
+    ...Object.values(providerCalls),
+    ...Object.values(resourceCalls),
+    ...Object.values(ephemeralCalls),
+  ];
   for (const call of calls) {
     server.addService(
       { [call.name]: defineRawMethod("tfplugin6.Provider", call.name) },
