@@ -9,6 +9,8 @@ export const invalidTransfers: KindContract["invalid"] = [
   [{ checksum_url: "SHA256SUMS" }, "checksum_url"],
   [{ headers: { A: "b\nC: d" } }, "headers"],
   [{ authorization: "a\nb" }, "authorization"],
+  [{ secret_headers: { A: "a\nb" } }, "secret_headers"],
+  [{ proxy_login: "user" }, "proxy_login"],
   [{ ca_file: "~/ca" }, "ca_file"],
   [{ proxy: "squid" }, "proxy"],
   [{ proxy: "http://me:pw@squid:3128" }, "proxy"],

@@ -26,6 +26,8 @@ export const contract: KindContract = {
     [{ signed_by: ["ABCD"] }, "signed_by"],
     [{ owner: "-x" }, "owner"],
     [{ ssh_key_file: "~/.ssh/id" }, "ssh_key_file"],
+    [{ login_user: "a\nb" }, "login_user"],
+    [{ login_password: "a\nb" }, "login_password"],
     [{ timeout: 0 }, "timeout"],
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],

@@ -62,6 +62,10 @@ describeLab("diagnostic codes of scripts, control steps and data sources", () =>
     settings: 'url = "http://localhost/a"; body = "a"; compare = "text"; ignore = ["b"]',
     detail: "only applies to JSON comparisons",
   });
+  triggers("http_request", "missing-argument", {
+    settings: 'url = "http://localhost/a"',
+    detail: 'Set either "body" or "secret_body"',
+  });
   triggers("http_request", "invalid-json", {
     settings: 'url = "http://localhost/a"; body = "{"',
     detail: '"body" is compared as JSON',
