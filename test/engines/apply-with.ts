@@ -10,10 +10,18 @@ export type Runner = "embedded" | "driven" | "plain";
 /**
  * Returns a function that writes `main.circuit.hcl`, applies it, asserts the exit status and returns the output. Its
  * further arguments are passed to the apply command.
+ *
+ * @param env additional environment variables for Conn3x
  */
-export function applyWith(program: Program, engine: Engine, workspace: Workspace, runner: Runner) {
+export function applyWith(
+  program: Program,
+  engine: Engine,
+  workspace: Workspace,
+  runner: Runner,
+  env: Readonly<Record<string, string>> = {},
+) {
   const conn3x = (...args: readonly string[]) =>
-    program.run(args, { cwd: workspace.directory, env: { TF_CLI_CONFIG_FILE: "/dev/null" } });
+    program.run(args, { cwd: workspace.directory, env: { TF_CLI_CONFIG_FILE: "/dev/null", ...env } });
   return async (text: string, expectedStatus = 0, ...args: readonly string[]): Promise<string> => {
     workspace.write("main.circuit.hcl", text);
     if (runner === "plain") {

@@ -1,9 +1,11 @@
 /** Tests write-only credentials under every engine. A local directory acts as the host. */
+
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { bundleProgram, type Program } from "../support/program.ts";
 import { applyWith, type Runner } from "./apply-with.ts";
+import { createEncryptionTools, hasEncryptionTools } from "./decryption/encryption-tools.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
 
@@ -12,6 +14,7 @@ beforeAll(async () => {
   program = await bundleProgram();
 }, 120_000);
 const open = providerWorkspaces();
+const tools = createEncryptionTools();
 
 const variable = `variable "token" {
   type      = string
@@ -80,11 +83,11 @@ const [first, second] = ["pl4nted-first", "pl4nted-second"];
 const commandLog = (token: string) => ["guarded", "input", `reload ${token}`, `verify ${token}`];
 
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
-  function setUp(runner: Runner) {
+  function setUp(runner: Runner, env: Readonly<Record<string, string>> = {}) {
     const workspace = open(engine, { accepted: first });
     const path = (name: string) => join(workspace.directory, name);
     const state = () => readFileSync(path("terraform.tfstate"), "utf8");
-    const run = applyWith(program, engine, workspace, runner);
+    const run = applyWith(program, engine, workspace, runner, env);
     return {
       workspace,
       state,
@@ -245,6 +248,31 @@ lifecycle {\n ignore_changes = ${ignored}\n}\n}`);
         expect((await apply(text("two"), second)).log).toEqual(ignored === "all" ? [] : [`two ${second}`]);
       },
     );
+
+    test.skipIf(!hasEncryptionTools)("deletes with credentials from a sops file", exhaustive, async () => {
+      const { identity, recipient } = tools.createKey();
+      vi.stubEnv("SOPS_AGE_KEY", identity);
+      onTestFinished(() => void vi.unstubAllEnvs());
+      const { apply, workspace, exists } = setUp(runner, { SOPS_AGE_KEY: identity });
+      const encrypted = tools.sops("secrets.yaml", `token: ${first}\n`, "--age", recipient);
+      workspace.write("secrets.yaml", encrypted);
+      workspace.write("child/own.yaml", encrypted);
+      const inModule = customStep("c", 'provider::conn3x::sops("${path.module}/own.yaml").token');
+      workspace.write("child/main.circuit.hcl", `circuit "child" {\n${inModule}}`);
+      const text = circuit(
+        customStep("a", 'provider::conn3x::sops("secrets.yaml").token') +
+          customStep("b", "ephemeral.conn3x_sops.file.data.token") +
+          'module "child" {\n source = "./child"\n}',
+        'ephemeral "conn3x_sops" "file" {\n path = "secrets.yaml"\n}',
+      );
+      expect((await apply(text)).log).toEqual(["write a", "write b", "write c"]);
+      // A new value rules out that a deletion finds its credential by the stored hash.
+      workspace.write("accepted", second);
+      for (const name of ["secrets.yaml", "child/own.yaml"])
+        workspace.write(name, tools.sops("secrets.yaml", `token: ${second}\n`, "--age", recipient));
+      await apply(text, first, 0, "-destroy");
+      expect(["a", "b", "c"].filter((name) => exists(`object-${name}`))).toEqual([]);
+    });
 
     test("runs a before action with the current secret", exhaustive, async () => {
       const { apply } = setUp(runner);
