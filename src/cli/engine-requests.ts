@@ -30,10 +30,14 @@ const listVariableOptions = ({ lists }: ParsedOptions<never>) =>
   lists.filter(({ name }) => name === "var" || name === "var-file");
 
 /** Creates the request fields that supply `-var` and `-var-file` to the `encryption` block. */
-export const createEncryptionVariables = (options: ParsedOptions<never>) => ({
-  variableOptions: listVariableOptions(options),
-  loadVariables: () => collectVariables(".", process.env, options.lists),
-});
+export function createEncryptionVariables(options: ParsedOptions<never>) {
+  let collected: ReturnType<typeof collectVariables> | undefined;
+  // A file may be a pipe, which can be read only once.
+  const loadVariables = () => (collected ??= collectVariables(".", process.env, options.lists));
+  const loadVariableOptions = () =>
+    listVariableOptions(options).map((option) => withDecryptedContent(option, loadVariables().inputs));
+  return { hasVariableOptions: listVariableOptions(options).length > 0, loadVariables, loadVariableOptions };
+}
 
 function withDecryptedContent(
   option: Project["variableOptions"][number],

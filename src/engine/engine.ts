@@ -291,7 +291,10 @@ export interface ConsoleRequest {
 }
 
 /** The input variables of a command that needs them only for the `encryption` block. */
-export interface EncryptionVariables extends Pick<Project, "variableOptions"> {
+export interface EncryptionVariables {
+  readonly hasVariableOptions: boolean;
+  /** Returns the `-var` and `-var-file` options, to pass on to OpenTofu. */
+  readonly loadVariableOptions: () => readonly VariableOption[];
   readonly loadVariables: VariableCollector;
 }
 

@@ -32,6 +32,7 @@ import type { StateMove } from "../state/instance-edits.ts";
 import { validateHosts } from "../validate.ts";
 import type { StateCommand } from "./program/engine-commands.ts";
 import type { EngineSessionOptions } from "./program/engine-session.ts";
+import { loadKeyVariables } from "./program/key-variables.ts";
 import type { ExternalRunOptions } from "./run/plan-and-apply.ts";
 
 /**
@@ -110,7 +111,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
       // All engines use the same state format, so a local file can be read without starting OpenTofu or Terraform.
       if (source.statePath !== undefined) return embeddedEngine.readState(source);
       const { pullState } = await import("./state/external-state.ts");
-      return pullState(program);
+      return pullState(program, source);
     },
 
     removeInstances: (request, addresses) =>
@@ -187,6 +188,7 @@ const buildProjectOptions = (
   ...buildSessionOptions(program, project, connections),
   variables: project.variableOptions,
   inputs: project.variables,
+  loadVariables: () => ({ inputs: project.variables, diagnostics: [] }),
 });
 
 function buildRunOptions(
@@ -235,8 +237,13 @@ async function init(program: string, request: InitRequest): Promise<InitResult> 
     ...(lockTimeout === undefined ? [] : [`-lock-timeout=${lockTimeout}ms`]),
   ];
   const { prepareEngine } = await import("./program/engine-commands.ts");
+  const { variables, problems } = loadKeyVariables(configuration, request);
+  if (problems.length > 0) return { diagnostics: problems };
   return delegate(request.connect, (connections) =>
-    prepareEngine(buildSessionOptions(program, { configuration, statePath: undefined }, connections), args),
+    prepareEngine(
+      { ...buildSessionOptions(program, { configuration, statePath: undefined }, connections), variables },
+      args,
+    ),
   );
 }
 
@@ -340,16 +347,19 @@ async function runWorkspaceCommand(
 
 async function delegateStateCommand(
   program: string,
-  {
-    statePath,
-    loadConfiguration,
-    connect,
-  }: StateLocationOptions & { readonly connect: HostConnectionOpener },
+  request: StateLocationOptions & { readonly connect: HostConnectionOpener },
   run: (options: EngineSessionOptions) => Promise<StateCommandResult>,
 ): Promise<StateCommandResult> {
-  const configuration = await loadConfiguration();
-  return delegate(connect, (connections) =>
-    run(buildSessionOptions(program, { configuration, statePath }, connections)),
+  const { statePath, loadVariables } = request;
+  const configuration = await request.loadConfiguration();
+  const { variables, problems } = loadKeyVariables(configuration, request);
+  if (problems.length > 0) return { diagnostics: problems };
+  return delegate(request.connect, (connections) =>
+    run({
+      ...buildSessionOptions(program, { configuration, statePath }, connections),
+      variables,
+      loadVariables,
+    }),
   );
 }
 

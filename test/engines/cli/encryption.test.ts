@@ -1,16 +1,19 @@
 /** Checks that the embedded engine and OpenTofu read each other's encrypted states. */
+import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { openSite } from "../../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 import { findEngines, withTitles } from "../engine.ts";
+import { findTestProgram } from "../programs.ts";
 
 let program: Program;
 beforeAll(async () => {
   program = await bundleProgram();
 });
 
+const [sops, keygen] = [findTestProgram("sops"), findTestProgram("age-keygen")];
 const timeout = 180_000;
 const passphrase = "a passphrase with ümlauts";
 const method = (keys: string, more = "") =>
@@ -107,5 +110,42 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
     "each engine reads the other's state: %s",
     { timeout, tags: ["exhaustive"] },
     (name) => expectExchange(rare[name]!),
+  );
+
+  test.runIf(sops && keygen)(
+    "-engine passes the passphrase in a sops file to every command",
+    { timeout, tags: ["exhaustive"] },
+    async () => {
+      const identity = execFileSync(keygen!, { encoding: "utf8", stdio: "pipe" });
+      const provider = 'key_provider "pbkdf2" "k" {\npassphrase = var.passphrase\niterations = 200000\n}\n';
+      const { conn3x, path } = await openProject({
+        block: `${provider}${method("pbkdf2.k")}plan { method = method.aes_gcm.m }`,
+        env: { CONN3X_ENGINE: tofu.program, SOPS_AGE_KEY: identity },
+      });
+      writeFileSync(
+        path("variables.tf"),
+        'variable "passphrase" { sensitive = true }\nterraform {\nbackend "local" {}\n}\n',
+      );
+      writeFileSync(path("keys.json"), JSON.stringify({ passphrase }));
+      execFileSync(sops!, [
+        "encrypt",
+        "--in-place",
+        "--age",
+        /age1\w+/.exec(identity)![0],
+        path("keys.json"),
+      ]);
+      const run = (command: string, args = "") => conn3x(`${command} -var-file=keys.json ${args}`.trim());
+      await run("init");
+      await run("plan", "-out=saved");
+      expect(await run("show", "saved")).toContain("page");
+      await run("apply", "saved");
+      await run("drift");
+      await run("drift", "-state=terraform.tfstate");
+      expect(await run("output", "-raw secret")).toBe("s3cret");
+      await run("state rm", "web/token");
+      expect(await run("state list", "-engine=embedded")).not.toContain("token");
+      expect(await run("history", "-engine=embedded")).toMatch(/ state rm .*\n.* apply /);
+      await run("workspace new", "blue");
+    },
   );
 });

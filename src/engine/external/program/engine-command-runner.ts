@@ -12,6 +12,7 @@ import { rescueState } from "../run/recover-unsaved-state.ts";
 import { createDiagnosticReader } from "./diagnostics.ts";
 import { type EngineExecutable, engineEnvironment, queryEnvironment } from "./engine-executable.ts";
 import { type ProcessResult, runEngine } from "./engine-process.ts";
+import { withKeyVariables } from "./key-variables.ts";
 import { stripErrorFormatting } from "./stderr-parser.ts";
 
 /** Runs the OpenTofu or Terraform subcommands, such as `plan` and `show`, that one Conn3x command needs. */
@@ -69,6 +70,7 @@ export function createProgramRunner({
     findUnsentFields,
   });
   const env = engineEnvironment(environment);
+  const complete = (args: readonly string[]) => withKeyVariables(configuration, args, variableArguments);
   return {
     program,
     environment: env,
@@ -78,7 +80,7 @@ export function createProgramRunner({
       const lines = createJsonOutputParser({ subjects, read, events });
       const result = await runEngine({
         program,
-        args,
+        args: complete(args),
         environment: env,
         onLine: lines.add,
         signal,
@@ -93,9 +95,17 @@ export function createProgramRunner({
         status: result.status,
       };
     },
-    run: (args, input) => runEngine({ program, args, input, environment: env, signal, forceSignal }),
+    run: (args, input) =>
+      runEngine({ program, args: complete(args), input, environment: env, signal, forceSignal }),
     query: (args, input) =>
-      runEngine({ program, args, input, environment: queryEnvironment(environment), signal, forceSignal }),
+      runEngine({
+        program,
+        args: complete(args),
+        input,
+        environment: queryEnvironment(environment),
+        signal,
+        forceSignal,
+      }),
   };
 }
 

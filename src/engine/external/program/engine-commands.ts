@@ -100,10 +100,10 @@ export function changeEngineState(
   options: EngineSessionOptions,
   { subcommand: words, args, input, lockTimeout }: StateCommand,
 ): Promise<EngineCommandOutput> {
-  const { configuration, statePath } = options;
+  const { configuration, statePath, loadVariables } = options;
   const prepare = needsInitialising(configuration)
-    ? createPrepareStep({ configuration, statePath, lockTimeout })
-    : () => mergeJournal({ configuration, variables: [], statePath }, lockTimeout);
+    ? createPrepareStep({ ...options, lockTimeout })
+    : () => mergeJournal({ configuration, variables: loadVariables ?? [], statePath }, lockTimeout);
   const stateFlag = statePath === undefined ? [] : [`-state=${statePath}`];
   const files = input === undefined ? [] : ["-"];
   const command = ["state", ...words, `-lock-timeout=${lockTimeout}ms`, ...stateFlag, ...args, ...files];

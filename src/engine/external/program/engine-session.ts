@@ -16,6 +16,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import type { SessionPool } from "../../../host/ssh/index.ts";
 import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
 import { keepHeapSmallWhileWaiting } from "../../../platform/v8/flags.ts";
+import type { VariableCollector } from "../../encryption/static-scope.ts";
 import type { VariableOption } from "../../engine.ts";
 import { type AttachedProvider, attachProvider, type ProviderAttachOptions } from "../provider/attach.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
@@ -35,6 +36,8 @@ export interface EngineSessionOptions {
   readonly configuration: Configuration;
   /** The `-var` and `-var-file` options. The engine loads the values from all other sources itself. */
   readonly variables?: readonly VariableOption[];
+  /** Collects the values of all variables, in case Conn3x has to decrypt the state or its journal. */
+  readonly loadVariables?: VariableCollector;
   /** The SSH session pool for the whole command. The caller is responsible for closing it. */
   readonly sessions: SessionPool;
   /** The path of the state file, or undefined to use the engine's configured backend. */
@@ -200,8 +203,8 @@ function listProviderAddresses(configuration: Configuration): readonly string[] 
  */
 async function preloadStoredInstances(
   program: EngineExecutable,
-  { statePath, signal, forceSignal }: EngineSessionOptions,
+  options: EngineSessionOptions,
 ): Promise<readonly EngineStateInstance[]> {
-  const { text = "" } = await readStateText({ program, statePath, signal, forceSignal });
+  const { text = "" } = await readStateText({ ...options, program });
   return parseStateInstances(text);
 }

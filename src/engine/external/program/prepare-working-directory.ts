@@ -11,6 +11,7 @@ import {
 } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import type { VariableCollector } from "../../encryption/static-scope.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { validateHosts } from "../../validate.ts";
 import { mergeJournal } from "../state/external-state.ts";
@@ -49,16 +50,18 @@ export async function writeCompiledFiles(
  * killed, recovers its unsaved state changes from the journal file.
  */
 export const createPrepareStep =
-  ({ configuration, inputs, statePath, lockTimeout }: WorkingDirectoryOptions) =>
+  ({ configuration, inputs, loadVariables, statePath, lockTimeout }: WorkingDirectoryOptions) =>
   async (): Promise<readonly Diagnostic[]> => [
     ...(await writeCompiledFiles(configuration, inputs)),
-    ...(await mergeJournal({ configuration, variables: inputs ?? [], statePath }, lockTimeout)),
+    ...(await mergeJournal({ configuration, variables: loadVariables ?? [], statePath }, lockTimeout)),
   ];
 
 interface WorkingDirectoryOptions {
   readonly configuration: Configuration;
   /** The variable values, which are provided before a plan so that the hosts can be validated. */
   readonly inputs?: readonly VariableInput[];
+  /** Collects the values of all variables, in case an encrypted journal has to be recovered. */
+  readonly loadVariables?: VariableCollector;
   readonly statePath: string | undefined;
   /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;

@@ -155,11 +155,11 @@ type StoredInstancesResult =
  */
 async function readStoredInstances(
   program: EngineExecutable,
-  { statePath, signal, forceSignal }: EngineSessionOptions,
+  options: EngineSessionOptions,
 ): Promise<StoredInstancesResult> {
-  const { text, problem: unread } = await readStateText({ program, statePath, signal, forceSignal });
+  const { text, problem: unread } = await readStateText({ ...options, program });
   if (unread !== undefined) return { problem: unread };
-  const { problem } = readState(text, statePath ?? `Output of ${program.path} state pull`);
+  const { problem } = readState(text, options.statePath ?? `Output of ${program.path} state pull`);
   return problem === undefined ? { stored: parseStateInstances(text) } : { problem };
 }
 

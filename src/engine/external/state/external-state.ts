@@ -4,9 +4,12 @@
  */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
+import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
 import type { EncryptionInputs } from "../../encryption/load-keyring.ts";
-import { prepareStateEncryption } from "../../encryption/with-encryption.ts";
+import type { VariableCollector } from "../../encryption/static-scope.ts";
+import { hasEncryptionSettings, prepareStateEncryption } from "../../encryption/with-encryption.ts";
+import type { StateLocationOptions, VariableOption } from "../../engine.ts";
+import { fileBackend } from "../../state/file-backend.ts";
 import { type DiscardJournalResult, discardJournal } from "../../state/journal/discard-journal.ts";
 import { openStore } from "../../state/open-store.ts";
 import { readState } from "../../state/read-state.ts";
@@ -20,10 +23,16 @@ import {
 import { readTextIfExists } from "../../state/state-file-text.ts";
 import { type EngineExecutable, findProgram, queryEnvironment } from "../program/engine-executable.ts";
 import { extractJson, runEngine } from "../program/engine-process.ts";
+import { loadKeyVariables } from "../program/key-variables.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
+import { openVariablePipes } from "../program/variable-pipes.ts";
 import { resolveJournalBackend } from "./journal-backend.ts";
 
 export interface StatePullOptions {
+  /** The configuration and its variables are needed only if the state is encrypted. */
+  readonly configuration?: Configuration;
+  readonly variables?: readonly VariableOption[];
+  readonly loadVariables?: VariableCollector;
   readonly program: EngineExecutable;
   /** The path of the state file, or undefined to use the engine's configured backend. */
   readonly statePath?: string | undefined;
@@ -36,31 +45,45 @@ export type StatePullResult =
   | { readonly text?: undefined; readonly problem: Diagnostic };
 
 /** Returns the state as JSON text, which is empty if no state exists yet. The state is neither locked nor written. */
-export async function readStateText({
-  program,
-  statePath,
-  signal,
-  forceSignal,
-}: StatePullOptions): Promise<StatePullResult> {
-  if (statePath !== undefined) return readStateFileText(statePath);
-  const command = { program, args: ["state", "pull"], environment: queryEnvironment(), signal, forceSignal };
-  const pulled = await runEngine(command);
+export async function readStateText(options: StatePullOptions): Promise<StatePullResult> {
+  const { statePath, configuration, variables = [] } = options;
+  if (statePath !== undefined) return readStateFileText(statePath, options);
+  const needsVariables = variables.length > 0 && configuration && hasEncryptionSettings(configuration);
+  if (!needsVariables) return runStatePull(options, []);
+  // The command may run at the same time as a plan, so it needs its own pipes.
+  const { path, remove } = await makeRunDirectory();
+  const pipes = openVariablePipes(variables, path);
+  try {
+    return pipes.problems[0] ? { problem: pipes.problems[0] } : await runStatePull(options, pipes.args);
+  } finally {
+    pipes.close();
+    remove();
+  }
+}
+
+async function runStatePull(
+  { program, signal, forceSignal }: StatePullOptions,
+  variableArguments: readonly string[],
+): Promise<StatePullResult> {
+  const args = ["state", "pull", ...variableArguments];
+  const pulled = await runEngine({ program, args, environment: queryEnvironment(), signal, forceSignal });
   return pulled.status === 0
     ? { text: extractJson(pulled.stdout) }
     : { problem: statePullError(program.path, stripErrorFormatting(pulled.stderr)) };
 }
 
-async function readStateFileText(path: string): Promise<StatePullResult> {
+/** Reads a file without the engine, because its `state pull` has no option for a path. */
+async function readStateFileText(
+  path: string,
+  { configuration, loadVariables }: StatePullOptions,
+): Promise<StatePullResult> {
   try {
-    return { text: (await readTextIfExists(path)) ?? "" };
+    const text = (await readTextIfExists(path)) ?? "";
+    const encrypt =
+      configuration && (await prepareStateEncryption({ configuration, variables: loadVariables ?? [] }));
+    return { text: (await encrypt?.(fileBackend(path)).decrypt?.(text, path)) ?? text };
   } catch (error) {
-    return {
-      problem: errorDiagnostic(
-        "state-read-failed",
-        "Failed to read state",
-        `${path}: ${systemErrorSentence(error)}`,
-      ),
-    };
+    return { problem: diagnosticFromBackendError(error, "state-read-failed", "Failed to read state", path) };
   }
 }
 
@@ -69,11 +92,17 @@ async function readStateFileText(path: string): Promise<StatePullResult> {
  *
  * @param engine `tofu`, `terraform` or the path of either program
  */
-export async function pullState(engine: string): Promise<ReadStateWithoutLockResult> {
+export async function pullState(
+  engine: string,
+  source: StateLocationOptions,
+): Promise<ReadStateWithoutLockResult> {
   const found = findProgram(engine);
   if ("problem" in found) return { problem: found.problem };
   const { program } = found;
-  const { text, problem: unread } = await readStateText({ program });
+  const configuration = source.hasVariableOptions ? await source.loadConfiguration() : undefined;
+  const keys = configuration && { configuration, ...loadKeyVariables(configuration, source) };
+  if (keys?.problems[0] !== undefined) return { problem: keys.problems[0] };
+  const { text, problem: unread } = await readStateText({ program, ...keys });
   if (unread !== undefined) return { problem: unread };
   const { state, problem } = readState(text, `Output of ${program.path} state pull`);
   return state === undefined ? { problem } : { file: state };
