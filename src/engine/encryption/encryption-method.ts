@@ -32,6 +32,7 @@ export interface EncryptionMethod {
 const keyProviders: Readonly<Record<string, () => Promise<KeyProvider>>> = {
   pbkdf2: async () => pbkdf2Provider,
   external: async () => (await import("./external-provider.ts")).externalProvider,
+  openbao: async () => (await import("./openbao-provider.ts")).openbaoProvider,
 };
 
 interface MethodContext {

@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { openSite } from "../../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 import { findEngines, withTitles } from "../engine.ts";
+import { rootToken, startVault } from "../ephemeral/vault-server.ts";
 import { findTestProgram } from "../programs.ts";
 
 let program: Program;
@@ -14,6 +15,7 @@ beforeAll(async () => {
 });
 
 const [sops, keygen] = [findTestProgram("sops"), findTestProgram("age-keygen")];
+const vault = findTestProgram("vault");
 const timeout = 180_000;
 const passphrase = "a passphrase with ümlauts";
 const method = (keys: string, more = "") =>
@@ -83,13 +85,15 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
     return {
       ...site,
       path,
+      options,
       conn3x: async (command: string) => check(await program.run(command.split(" "), options)),
       plain: async (command: string) => check(await program.spawn(tofu.program, command.split(" "), options)),
     };
   }
 
-  async function expectExchange(settings: Settings): Promise<void> {
-    const { conn3x, plain, write, path } = await openProject(settings);
+  async function expectExchange(settings: Settings) {
+    const project = await openProject(settings);
+    const { conn3x, plain, write, path } = project;
     write("");
     const step = async (run: typeof plain, value: string) => {
       writeFileSync(path("main.tf"), `output "o" { value = "${value}" }\n`);
@@ -100,7 +104,41 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
     await step(conn3x, "first-HUSH");
     expect(await step(plain, "second-HUSH")).toContain('"first-HUSH" -> "second-HUSH"');
     expect(await conn3x("output -raw o")).toBe("second-HUSH");
+    return project;
   }
+
+  test.runIf(vault)("each engine reads the other's state: openbao", { timeout }, async () => {
+    const server = await startVault(vault!);
+    onTestFinished(server.stop);
+    await server.call("POST", "sys/mounts/keys", { type: "transit" });
+    await server.call("POST", "keys/keys/state", {});
+    const { conn3x, options, path } = await expectExchange({
+      block: `key_provider "openbao" "b" {
+        address             = "${server.address}"
+        key_name            = "state"
+        key_length          = 16
+        transit_engine_path = "/keys"
+      }\n${method("openbao.b")}`,
+      env: { BAO_TOKEN: rootToken },
+    });
+    const fail = async (command: string, env = {}) =>
+      (await program.run(command.split(" "), { ...options, env: { ...options.env, ...env } })).stderr.replace(
+        /\s+/g,
+        " ",
+      );
+    server.takeRequests();
+    expect(await fail("plan -no-exec")).toContain("cannot choose the server");
+    expect(server.takeRequests()).toEqual([]);
+    expect(await fail("output", { BAO_TOKEN: "wrong" })).toContain("permission denied");
+
+    // After one apply with a change, neither the state nor the history needs the previous version of the transit key.
+    await server.call("POST", "keys/keys/state/rotate", {});
+    writeFileSync(path("main.tf"), 'output "o" { value = "third" }\n');
+    await conn3x("apply -auto-approve");
+    await server.call("POST", "keys/keys/state/config", { min_decryption_version: 2 });
+    expect(await conn3x("output -raw o")).toBe("third");
+    expect((await conn3x("history")).match(/succeeded/g)).toHaveLength(2);
+  });
 
   test.each(Object.keys(common))("each engine reads the other's state: %s", { timeout }, (name) =>
     expectExchange(common[name]!),
