@@ -9,7 +9,6 @@ import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import type { ApplyDescription, ApplyRecorder } from "../engine/history/index.ts";
 import {
   type ApplyOutcome,
-  hasEncryptionSettings,
   maskConfiguredSecrets,
   type Plan,
   type PlanFile,
@@ -162,7 +161,8 @@ async function planWithSessions(
     };
     const applyAndRecord: PlannedRun["applyAndRecord"] = async (details) => {
       const outcome = await applyWithRecord(details);
-      if (!hasEncryptionSettings(configuration)) return outcome;
+      // Without encryption settings, an apply without changes does not load the code of the history.
+      if (configuration.encryption === undefined && !process.env.TF_ENCRYPTION) return outcome;
       const { reencryptHistory } = await import("../engine/history/index.ts");
       const warnings = await reencryptHistory(locateHistory(context, project));
       return { ...outcome, diagnostics: [...outcome.diagnostics, ...warnings] };

@@ -17,7 +17,6 @@ export type {
   Project,
   StateCommandResult,
 } from "./engine.ts";
-export { hasEncryptionSettings } from "./encryption/with-encryption.ts";
 export type { VariableInput } from "./evaluate/variables/input-value.ts";
 export type { RunAwaitingApply } from "./run.ts";
 export { selectEngine } from "./select-engine.ts";

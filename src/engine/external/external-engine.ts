@@ -32,7 +32,6 @@ import type { StateMove } from "../state/instance-edits.ts";
 import { validateHosts } from "../validate.ts";
 import type { StateCommand } from "./program/engine-commands.ts";
 import type { EngineSessionOptions } from "./program/engine-session.ts";
-import { loadKeyVariables } from "./program/key-variables.ts";
 import type { ExternalRunOptions } from "./run/plan-and-apply.ts";
 
 /**
@@ -237,6 +236,7 @@ async function init(program: string, request: InitRequest): Promise<InitResult> 
     ...(lockTimeout === undefined ? [] : [`-lock-timeout=${lockTimeout}ms`]),
   ];
   const { prepareEngine } = await import("./program/engine-commands.ts");
+  const { loadKeyVariables } = await import("./program/key-variables.ts");
   const { variables, problems } = loadKeyVariables(configuration, request);
   if (problems.length > 0) return { diagnostics: problems };
   return delegate(request.connect, (connections) =>
@@ -352,6 +352,7 @@ async function delegateStateCommand(
 ): Promise<StateCommandResult> {
   const { statePath, loadVariables } = request;
   const configuration = await request.loadConfiguration();
+  const { loadKeyVariables } = await import("./program/key-variables.ts");
   const { variables, problems } = loadKeyVariables(configuration, request);
   if (problems.length > 0) return { diagnostics: problems };
   return delegate(request.connect, (connections) =>

@@ -26,7 +26,7 @@ const keyProgram = `
 console.log(JSON.stringify({ magic: "OpenTofu-External-Key-Provider", version: 1 }));
 const input = JSON.parse(require("fs").readFileSync(0, "utf8"));
 const key = require("crypto").randomBytes(24).toString("base64");
-const keys = { encryption_key: key, decryption_key: input?.external_data.key };
+const keys = { encryption_key: key, decryption_key: input?.external_data?.key };
 console.log(JSON.stringify({ keys, meta: { external_data: { key } } }));`;
 const external = `key_provider "external" "e" { command = ["${process.execPath}", "key.cjs"] }\n`;
 
@@ -140,14 +140,16 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
     expect((await conn3x("history")).match(/succeeded/g)).toHaveLength(2);
   });
 
-  test.each(Object.keys(common))("each engine reads the other's state: %s", { timeout }, (name) =>
-    expectExchange(common[name]!),
+  test.each(Object.keys(common))(
+    "each engine reads the other's state: %s",
+    { timeout },
+    async (name) => void (await expectExchange(common[name]!)),
   );
 
   test.each(Object.keys(rare))(
     "each engine reads the other's state: %s",
     { timeout, tags: ["exhaustive"] },
-    (name) => expectExchange(rare[name]!),
+    async (name) => void (await expectExchange(rare[name]!)),
   );
 
   test.runIf(sops && keygen)(
