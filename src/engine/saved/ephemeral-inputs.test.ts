@@ -43,3 +43,10 @@ test("treats an ephemeral variable as unknown when displaying the plan", () => {
     ["secret", "broken"],
   ]);
 });
+
+test("refuses to apply a plan that was created without decrypting a variable", () => {
+  const saved = getInputsToSave([{ name: "plain", text: "", form: "broken", source: "a.yaml" }], declared);
+  expect(mergeEphemeralInputs(saved, [], declared).problems).toMatchObject([
+    { detail: expect.stringContaining("did not decrypt a.yaml") },
+  ]);
+});

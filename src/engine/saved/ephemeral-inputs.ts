@@ -41,9 +41,11 @@ export function mergeEphemeralInputs(
   const names = new Set(ephemeralInputs.map(({ name }) => name));
   const missing = ephemeral.filter((name) => isEphemeral(declared, name) && !names.has(name));
   const unexpected = [...names].filter((name) => !ephemeral.includes(name));
+  const effective = new Map(variables.map((input) => [input.name, input]));
   return {
     inputs: [...variables, ...ephemeralInputs],
     problems: [
+      ...[...effective.values()].filter(({ form }) => form === "broken").map(undecryptedVariableError),
       ...missing.map((name) => missingEphemeralError(name, declared)),
       ...unexpected.map((name) => unexpectedEphemeralError(name, declared)),
     ],
@@ -80,4 +82,11 @@ const unexpectedEphemeralError = (name: string, declared: VariableDeclarations):
     `Variable "${name}" differs from the saved plan`,
     "The plan was created with the variable's default value, but a different value is set now. Remove the value, or create a new plan.",
     variableLocation(name, declared),
+  );
+
+const undecryptedVariableError = ({ name, source }: VariableInput): Diagnostic =>
+  errorDiagnostic(
+    "missing-variable-value",
+    `No value for variable "${name}"`,
+    `The plan was created with -untrusted, which did not decrypt ${source}. Review the checkout, and create a new plan without that option.`,
   );
