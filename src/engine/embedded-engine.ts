@@ -56,6 +56,7 @@ import type { StateFile } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
 import { listStoredInstances, type StoredInstance } from "./state/stored-instances.ts";
 import { validateConfiguration, withUnreadVariables } from "./validate.ts";
+import { deleteCheckedWorkspace, selectCheckedWorkspace } from "./workspace-changes.ts";
 
 /** The built-in engine. It supports only Conn3x's provider. */
 export const embeddedEngine: Engine = {
@@ -146,11 +147,20 @@ export const embeddedEngine: Engine = {
 
   listWorkspaces: async (request) => listWorkspaces(await openSourceBackend(request, defaultWorkspace)),
 
-  createWorkspace: async (request, name) =>
-    createWorkspace(await openSourceBackend(request, name), request.lockTimeout),
+  selectWorkspace: (request, name, mode) =>
+    selectCheckedWorkspace(
+      name,
+      mode,
+      () => embeddedEngine.listWorkspaces(request),
+      async () => createWorkspace(await openSourceBackend(request, name), request.lockTimeout),
+    ),
 
-  deleteWorkspace: async (request, name, force) =>
-    deleteWorkspace(await openSourceBackend(request, name), name, request.lockTimeout, force),
+  deleteWorkspace: (request, name, force) =>
+    deleteCheckedWorkspace(
+      name,
+      () => embeddedEngine.listWorkspaces(request),
+      async () => deleteWorkspace(await openSourceBackend(request, name), name, request.lockTimeout, force),
+    ),
 };
 
 async function openProjectBackend(

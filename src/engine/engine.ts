@@ -18,6 +18,7 @@ import type { WorkspaceList } from "./state/backend/workspace-operations.ts";
 import type { StateMove } from "./state/instance-edits.ts";
 import type { DiscardJournalResult } from "./state/journal/discard-journal.ts";
 import type { ReadStateWithoutLockResult } from "./state/read-without-lock.ts";
+import type { WorkspaceSelectionMode, WorkspaceSelectionResult } from "./workspace-changes.ts";
 
 /**
  * Plans and applies a configuration, and manages its state.
@@ -94,11 +95,14 @@ export interface Engine {
 
   /** Returns the workspaces in the configured backend. */
   listWorkspaces(request: StateWriteRequest): Promise<WorkspaceList>;
-  /** Creates a workspace with an empty state. The caller checks that the name is valid and not in use. */
-  createWorkspace(request: StateWriteRequest, name: string): Promise<readonly Diagnostic[]>;
+  /** Selects a workspace for later commands in the current directory, and first creates it if `mode` allows that. */
+  selectWorkspace(
+    request: StateWriteRequest,
+    name: string,
+    mode: WorkspaceSelectionMode,
+  ): Promise<WorkspaceSelectionResult>;
   /**
-   * Deletes a workspace, without changing any host. The caller checks that the workspace exists, and that it is neither
-   * the default workspace nor the selected one.
+   * Deletes a workspace, without changing any host. The default workspace and the selected one cannot be deleted.
    * @param force whether to delete a workspace whose state still contains resources
    */
   deleteWorkspace(request: StateWriteRequest, name: string, force: boolean): Promise<readonly Diagnostic[]>;

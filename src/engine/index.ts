@@ -56,14 +56,8 @@ export { type ResourceGraphNode, buildResourceGraph } from "./resource-graph.ts"
 export { maskConfiguredSecrets, validateHosts } from "./validate.ts";
 
 // Types and functions for reading and formatting the state.
-export {
-  isValidWorkspaceName,
-  saveSelectedWorkspace,
-  selectedWorkspace,
-  workspaceNameRule,
-} from "./state/backend/workspace.ts";
 export type { StateFile, StateOutput } from "./state/state.ts";
-export { findInstanceSecrets, findOtherSecrets } from "./state/stored-secrets.ts";
+export { findStoredSecrets } from "./state/stored-secrets.ts";
 export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "./state/stored-instances.ts";
 export { outputValue, outputValues } from "./state/stored-object.ts";
 export { formatState } from "./state/write-state.ts";

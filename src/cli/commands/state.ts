@@ -4,8 +4,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import {
   createNameResolver,
-  findInstanceSecrets,
-  findOtherSecrets,
+  findStoredSecrets,
   formatState,
   listStoredInstances,
   type StateFile,
@@ -57,9 +56,8 @@ function listSecrets(
   file: StateFile | undefined,
 ): ExitCode {
   const diagnostics: Diagnostic[] = [];
-  const found = findInstanceSecrets(instances, (problem) => diagnostics.push(problem));
-  for (const { address, attributes } of [...found, ...(file ? findOtherSecrets(file) : [])])
-    terminal.out(`${address}\t${attributes.join(", ")}\n`);
+  const found = findStoredSecrets(instances, file, (problem) => diagnostics.push(problem));
+  for (const { address, attributes } of found) terminal.out(`${address}\t${attributes.join(", ")}\n`);
   return reportStateResult(terminal, { diagnostics });
 }
 

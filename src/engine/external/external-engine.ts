@@ -28,8 +28,10 @@ import { skipUnreachableHosts } from "../hosts.ts";
 import { defaultParallelism } from "../run-options.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
+import type { WorkspaceList } from "../state/backend/workspace-operations.ts";
 import type { StateMove } from "../state/instance-edits.ts";
 import { validateHosts } from "../validate.ts";
+import { deleteCheckedWorkspace, selectCheckedWorkspace } from "../workspace-changes.ts";
 import type { StateCommand } from "./program/engine-commands.ts";
 import type { EngineSessionOptions } from "./program/engine-session.ts";
 import type { ExternalRunOptions } from "./run/plan-and-apply.ts";
@@ -133,34 +135,22 @@ export function createExternalEngine(program: string, selectingOptions: readonly
 
     forceUnlock: (request) => forceUnlock(program, request),
 
-    async listWorkspaces(request) {
-      const { output = "", diagnostics } = await runWorkspaceCommand(program, request, ["list"]);
-      const problem = diagnostics.find(({ severity }) => severity === "error");
-      // Each name is on its own line, after an asterisk or a space. Other lines are notices.
-      return problem === undefined ? { names: output.match(/(?<=^[* ] )\S+$/gm) ?? [] } : { problem };
-    },
+    listWorkspaces: (request) => listWorkspaces(program, request),
 
-    async createWorkspace(request, name) {
-      const args = ["new", `-lock-timeout=${request.lockTimeout}ms`, "--", name];
-      return (await runWorkspaceCommand(program, request, args)).diagnostics;
-    },
+    selectWorkspace: (request, name, mode) =>
+      selectCheckedWorkspace(
+        name,
+        mode,
+        () => listWorkspaces(program, request),
+        () => changeWorkspace(program, request, ["new"], name),
+      ),
 
-    async deleteWorkspace(request, name, force) {
-      const args = ["delete", `-lock-timeout=${request.lockTimeout}ms`, `-force=${force}`, "--", name];
-      const { discardExternalJournal, findJournal, mergeJournal } = await import("./state/external-state.ts");
-      const where = {
-        configuration: await request.loadConfiguration(),
-        variables: request.loadVariables,
-        statePath: undefined,
-        workspace: name,
-      };
-      // The engine must count the objects in the journal of a killed run when it checks that the workspace is empty.
-      const merged = await mergeJournal(where, request.lockTimeout);
-      if (hasErrors(merged)) return merged;
-      const { diagnostics } = await runWorkspaceCommand(program, request, args);
-      if (hasErrors(diagnostics) || (await findJournal(where)).backend === undefined) return diagnostics;
-      return (await discardExternalJournal(where, request.lockTimeout, true)).diagnostics;
-    },
+    deleteWorkspace: (request, name, force) =>
+      deleteCheckedWorkspace(
+        name,
+        () => listWorkspaces(program, request),
+        () => changeWorkspace(program, request, ["delete", `-force=${force}`], name),
+      ),
   };
 }
 
@@ -332,6 +322,23 @@ async function forceUnlock(program: string, request: UnlockRequest): Promise<Unl
   return delegateStateCommand(program, request, (options) =>
     runWithoutRecovery(options, ["force-unlock", "-force", request.lockId]),
   );
+}
+
+async function listWorkspaces(program: string, request: StateWriteRequest): Promise<WorkspaceList> {
+  const { output = "", diagnostics } = await runWorkspaceCommand(program, request, ["list"]);
+  const problem = diagnostics.find(({ severity }) => severity === "error");
+  // Each name is on its own line, after an asterisk or a space. Other lines are notices.
+  return problem === undefined ? { names: output.match(/(?<=^[* ] )\S+$/gm) ?? [] } : { problem };
+}
+
+async function changeWorkspace(
+  program: string,
+  request: StateWriteRequest,
+  subcommand: readonly string[],
+  name: string,
+): Promise<readonly Diagnostic[]> {
+  const args = [...subcommand, `-lock-timeout=${request.lockTimeout}ms`, "--", name];
+  return (await runWorkspaceCommand(program, request, args)).diagnostics;
 }
 
 async function runWorkspaceCommand(

@@ -18,11 +18,21 @@ export interface StoredSecrets {
 }
 
 /**
- * Returns the instances that hold sensitive values. Attributes that are derived from a sensitive value, such as its
- * unsalted hash, are included.
+ * Returns the instances and outputs that hold sensitive values. Attributes that are derived from a sensitive value, such
+ * as its unsalted hash, are included.
+ * @param file the state, if its outputs and the resources of other providers are searched too
  * @param report receives an error for each instance that cannot be decoded
  */
-export function findInstanceSecrets(
+export const findStoredSecrets = (
+  instances: readonly StoredInstance[],
+  file: StateFile | undefined,
+  report: (problem: Diagnostic) => void,
+): readonly StoredSecrets[] => [
+  ...findInstanceSecrets(instances, report),
+  ...(file ? findOtherSecrets(file) : []),
+];
+
+function findInstanceSecrets(
   instances: readonly StoredInstance[],
   report: (problem: Diagnostic) => void,
 ): readonly StoredSecrets[] {
@@ -41,7 +51,7 @@ export function findInstanceSecrets(
 }
 
 /** Returns the sensitive outputs, and the instances of other providers that the state marks as sensitive. */
-export const findOtherSecrets = ({ foreign, outputs }: StateFile): readonly StoredSecrets[] => [
+const findOtherSecrets = ({ foreign, outputs }: StateFile): readonly StoredSecrets[] => [
   ...foreign.flatMap(findForeignSecrets),
   ...[...outputs]
     .filter(([, { sensitive }]) => sensitive)
