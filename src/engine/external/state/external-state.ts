@@ -26,7 +26,7 @@ import { extractJson, runEngine } from "../program/engine-process.ts";
 import { loadKeyVariables } from "../program/key-variables.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
 import { openVariablePipes } from "../program/variable-pipes.ts";
-import { resolveJournalBackend } from "./journal-backend.ts";
+import { type RecoveryJournalLocation, resolveJournalBackend } from "./journal-backend.ts";
 
 export interface StatePullOptions {
   /** The configuration and its variables are needed only if the state is encrypted. */
@@ -106,14 +106,6 @@ export async function pullState(
   if (unread !== undefined) return { problem: unread };
   const { state, problem } = readState(text, `Output of ${program.path} state pull`);
   return state === undefined ? { problem } : { file: state };
-}
-
-export interface RecoveryJournalLocation {
-  readonly configuration: Pick<Configuration, "backend" | "incomplete">;
-  /** The path of the state file, or undefined to use the configured backend. */
-  readonly statePath: string | undefined;
-  /** Defaults to the selected workspace. */
-  readonly workspace?: string;
 }
 
 export interface JournalSearchResult {

@@ -3,6 +3,7 @@
  * s3 backend may hold a journal from another machine, even if the embedded engine has never run in this directory.
  */
 import { join } from "node:path";
+import type { Configuration } from "../../../compiler/index.ts";
 import { isJsonObject } from "../../../values/json/json-tree.ts";
 import { remoteBackends } from "../../state/backend/backends.ts";
 import {
@@ -15,7 +16,14 @@ import { selectedWorkspace } from "../../state/backend/workspace.ts";
 import { fileBackend } from "../../state/file-backend.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
 import { readTextIfExists } from "../../state/state-file-text.ts";
-import type { RecoveryJournalLocation } from "./external-state.ts";
+
+export interface RecoveryJournalLocation {
+  readonly configuration: Pick<Configuration, "backend" | "incomplete">;
+  /** The path of the state file, or undefined to use the configured backend. */
+  readonly statePath: string | undefined;
+  /** Defaults to the selected workspace. */
+  readonly workspace?: string;
+}
 
 /** Returns the backend, or undefined if the embedded engine does not support it or its settings. */
 export async function resolveJournalBackend({
