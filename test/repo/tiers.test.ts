@@ -44,6 +44,7 @@ test("only isolated tests mock a module", () => {
 /** Files that read the clock for another purpose than to assert a duration. */
 const clockReaders = {
   "test/e2e/faults/interruption.test.ts": "kills a run after a fraction of its duration",
+  "test/e2e/faults/lost-runner.ts": "kills a run after a fraction of its duration",
   "test/engines/large-run.ts": "prints durations",
   "test/engines/large.test.ts": "prints durations",
 };
