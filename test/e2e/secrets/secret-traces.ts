@@ -17,7 +17,7 @@ const encodeBase64Anywhere = (bytes: Buffer): readonly string[] =>
   );
 
 /** Returns a secret, its Base64, hexadecimal and URL encodings, and its unsalted SHA-256 hash. */
-export function listTraces(secret: string): readonly string[] {
+function listTraces(secret: string): readonly string[] {
   const bytes = Buffer.from(secret);
   const [hex, hash] = [bytes.toString("hex"), createHash("sha256").update(bytes).digest()];
   const encodings = [hex, hex.toUpperCase(), encodeURIComponent(secret), ...encodeBase64Anywhere(bytes)];
@@ -26,7 +26,7 @@ export function listTraces(secret: string): readonly string[] {
 }
 
 /** Returns the content of a file. A gzip file or a ZIP archive, such as a saved plan, is unpacked. */
-export function decodeFile(bytes: Buffer): string {
+function decodeFile(bytes: Buffer): string {
   if (bytes[0] === 0x1f && bytes[1] === 0x8b) return decodeFile(gunzipSync(bytes));
   if (bytes.toString("latin1", 0, 4) !== "PK\x03\x04") return bytes.toString("latin1");
   return new AdmZip(bytes)
