@@ -23,15 +23,16 @@ const layers = parseTable({
   "lang/regexp": "",
   "lang/hcl": "values diagnostics",
   "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
-  secrets: "values diagnostics platform/files platform/process lang/regexp values/schema",
+  "lang/decryption": "values diagnostics platform/files platform/process lang/regexp values/schema",
   "host/shell": "values",
   "host/ssh": "values diagnostics platform/files platform/process lang/regexp host/shell",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
-  "host/inventory": "values diagnostics platform/files secrets host/ssh host/login",
+  "host/inventory": "values diagnostics platform/files lang/decryption host/ssh host/login",
   revision: "values values/schema diagnostics",
   resources: "values values/schema diagnostics lang/regexp host/shell host/login revision",
-  compiler: "values values/schema diagnostics platform/files lang/hcl lang/eval secrets host/login resources",
-  core: `values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
+  compiler:
+    "values values/schema diagnostics platform/files lang/hcl lang/eval lang/decryption host/login resources",
+  core: `values values/schema diagnostics platform/files platform/http lang/regexp lang/decryption host/shell host/ssh host/login revision
     resources platform/process`,
   plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
@@ -55,7 +56,7 @@ const layers = parseTable({
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/ssh
-    secrets host/login host/inventory revision resources compiler core plugins provider engine engine/json
+    lang/decryption host/login host/inventory revision resources compiler core plugins provider engine engine/json
     engine/history analyzers cli/demo sdk/conformance`,
 });
 
@@ -68,7 +69,7 @@ const layersWithIndex = [
   "engine/history",
   "host/login",
   "host/ssh",
-  "secrets",
+  "lang/decryption",
 ];
 
 /** The only import against the order of the layers. The function that selects an engine must be able to create each one. */
@@ -179,11 +180,11 @@ function findCycles(): readonly (readonly string[])[] {
 }
 
 describe("layers", () => {
-  test("src has at most 15 folders", () => {
+  test("src has at most 14 folders", () => {
     const folders = readdirSync(join(root, "src"), { withFileTypes: true }).filter((one) =>
       one.isDirectory(),
     );
-    expect(folders.length).toBeLessThanOrEqual(15);
+    expect(folders.length).toBeLessThanOrEqual(14);
   });
 
   test("every source file belongs to a layer, and every layer has files", () => {

@@ -3,8 +3,8 @@
  * protocol does not let a provider function mark its result, so the compiler wraps each call in `sensitive`.
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { isDecryptionFunction, mentionsDecryptionFunction } from "../../lang/decryption/index.ts";
 import type { Expression, FunctionCall, HclBody } from "../../lang/hcl/syntax-tree.ts";
-import { isDecryptionFunction, mentionsDecryptionFunction } from "../../secrets/index.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration } from "../model.ts";

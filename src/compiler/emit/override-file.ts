@@ -2,8 +2,9 @@
  * @module Determines the contents of the generated override file. OpenTofu and Terraform can locate the Conn3x
  * provider only if `required_providers` lists its source address.
  */
+
+import { mentionsDecryptionFunction } from "../../lang/decryption/index.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
-import { mentionsDecryptionFunction } from "../../secrets/index.ts";
 import type { Configuration } from "../model.ts";
 import { overrideSources } from "../outputs/generated-file-header.ts";
 import { getSourceType } from "../source/configuration-files.ts";

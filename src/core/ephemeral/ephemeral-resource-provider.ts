@@ -1,13 +1,13 @@
 /** @module Validates, opens and closes ephemeral resources. They run on the controller and never contact a host. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import {
   DecryptionError,
   decryptAgeFile,
   decryptAnsibleVaultFile,
   decryptSopsFile,
   ephemeralResourceTypes,
-} from "../../secrets/index.ts";
+} from "../../lang/decryption/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";

@@ -6,7 +6,7 @@
 import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
-import { DecryptionError, decryptionFunctions } from "../../secrets/index.ts";
+import { DecryptionError, decryptionFunctions } from "../../lang/decryption/index.ts";
 import { at, type Path } from "../../values/path.ts";
 import { fromPlain, isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
 import { dynamicType, stringType, type Type } from "../../values/type.ts";

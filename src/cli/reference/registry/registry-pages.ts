@@ -6,9 +6,9 @@
 import { providerSource } from "../../../compiler/index.ts";
 import { describeImportIdentity, providerSchema } from "../../../core/index.ts";
 import { type ProviderFunction, providerFunctions } from "../../../host/inventory/provider-functions.ts";
+import { ephemeralResourceTypes } from "../../../lang/decryption/index.ts";
 import type { Kind } from "../../../resources/framework/kind.ts";
 import { dataSources, kinds } from "../../../resources/index.ts";
-import { ephemeralResourceTypes } from "../../../secrets/index.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { code, codeBlock, page } from "../markdown.ts";
 import { firstSentence } from "../resource-type-page.ts";

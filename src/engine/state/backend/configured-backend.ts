@@ -13,11 +13,7 @@ import { remoteBackends } from "./backends.ts";
 import { createFailingBackend, trustedCopyAdvice } from "./failing-backend.ts";
 import { createLocalBackend, localSpec } from "./local-backend.ts";
 import { readRecord, type SavedBackendConfig } from "./saved-backend-config.ts";
-import {
-  type BackendSettingValues,
-  readBlockSettings,
-  withEnvironment,
-} from "./settings.ts";
+import { type BackendSettingValues, readBlockSettings, withEnvironment } from "./settings.ts";
 import { selectedWorkspace } from "./workspace.ts";
 
 export type BackendResolution =

@@ -1,5 +1,5 @@
 /** @module Declares the ephemeral resources that decrypt a file on the controller. */
-import { dynamic, string } from "../../values/schema/schema.ts";
+import { dynamic, string } from "../../../values/schema/schema.ts";
 import type { EphemeralResourceType } from "./ephemeral-resource-type.ts";
 
 const path = string({

@@ -4,8 +4,8 @@
  * See "Encryption Protocol" in the README of sops.
  */
 import { createDecipheriv, createHash } from "node:crypto";
-import { compileGoRegExp, isGoRegExp } from "../../lang/regexp/go-regexp.ts";
-import { BigFloat } from "../../values/big-float.ts";
+import { BigFloat } from "../../../values/big-float.ts";
+import { compileGoRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
 import { DecryptionError, decodeText } from "../decryption-error.ts";
 import { getField, type SopsFile } from "./sops-file.ts";
 import { isList, isMapping, type SopsMapping, type SopsNode, type SopsScalar } from "./sops-tree.ts";

@@ -13,5 +13,5 @@ export {
   decryptSopsFile,
   previewSopsContent,
 } from "./encrypted-files.ts";
-export { isSopsText } from "./sops/sops-file.ts";
 export { ephemeralResourceTypes } from "./ephemeral/ephemeral-resource-types.ts";
+export { isSopsText } from "./sops/sops-file.ts";
