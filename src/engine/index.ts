@@ -56,8 +56,9 @@ export { type ResourceGraphNode, buildResourceGraph } from "./resource-graph.ts"
 export { maskConfiguredSecrets, validateHosts } from "./validate.ts";
 
 // Types and functions for reading and formatting the state.
+export { selectedWorkspace } from "./state/backend/workspace.ts";
 export type { StateFile, StateOutput } from "./state/state.ts";
 export { findStoredSecrets } from "./state/stored-secrets.ts";
 export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "./state/stored-instances.ts";
-export { outputValue, outputValues } from "./state/stored-object.ts";
+export { outputValues } from "./state/stored-object.ts";
 export { formatState } from "./state/write-state.ts";

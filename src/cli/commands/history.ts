@@ -1,14 +1,12 @@
 /** @module Implements the subcommands of `conn3x history`. */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
-import { quoted } from "../../diagnostics/quote-names.ts";
 import {
   describeStoreError,
   findRuns,
   type HistoryStore,
-  listRecordKeys,
   openHistory,
-  readRun,
+  readRunById,
   type UnreadableRecord,
 } from "../../engine/history/index.ts";
 import { splitPatterns } from "../../engine/index.ts";
@@ -69,9 +67,9 @@ export function runHistoryShow(
   const { terminal, options, args } = context;
   const format = options.flag("json") ? "json" : (options.value("format") ?? "text");
   return withHistory(context, async (store) => {
-    const key = await resolveRunId(store, args[0]!);
-    if (typeof key !== "string") return fail(terminal, key);
-    const record = await readRun(store, key, readFilter(options));
+    const found = await readRunById(store, args[0]!, readFilter(options));
+    if ("severity" in found) return fail(terminal, found);
+    const { key, record } = found;
     if ("cause" in record) return fail(terminal, unreadableWarnings([record], store)[0]!);
     if (format === "json") terminal.json(`${runJson(record)}\n`);
     else if (format === "html") terminal.data(recordHtml(record));
@@ -110,25 +108,6 @@ async function withHistory(
   } finally {
     await store?.close();
   }
-}
-
-/** Returns the key of the record whose run ID starts with `prefix`, or an error unless exactly one record matches. */
-async function resolveRunId(store: HistoryStore, prefix: string): Promise<string | Diagnostic> {
-  const keys = await listRecordKeys(store);
-  const found =
-    prefix === "latest" ? keys.slice(0, 1) : keys.filter(({ id }) => id.startsWith(prefix.toLowerCase()));
-  if (found.length === 1) return found[0]!.key;
-  return found.length === 0
-    ? errorDiagnostic(
-        "history-run-not-found",
-        "Run not found",
-        `No run in ${store.name} matches ${quoted(prefix)}. Run "conn3x history" to list the recorded runs.`,
-      )
-    : errorDiagnostic(
-        "history-run-ambiguous",
-        "Ambiguous run ID",
-        `The prefix ${quoted(prefix)} matches the runs ${formatNameList(found.map(({ id }) => id))}. Use a longer prefix.`,
-      );
 }
 
 const unreadableTexts: Readonly<Record<UnreadableRecord["cause"], string>> = {

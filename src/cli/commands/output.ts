@@ -3,7 +3,7 @@
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import { outputValue, outputValues, type StateOutput } from "../../engine/index.ts";
+import { outputValues, type StateOutput } from "../../engine/index.ts";
 import { compactJson, outputsJson } from "../../engine/json/index.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { showValue } from "../../values/format-value.ts";
@@ -64,7 +64,7 @@ function showOne(
     terminal.json(`${compactJson(output.value)}\n`);
     return 0;
   }
-  const stored = outputValue(output);
+  const stored = outputValues(new Map([[name, output]])).get(name);
   if (stored === undefined) {
     terminal.report([
       errorDiagnostic(

@@ -3,7 +3,7 @@
  * workspace.
  */
 
-import { embeddedEngine } from "../../engine/index.ts";
+import { selectedWorkspace } from "../../engine/index.ts";
 import { formatAddress } from "../../values/address.ts";
 import { defaultWorkspace, parseUrn } from "../../values/urn.ts";
 
@@ -13,7 +13,7 @@ function checkName(text: string): string | undefined {
   const name = parseUrn(text);
   if (name === undefined)
     return `must be an address or a URN such as urn:conn3x:default::.::conn3x_file::web__config@web1, not "${text}"`;
-  const workspaces = new Set([defaultWorkspace, embeddedEngine.workspace()]);
+  const workspaces = new Set([defaultWorkspace, selectedWorkspace(process.env)]);
   return workspaces.has(name.namespace)
     ? undefined
     : `must refer to the workspace ${[...workspaces].join(" or ")}, but "${text}" is in the workspace ${name.namespace}`;
