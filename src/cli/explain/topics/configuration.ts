@@ -159,7 +159,7 @@ step "ready" {
         "Ephemeral variables and resources, and values that are derived from them, must never be written to the state or a saved plan. They therefore cannot be used in ordinary settings, as instance keys, or in `count`.",
       ],
       fix: [
-        "Use the ephemeral value only in `secret_content`, in the provider block, or in a login secret such as `password`. A circuit's login secrets can be ephemeral only in the root module. To pass the value into or out of a module, declare the module's variable or output with `ephemeral = true`.",
+        "Use the ephemeral value only in a write-only setting such as `secret_content`, in the provider block, or in a login secret such as `password`. A circuit's login secrets can be ephemeral only in the root module. To pass the value into or out of a module, declare the module's variable or output with `ephemeral = true`.",
         "If the value may be stored and only needs to be hidden in the output, declare the variable as sensitive instead:",
       ],
       example: hcl(`variable "api_token" {
