@@ -12,7 +12,12 @@ import type { Provider } from "../src/core/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
 import { hasProcessExited, type ProcessIdentity } from "../src/platform/files/process-identity.ts";
 import { readRegular } from "../src/platform/files/read-regular.ts";
-import { fallbackLockBase, journalPath, lockPath } from "../src/platform/files/state-paths.ts";
+import {
+  fallbackLockBase,
+  journalPath,
+  lockPath,
+  remoteStatePrefix,
+} from "../src/platform/files/state-paths.ts";
 
 /** Wraps a provider so that configuring it reports the given diagnostics. The engine does so before it reads a host. */
 export const withConfigureDiagnostics = (provider: Provider, diagnostics: readonly Diagnostic[]): Provider =>
@@ -42,10 +47,10 @@ export async function checkEmbeddedLock(environment: EngineEnvironment): Promise
 
 /** Returns an error for a journal with unsaved changes, and a warning for one that lists only unfinished changes. */
 export async function checkJournals(environment: EngineEnvironment): Promise<readonly Diagnostic[]> {
-  const { type, path } = await findState(environment);
+  const { prefix, path } = await findState(environment);
   if (path !== undefined) return checkJournal(journalPath(path), path);
   const names = await readdir(".conn3x").catch(() => []);
-  const journals = names.filter((name) => name.startsWith(`.${type}-`) && name.endsWith(".journal"));
+  const journals = names.filter((name) => name.startsWith(`.${prefix}`) && name.endsWith(".journal"));
   return (await Promise.all(journals.map((name) => checkJournal(join(".conn3x", name))))).flat();
 }
 
@@ -76,8 +81,8 @@ async function checkJournal(journal: string, statePath?: string): Promise<readon
   ];
 }
 
-/** Returns the backend type and, for a local state, its path. */
-async function findState(environment: EngineEnvironment): Promise<{ type: string; path?: string }> {
+/** Returns the path of a local state, or the prefix of the local files of a remote state. */
+async function findState(environment: EngineEnvironment): Promise<{ prefix?: string; path?: string }> {
   const directory = environment.TF_DATA_DIR || ".terraform";
   const workspace =
     environment.TF_WORKSPACE || (await readText(join(directory, "environment"))).trim() || "default";
@@ -85,10 +90,10 @@ async function findState(environment: EngineEnvironment): Promise<{ type: string
     backend?: { type?: string; config?: { path?: string | null; workspace_dir?: string | null } };
   }>(join(directory, "terraform.tfstate"));
   const { type = "local", config } = recorded?.backend ?? {};
-  if (type !== "local") return { type: workspace === "default" ? type : "none" };
+  if (type !== "local") return { prefix: remoteStatePrefix(type, workspace) };
   return workspace === "default"
-    ? { type, path: config?.path || "terraform.tfstate" }
-    : { type, path: join(config?.workspace_dir || "terraform.tfstate.d", workspace, "terraform.tfstate") };
+    ? { path: config?.path || "terraform.tfstate" }
+    : { path: join(config?.workspace_dir || "terraform.tfstate.d", workspace, "terraform.tfstate") };
 }
 
 const readText = (path: string): Promise<string> => readRegular(path).then(String, () => "");

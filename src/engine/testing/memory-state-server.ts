@@ -10,7 +10,7 @@ export interface MemoryStateServer {
   /** Runs before a request such as `write segment` takes effect. The request fails if it throws. */
   onRequest(request: string): unknown;
   /** Returns a new client, as another process would create it. Its local files are in the current directory. */
-  connect(): StateBackend;
+  connect(workspace?: string): StateBackend;
 }
 
 /** The error of a server that cannot be reached. */
@@ -33,10 +33,11 @@ export function createMemoryStateServer(): MemoryStateServer {
     return work();
   }
 
-  function connect(): StateBackend {
+  function connect(workspace = "default"): StateBackend {
     let id: string | undefined;
     return createRemoteBackend("memory", "state", {
       name: "the test state",
+      workspace,
       read: () => serve("read state", () => server.state),
       write: (content) =>
         serve("write state", () => {

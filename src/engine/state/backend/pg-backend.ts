@@ -51,6 +51,7 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
   return {
     name,
     cautions: checkConnectionSecurity(settings),
+    workspace,
     workspaces,
     segments: createPgSegmentStore(session, settings, workspace, name),
     read,

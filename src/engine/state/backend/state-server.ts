@@ -8,8 +8,9 @@ import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
-import { journalPath } from "../../../platform/files/state-paths.ts";
+import { journalPath, remoteStatePrefix } from "../../../platform/files/state-paths.ts";
 import { isJsonObject } from "../../../values/json/json-tree.ts";
+import { defaultWorkspace } from "../../../values/urn.ts";
 import { joinTextParts } from "../encode-text.ts";
 import { createFileJournalStorage } from "../journal/file-journal-storage.ts";
 import { RemoteJournalStorage } from "../journal/remote-journal-storage.ts";
@@ -30,6 +31,8 @@ export interface StateServer {
   readonly cautions?: readonly Diagnostic[] | undefined;
   /** The server's address without credentials, for messages. */
   readonly name: string;
+  /** The workspace whose state the server accesses. Defaults to the default workspace. */
+  readonly workspace?: string;
   /** The workspaces on the server. It is absent if the server supports only one state. */
   readonly workspaces?: WorkspaceCatalog | undefined;
   /** The storage for the workspace's journal. Without it, the journal is a local file. */
@@ -91,7 +94,7 @@ const retryInterval = 1000;
 export function createRemoteBackend(type: string, identity: string, server: StateServer): StateBackend {
   const id = createHash("sha256").update(identity).digest("hex").slice(0, 16);
   /** The base path from which the journal and local lock paths are derived. No file is created at this path. */
-  const localPath = `${localDirectory}/${type}-${id}`;
+  const localPath = `${localDirectory}/${remoteStatePrefix(type, server.workspace ?? defaultWorkspace)}${id}`;
   const { name, segments } = server;
   const remoteJournal = segments && new RemoteJournalStorage(segments, localPath);
   return {

@@ -29,6 +29,7 @@ export function createS3Backend(settings: S3Settings, workspace: string): StateB
     },
     ...locking,
     segments: createS3SegmentStore(bucket, settings, key, holdsLock),
+    workspace,
     workspaces: {
       async list() {
         const prefix = settings.workspacePrefix === "" ? "" : `${settings.workspacePrefix}/`;
