@@ -93,7 +93,9 @@ describe.skipIf(weed === undefined)("a journal on SeaweedFS", { timeout: 60_000 
       const other = await start(settings);
       expect(other.store.state.resources.size).toBe(0);
       await other.put("y");
-      expect(await listWorkspaces(createS3Backend(settings, "default"))).toEqual({ names: ["default"] });
+      expect(await listWorkspaces(createS3Backend(settings, "default"))).toEqual({
+        names: ["default", "staging"],
+      });
       expect([...(await other.store.close()), ...(await other.lock.release())]).toEqual([]);
       expect(await deleteWorkspace(createS3Backend(settings, "staging"), "staging", 0, true)).toMatchObject([
         { detail: expect.stringContaining("2 resource instances") },

@@ -58,7 +58,10 @@ export interface StateBackend {
 
 /** Lists and deletes workspaces. Both methods throw a `BackendError` or a file system error on failure. */
 export interface WorkspaceCatalog {
-  /** Returns the names of all workspaces in any order. The default workspace may be omitted. */
+  /**
+   * Returns the names of all workspaces in any order, possibly repeated. They include a workspace that has only a journal,
+   * because its first run was killed. The default workspace may be omitted.
+   */
   list(): Promise<readonly string[]>;
   /** Deletes the workspace whose state this backend stores. The caller must hold the state lock. */
   deleteCurrent(): Promise<void>;

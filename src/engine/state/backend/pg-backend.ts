@@ -12,7 +12,7 @@ import {
 import { defaultWorkspace } from "../../../values/urn.ts";
 import { requestFailures, type StateBackend } from "../state-backend.ts";
 import { listConnectionWarnings } from "./connection-problem.ts";
-import { createPgSegmentStore } from "./pg-journal.ts";
+import { createPgSegmentStore, listJournalWorkspaces } from "./pg-journal.ts";
 import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
 import { createPgSession, isMissingTableError } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
@@ -63,9 +63,8 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
 
   async function listWorkspaces(): Promise<readonly string[]> {
     try {
-      return (await query(`SELECT name FROM ${table}`, [], requestFailures.read)).map((row) =>
-        String(row.name),
-      );
+      const rows = await query(`SELECT name FROM ${table}`, [], requestFailures.read);
+      return [...rows.map((row) => String(row.name)), ...(await listJournalWorkspaces(session, settings))];
     } catch (error) {
       if (isMissingTableError(error)) return [];
       throw error;

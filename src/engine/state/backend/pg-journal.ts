@@ -28,6 +28,22 @@ function getJournalTable(stateTable: string): string {
   return `conn3x_journal_${createHash("sha256").update(stateTable).digest("hex").slice(0, 16)}`;
 }
 
+/** Returns the workspaces that have a journal. A missing or inaccessible table counts as empty. */
+export async function listJournalWorkspaces({ query }: PgSession, settings: PgSettings): Promise<string[]> {
+  try {
+    const statement = `SELECT DISTINCT workspace FROM ${formatJournalTable(settings)}`;
+    return (await query(statement, [], requestFailures.read)).map(({ workspace }) => String(workspace));
+  } catch (error) {
+    if (isMissingTableError(error) || isDenial(error)) return [];
+    throw error;
+  }
+}
+
+const formatJournalTable = (settings: PgSettings): string =>
+  formatTableName({ ...settings, table: getJournalTable(settings.table) });
+
+const isDenial = (error: unknown): boolean => getSqlState(error) === "42501";
+
 /** @param stateName the display name of the state */
 export function createPgSegmentStore(
   { query }: PgSession,
@@ -35,7 +51,7 @@ export function createPgSegmentStore(
   workspace: string,
   stateName: string,
 ): SegmentStore {
-  const table = formatTableName({ ...settings, table: getJournalTable(settings.table) });
+  const table = formatJournalTable(settings);
   const creation = `CREATE TABLE IF NOT EXISTS ${table} (${columns})`;
   const name = `the journal of ${stateName}`;
   return { name, list, read, write, delete: deleteSegments };
@@ -106,7 +122,7 @@ export function createPgSegmentStore(
   }
 
   function convertDenial(error: unknown, title: DiagnosticCodeAndSummary): unknown {
-    return getSqlState(error) === "42501" ? createAccessError(title, (error as Error).message) : error;
+    return isDenial(error) ? createAccessError(title, (error as Error).message) : error;
   }
 
   function createAccessError(title: DiagnosticCodeAndSummary, reason: string): JournalAccessError {

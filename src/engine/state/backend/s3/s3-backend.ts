@@ -7,7 +7,7 @@ import { requestFailures, type StateBackend } from "../../state-backend.ts";
 import { listConnectionWarnings } from "../connection-problem.ts";
 import { createRemoteBackend } from "../state-server.ts";
 import { createBucket } from "./bucket.ts";
-import { createS3SegmentStore } from "./s3-journal.ts";
+import { createS3SegmentStore, getJournalPrefix } from "./s3-journal.ts";
 import { createS3Lock } from "./s3-lock.ts";
 import { getStateKey, type S3Settings } from "./s3-settings.ts";
 
@@ -35,7 +35,9 @@ export function createS3Backend(settings: S3Settings, workspace: string): StateB
         const prefix = settings.workspacePrefix === "" ? "" : `${settings.workspacePrefix}/`;
         return (await bucket.list(prefix, requestFailures.read)).flatMap((found) => {
           const [candidate = "", ...rest] = found.slice(prefix.length).split("/");
-          return candidate !== "" && rest.join("/") === settings.key ? [candidate] : [];
+          const object = rest.join("/");
+          const isStored = object === settings.key || object.startsWith(getJournalPrefix(settings.key));
+          return candidate !== "" && isStored ? [candidate] : [];
         });
       },
       deleteCurrent: () => bucket.delete(key, requestFailures.write),

@@ -1,6 +1,6 @@
 /**
  * @module Stores journal segments as the objects `KEY.journal.SEGMENT`. A workspace's key always ends with the `key`
- * setting, so neither Conn3x nor OpenTofu lists a segment as a workspace.
+ * setting, so OpenTofu does not list a segment as a workspace.
  */
 import type { DiagnosticCodeAndSummary } from "../../../../diagnostics/diagnostic.ts";
 import { JournalAccessError, type SegmentStore } from "../../journal/segment-store.ts";
@@ -11,6 +11,9 @@ import type { S3Settings } from "./s3-settings.ts";
 /** The maximum number of concurrent requests that read or delete segments. */
 const maxRequests = 32;
 
+/** Returns the start of the keys of a state's segments. */
+export const getJournalPrefix = (stateKey: string): string => `${stateKey}.journal.`;
+
 /** @param holdsLock checks that this run still holds the state lock. It is absent if the state is not locked. */
 export function createS3SegmentStore(
   bucket: Bucket,
@@ -18,7 +21,7 @@ export function createS3SegmentStore(
   stateKey: string,
   holdsLock: (() => Promise<boolean>) | undefined,
 ): SegmentStore {
-  const prefix = `${stateKey}.journal.`;
+  const prefix = getJournalPrefix(stateKey);
   const name = bucket.describe(`${prefix}*`);
   const { read, write } = requestFailures;
   const convertDenial =
