@@ -81,7 +81,10 @@ export const embeddedEngine: Engine = {
   startRun: (request) => startRequestedRun(request),
 
   async openPlanFile(path, source) {
-    const { plan, problem } = await readSavedPlan(path, createPlanEncryption(await loadSource(source)));
+    const { plan, problem } = await readSavedPlan(
+      path,
+      createPlanEncryption(await loadStateLocation(source)),
+    );
     if (plan === undefined) return { problem };
     return {
       mode: plan.options.mode,
@@ -171,14 +174,19 @@ async function openProjectBackend(
   return (await prepareStateEncryption(project))(backend);
 }
 
-const loadSource = async ({ loadConfiguration, loadVariables, statePath }: StateLocationOptions) => ({
+/** Loads the inputs that locate and decrypt a state. */
+export const loadStateLocation = async ({
+  loadConfiguration,
+  loadVariables,
+  statePath,
+}: StateLocationOptions) => ({
   configuration: await loadConfiguration(),
   variables: loadVariables,
   statePath,
 });
 
 const openSourceBackend = async (source: StateLocationOptions, workspace?: string): Promise<StateBackend> =>
-  openProjectBackend(await loadSource(source), workspace);
+  openProjectBackend(await loadStateLocation(source), workspace);
 
 /** Checks the configuration and prepares the backend. The provider is built in, so nothing is downloaded. */
 async function init(request: InitRequest): Promise<InitResult> {

@@ -3,7 +3,11 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { createBackend } from "../../src/engine/state/backend/configured-backend.ts";
+import type { BackendSettingValues } from "../../src/engine/state/backend/settings.ts";
+import { headerLine, putLine } from "../../src/engine/state/journal/journal.ts";
 import { findPostgres, startPostgres } from "../../src/engine/testing/postgres.ts";
+import { lockOptions, storedInstance } from "../../src/engine/testing/store-instances.ts";
 import { bundleProgram, type Outcome, type Program } from "../support/program.ts";
 import { findEngines } from "./engine.ts";
 
@@ -11,18 +15,18 @@ vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
 
 /** A running backend. Each name selects a separate location in it. */
 interface Backend {
-  block(name: string): string;
+  settings(name: string): BackendSettingValues;
   close?(): Promise<void>;
 }
 
 const local = async (): Promise<Backend> => ({
-  block: (name) => `backend "local" {\n workspace_dir = "${name}"\n}`,
+  settings: (name) => ({ workspace_dir: join(directory, name) }),
 });
 
 async function pg(programs: string): Promise<Backend> {
   const { connection, close } = await startPostgres(programs);
   return {
-    block: (name) => `backend "pg" {\n conn_str = "${connection}"\n schema_name = "${name}"\n}`,
+    settings: (name) => ({ conn_str: connection, schema_name: name }),
     close,
   };
 }
@@ -67,8 +71,31 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
   });
   afterAll(() => backend?.close?.());
 
+  function useLocation(name: string): void {
+    const lines = Object.entries(backend.settings(name)).map(([key, value]) => `${key} = "${value}"\n`);
+    useBackend(`backend "${type}" {\n${lines.join("")}}`);
+  }
+
+  /** Leaves a journal with one object in the workspace `blue`, as a killed run does. */
+  async function leaveJournal(name: string): Promise<void> {
+    const before = process.cwd();
+    process.chdir(directory);
+    const killed = createBackend({ type, block: backend.settings(name) }, {}, {}, () => {}, "blue")!;
+    try {
+      const { lock } = await killed.lock(lockOptions);
+      await killed.journal.replace([
+        headerLine({ lineage: "killed", serial: 0, hash: await killed.readCurrentHash() }),
+        putLine({ module: "", type: "conn3x_file", name: "a" }, storedInstance("web1")),
+      ]);
+      await lock!.release();
+    } finally {
+      await killed.close();
+      process.chdir(before);
+    }
+  }
+
   test("shares workspaces, their states and the selection with OpenTofu", async () => {
-    useBackend(backend.block("shared"));
+    useLocation("shared");
     await conn3x("init");
     await tofu("init");
     await conn3x("workspace new blue");
@@ -86,7 +113,7 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
   test("deletes a workspace with resources only with -force", {
     tags: type === "local" ? [] : ["exhaustive"],
   }, async () => {
-    useBackend(backend.block("forced"));
+    useLocation("forced");
     writeFileSync(join(directory, "data.tf"), 'resource "terraform_data" "a" {}\n');
     await tofu("init");
     await tofu("workspace new blue");
@@ -102,9 +129,39 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
     expect(await tofu("workspace list")).toBe("* default");
   });
 
+  describe.each(["embedded", "external"])("with the %s engine, the journal of a killed run", (kind) => {
+    const env = () => ({ CONN3X_ENGINE: kind === "embedded" ? kind : engine!.program });
+    const tags = type === "pg" && kind === "external" ? [] : ["exhaustive"];
+
+    test("prevents the deletion of its workspace, unless that is forced", { tags }, async () => {
+      useLocation(`deleted_${kind}`);
+      await conn3x("init", env());
+      for (const command of ["new blue", "select default"]) await conn3x(`workspace ${command}`, env());
+      await leaveJournal(`deleted_${kind}`);
+      expect((await attempt("workspace delete blue", env())).stderr).toContain("Workspace is not empty");
+      await conn3x("workspace delete -force blue", env());
+      await conn3x("workspace new blue", env());
+      await conn3x("plan", env());
+    });
+
+    test.skipIf(type === "local")(
+      "is migrated, even if its workspace has no state yet",
+      { tags },
+      async () => {
+        useLocation(`source_${kind}`);
+        await conn3x("init", env());
+        await leaveJournal(`source_${kind}`);
+        useLocation(`target_${kind}`);
+        await conn3x("init -migrate-state", env());
+        await tofu("init -reconfigure");
+        expect(await tofu("state pull", { TF_WORKSPACE: "blue" })).toContain('"web1"');
+      },
+    );
+  });
+
   test.skipIf(type === "local")("migrates every workspace", async () => {
     for (const name of ["default", "blue"]) await conn3x("apply -auto-approve", { TF_WORKSPACE: name });
-    useBackend(backend.block("migrated"));
+    useLocation("migrated");
     await conn3x("init -migrate-state");
     await tofu("init -reconfigure");
     for (const name of ["default", "blue"])

@@ -6,7 +6,7 @@
  */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
-import { embeddedEngine } from "../embedded-engine.ts";
+import { embeddedEngine, loadStateLocation } from "../embedded-engine.ts";
 import type {
   ConsoleRequest,
   Engine,
@@ -127,10 +127,9 @@ export function createExternalEngine(program: string, selectingOptions: readonly
         input: text,
       }),
 
-    async discardJournal({ loadConfiguration, loadVariables, statePath, lockTimeout }, force) {
+    async discardJournal(request, force) {
       const { discardExternalJournal } = await import("./state/external-state.ts");
-      const where = { configuration: await loadConfiguration(), variables: loadVariables, statePath };
-      return discardExternalJournal(where, lockTimeout, force);
+      return discardExternalJournal(await loadStateLocation(request), request.lockTimeout, force);
     },
 
     forceUnlock: (request) => forceUnlock(program, request),
@@ -149,7 +148,13 @@ export function createExternalEngine(program: string, selectingOptions: readonly
       deleteCheckedWorkspace(
         name,
         () => listWorkspaces(program, request),
-        () => changeWorkspace(program, request, ["delete", `-force=${force}`], name),
+        async () => {
+          const { deleteWorkspaceAndJournal } = await import("./state/journal-recovery.ts");
+          const where = { ...(await loadStateLocation(request)), workspace: name };
+          return deleteWorkspaceAndJournal(where, { ...request, force }, () =>
+            changeWorkspace(program, request, ["delete", `-force=${force}`], name),
+          );
+        },
       ),
   };
 }
@@ -229,12 +234,17 @@ async function init(program: string, request: InitRequest): Promise<InitResult> 
   const { loadKeyVariables } = await import("./program/key-variables.ts");
   const { variables, problems } = loadKeyVariables(configuration, request);
   if (problems.length > 0) return { diagnostics: problems };
-  return delegate(request.connect, (connections) =>
+  const { mergePreviousJournals } = await import("./state/journal-recovery.ts");
+  const inputs = { configuration, variables: request.loadVariables };
+  const merged = request.migrateState ? await mergePreviousJournals(inputs, lockTimeout ?? 0) : [];
+  if (hasErrors(merged)) return { diagnostics: merged };
+  const result = await delegate(request.connect, (connections) =>
     prepareEngine(
       { ...buildSessionOptions(program, { configuration, statePath: undefined }, connections), variables },
       args,
     ),
   );
+  return { ...result, diagnostics: [...merged, ...result.diagnostics] };
 }
 
 /**

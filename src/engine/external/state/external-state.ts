@@ -116,8 +116,11 @@ export interface JournalSearchResult {
 }
 
 /** Checks whether the embedded engine has left a journal, without locking the state. */
-export async function findJournal(where: RecoveryJournalLocation): Promise<JournalSearchResult> {
-  const backend = await resolveJournalBackend(where);
+export const findJournal = async (where: RecoveryJournalLocation): Promise<JournalSearchResult> =>
+  findJournalIn(await resolveJournalBackend(where));
+
+/** Like {@link findJournal}, for a backend that is already resolved. It closes the backend. */
+export async function findJournalIn(backend: StateBackend | undefined): Promise<JournalSearchResult> {
   if (backend === undefined) return { diagnostics: [] };
   try {
     return (await backend.journal.read()) === undefined ? { diagnostics: [] } : { backend, diagnostics: [] };
@@ -132,7 +135,8 @@ export async function findJournal(where: RecoveryJournalLocation): Promise<Journ
   }
 }
 
-const uncheckedJournalWarning = ({ detail }: Diagnostic): Diagnostic =>
+/** Converts the error for a backend that the embedded engine cannot reach to a warning. */
+export const uncheckedJournalWarning = ({ detail }: Diagnostic): Diagnostic =>
   warningDiagnostic(
     "state-journal-unchecked",
     "Failed to check for an interrupted run",
@@ -148,13 +152,19 @@ const statePullError = (path: string, stderr: string): Diagnostic =>
  * @param timeout the time to wait for the state lock, in milliseconds
  * @returns any warnings, and the errors that prevented the merge
  */
-export async function mergeJournal(
+export const mergeJournal = async (
   where: RecoveryJournalLocation & EncryptionInputs,
   timeout: number,
+): Promise<readonly Diagnostic[]> => recoverJournal(await findJournal(where), where, timeout);
+
+/** Like {@link mergeJournal}, for the result of a search. */
+export async function recoverJournal(
+  { backend: stored, diagnostics }: JournalSearchResult,
+  inputs: EncryptionInputs,
+  timeout: number,
 ): Promise<readonly Diagnostic[]> {
-  const { backend: stored, diagnostics } = await findJournal(where);
   if (stored === undefined) return diagnostics;
-  const backend = (await prepareStateEncryption(where))(stored);
+  const backend = (await prepareStateEncryption(inputs))(stored);
   try {
     const { lock, problem } = await backend.lock({ operation: "OperationTypeApply", timeout });
     if (lock === undefined) return [problem];

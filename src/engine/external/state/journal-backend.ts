@@ -2,20 +2,17 @@
  * @module Finds the backend in which the embedded engine would keep the journal of an external engine's state. A pg or
  * s3 backend may hold a journal from another machine, even if the embedded engine has never run in this directory.
  */
-import { join } from "node:path";
 import type { Configuration } from "../../../compiler/index.ts";
-import { isJsonObject } from "../../../values/json/json-tree.ts";
 import { remoteBackends } from "../../state/backend/backends.ts";
 import {
   createBackend,
   readBackendDeclaration,
   resolveConfiguredBackend,
 } from "../../state/backend/configured-backend.ts";
-import type { BackendSettingValues } from "../../state/backend/settings.ts";
+import { readEngineRecord } from "../../state/backend/saved-backend-config.ts";
 import { selectedWorkspace } from "../../state/backend/workspace.ts";
 import { fileBackend } from "../../state/file-backend.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
-import { readTextIfExists } from "../../state/state-file-text.ts";
 
 export interface RecoveryJournalLocation {
   readonly configuration: Pick<Configuration, "backend" | "incomplete">;
@@ -39,19 +36,8 @@ export async function resolveJournalBackend({
     isValid = false;
   };
   const declaration = readBackendDeclaration(configuration.backend, report);
-  const overrides = await readEngineSettings(declaration.type);
+  const record = await readEngineRecord(process.env);
+  const overrides = record?.type === declaration.type ? record.settings : {};
   const backend = createBackend(declaration, overrides, process.env, report, workspace);
   return isValid && backend?.journal.isRemote ? backend : undefined;
-}
-
-/** Returns the settings that the engine's `init` recorded for a backend type, including those of `-backend-config`. */
-async function readEngineSettings(type: string): Promise<BackendSettingValues> {
-  try {
-    const text = await readTextIfExists(join(process.env.TF_DATA_DIR || ".terraform", "terraform.tfstate"));
-    const { backend } = JSON.parse(text ?? "{}", (_name, value) => value ?? undefined);
-    return backend?.type === type && isJsonObject(backend.config) ? backend.config : {};
-  } catch {
-    // The engine reports a record that it cannot read.
-    return {};
-  }
 }

@@ -2,11 +2,13 @@
  * @module Stores the backend settings from `init` in `.conn3x/backend.json` for later commands. Only the owner can read
  * the file, because it may contain credentials.
  */
+import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import { rmSync } from "../../../platform/files/write.ts";
+import { isJsonObject } from "../../../values/json/json-tree.ts";
 import { readTextIfExists } from "../state-file-text.ts";
 import type { BackendSettingValues } from "./settings.ts";
 import { localDirectory } from "./state-server.ts";
@@ -65,6 +67,25 @@ export async function writeRecord(record: SavedBackendConfig | undefined): Promi
         `${path}: ${systemErrorSentence(error)}`,
       ),
     ];
+  }
+}
+
+/**
+ * Reads the backend that `tofu init` or `terraform init` recorded. Its settings include those of `-backend-config`.
+ * Returns undefined if the record is missing or unreadable, which the engine reports itself.
+ */
+export async function readEngineRecord(
+  environment: NodeJS.ProcessEnv,
+): Promise<{ readonly type: string; readonly settings: BackendSettingValues } | undefined> {
+  try {
+    const text = await readTextIfExists(join(environment.TF_DATA_DIR || ".terraform", "terraform.tfstate"));
+    // The engine records an unset setting as null.
+    const { type, config } = JSON.parse(text ?? "{}", (_name, value) => value ?? undefined).backend;
+    return typeof type === "string" && isJsonObject(config)
+      ? { type, settings: config as BackendSettingValues }
+      : undefined;
+  } catch {
+    return undefined;
   }
 }
 
