@@ -136,6 +136,7 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
     test("prevents the deletion of its workspace, unless that is forced", { tags }, async () => {
       useLocation(`deleted_${kind}`);
       await conn3x("init", env());
+      expect(await conn3x("state list", env())).toBe("");
       for (const command of ["new blue", "select default"]) await conn3x(`workspace ${command}`, env());
       await leaveJournal(`deleted_${kind}`);
       expect((await attempt("workspace delete blue", env())).stderr).toContain("Workspace is not empty");

@@ -120,12 +120,13 @@ export function createExternalEngine(program: string, selectingOptions: readonly
 
     moveInstances: (request, moves) => moveInstances(program, request, moves),
 
-    pushState: (request, text, force) =>
-      runStateCommand(program, request, {
-        subcommand: ["push", ...(force ? ["-force"] : [])],
-        args: [],
-        input: text,
-      }),
+    async pushState(request, given, force) {
+      const { decryptPushedState } = await import("./state/external-state.ts");
+      const { text: input, problem } = await decryptPushedState(given, await loadStateLocation(request));
+      if (problem !== undefined) return { diagnostics: [problem] };
+      const subcommand = ["push", ...(force ? ["-force"] : [])];
+      return runStateCommand(program, request, { subcommand, args: [], input });
+    },
 
     async discardJournal(request, force) {
       const { discardExternalJournal } = await import("./state/external-state.ts");

@@ -152,6 +152,17 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
     async (name) => void (await expectExchange(rare[name]!)),
   );
 
+  test("-engine pushes an encrypted file", { timeout }, async () => {
+    const provider = `key_provider "pbkdf2" "k" {\npassphrase = "${passphrase}"\niterations = 200000\n}\n`;
+    const { conn3x, plain, write, path } = await openProject({ block: provider + method("pbkdf2.k") });
+    write("");
+    writeFileSync(path("main.tf"), 'output "o" { value = "pushed" }\n');
+    await conn3x("apply -auto-approve -state=errored.tfstate");
+    expect(readFileSync(path("errored.tfstate"), "utf8")).toContain("encrypted_data");
+    await conn3x(`state push -engine=${tofu.program} errored.tfstate`);
+    expect(await plain("output -raw o")).toBe("pushed");
+  });
+
   test.runIf(sops && keygen)(
     "-engine passes the passphrase in a sops file to every command",
     { timeout, tags: ["exhaustive"] },

@@ -67,9 +67,11 @@ async function runStatePull(
 ): Promise<StatePullResult> {
   const args = ["state", "pull", ...variableArguments];
   const pulled = await runEngine({ program, args, environment: queryEnvironment(), signal, forceSignal });
-  return pulled.status === 0
-    ? { text: extractJson(pulled.stdout) }
-    : { problem: statePullError(program.path, stripErrorFormatting(pulled.stderr)) };
+  if (pulled.status !== 0)
+    return { problem: statePullError(program.path, stripErrorFormatting(pulled.stderr)) };
+  const text = extractJson(pulled.stdout);
+  // If a remote backend has no state yet, OpenTofu prints an empty state without a lineage.
+  return { text: text.includes('"serial":0,"lineage":"","outputs":{},"resources":[]') ? "" : text };
 }
 
 /** Reads a file without the engine, because its `state pull` has no option for a path. */
@@ -79,11 +81,27 @@ async function readStateFileText(
 ): Promise<StatePullResult> {
   try {
     const text = (await readTextIfExists(path)) ?? "";
-    const encrypt =
-      configuration && (await prepareStateEncryption({ configuration, variables: loadVariables ?? [] }));
-    return { text: (await encrypt?.(fileBackend(path)).decrypt?.(text, path)) ?? text };
+    const inputs = configuration && { configuration, variables: loadVariables ?? [] };
+    return { text: inputs === undefined ? text : await decryptText(text, path, inputs) };
   } catch (error) {
     return { problem: diagnosticFromBackendError(error, "state-read-failed", "Failed to read state", path) };
+  }
+}
+
+const decryptText = async (text: string, name: string, inputs: EncryptionInputs): Promise<string> =>
+  (await (await prepareStateEncryption(inputs))(fileBackend(name)).decrypt?.(text, name)) ?? text;
+
+/** Decrypts a file such as `errored.tfstate`, because OpenTofu's `state push` accepts only clear text. */
+export async function decryptPushedState(text: string, inputs: EncryptionInputs): Promise<StatePullResult> {
+  try {
+    return { text: await decryptText(text, "The pushed state", inputs) };
+  } catch (error) {
+    if (!(error instanceof BackendError)) throw error;
+    const { diagnostic } = error;
+    if (diagnostic.code !== "unsupported-state-encryption") return { problem: diagnostic };
+    const detail =
+      'Only OpenTofu can decrypt the pushed state, but its "state push" accepts only clear text. Nothing was changed. Copy the file to terraform.tfstate in a new directory that has the same encryption block and no backend. Run "tofu state pull" there, and push its output.';
+    return { problem: { ...diagnostic, detail } };
   }
 }
 
