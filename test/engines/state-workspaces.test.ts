@@ -188,6 +188,24 @@ test("refuses to apply a saved plan in another workspace", async () => {
   );
 });
 
+const planEncryption = `key_provider "pbkdf2" "key" {\n passphrase = "a passphrase for the test"\n}
+method "aes_gcm" "method" {\n keys = key_provider.pbkdf2.key\n}
+plan {\n method = method.aes_gcm.method\n}`;
+
+// See hashicorp/terraform#37954.
+test.runIf(engine?.program.endsWith("tofu")).each([
+  ["a plan", ""],
+  ["an encrypted plan", planEncryption],
+])("applies %s of OpenTofu only in its own workspace", async (_, TF_ENCRYPTION) => {
+  const option = `-engine=${engine!.program}`;
+  const blue = { TF_ENCRYPTION, TF_WORKSPACE: "blue" };
+  await conn3x(`plan ${option} -out=saved`, blue);
+  const { status, stderr } = await attempt(`apply ${option} saved`, { ...blue, TF_WORKSPACE: "green" });
+  expect(stderr).toContain("Plan belongs to another workspace");
+  expect(status).toBe(1);
+  expect(await conn3x(`apply ${option} saved`, blue)).toContain('name = "blue"');
+});
+
 test("keeps the selection in TF_DATA_DIR", async () => {
   await conn3x("workspace new blue", { TF_DATA_DIR: "data" });
   expect(readFileSync(join(directory, "data/environment"), "utf8")).toBe("blue");

@@ -180,6 +180,13 @@ async function decompressPlan(bytes: Buffer): Promise<PlanFile | "too large" | u
 const invalidPlanError = (path: string, detail: string): Diagnostic =>
   errorDiagnostic("invalid-saved-plan", `Invalid plan file ${path}`, detail);
 
+export const workspaceMismatchError = (planned: string, selected: string): Diagnostic =>
+  errorDiagnostic(
+    "plan-workspace-mismatch",
+    "Plan belongs to another workspace",
+    `The plan was created in the workspace "${planned}", but the workspace "${selected}" is selected. To apply the plan, set TF_WORKSPACE=${planned}.`,
+  );
+
 /** Returns an error if the workspace, the configuration or the state has changed since a saved plan was created. */
 export function checkStaleness(
   plan: SavedPlan,
@@ -187,14 +194,7 @@ export function checkStaleness(
   configuration: Configuration,
   workspace: string,
 ): readonly Diagnostic[] {
-  if (plan.workspace !== workspace)
-    return [
-      errorDiagnostic(
-        "plan-workspace-mismatch",
-        "Plan belongs to another workspace",
-        `The plan was created in the workspace "${plan.workspace}", but the workspace "${workspace}" is selected. To apply the plan, set TF_WORKSPACE=${plan.workspace}.`,
-      ),
-    ];
+  if (plan.workspace !== workspace) return [workspaceMismatchError(plan.workspace, workspace)];
   if (configurationDigest(configuration) !== plan.configuration)
     return [stalePlanError("The configuration has changed since the plan was created.")];
   const { lineage, serial, hash } = plan.state;

@@ -20,6 +20,7 @@ import { narrowPlan, type Plan } from "../../plan.ts";
 import type { RunAwaitingApply } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
+import { selectedWorkspace } from "../../state/backend/workspace.ts";
 import { applyExternalForecasts } from "../plan/apply-forecasts.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
 import { findPlanConflicts } from "../plan/plan-conflicts.ts";
@@ -151,7 +152,12 @@ async function planInSession(
     ...(stages.length > 1 && { apply: () => applyRollout(session, options, loaded, plan, stages) }),
     save: async (path) =>
       rollouts.rollouts === undefined
-        ? saveEnginePlan(file, path, { ...facts, log: log.serialise(coverage), plugins: pluginChecksums() })
+        ? saveEnginePlan(file, path, {
+            ...facts,
+            log: log.serialise(coverage),
+            plugins: pluginChecksums(),
+            workspace: selectedWorkspace(process.env),
+          })
         : [rolloutNotSavableError],
   };
 }

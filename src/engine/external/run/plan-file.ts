@@ -3,6 +3,7 @@
  * also show and apply it directly. The file is a ZIP archive, and Conn3x stores its own metadata in an additional
  * entry.
  */
+import { unescape as percentDecode } from "node:querystring";
 import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { readRegular } from "../../../platform/files/read-regular.ts";
@@ -23,12 +24,18 @@ export interface SavedPlanMetadata extends PlanMetadata {
    * provider's checksum.
    */
   readonly plugins?: string;
+  /** The selected workspace. The engines apply a plan in any workspace if neither workspace has a state yet. */
+  readonly workspace?: string;
 }
 
 export type ReadEnginePlanResult =
-  /** `facts` is undefined if the plan is encrypted or was created without Conn3x. */
-  | { readonly facts: SavedPlanMetadata | undefined; readonly problem?: undefined }
-  | { readonly facts?: undefined; readonly problem: Diagnostic };
+  /** `facts` is undefined if the plan is encrypted or was created without Conn3x. `workspace` is undefined only in the second case. */
+  | {
+      readonly facts: SavedPlanMetadata | undefined;
+      readonly workspace?: string | undefined;
+      readonly problem?: undefined;
+    }
+  | { readonly facts?: undefined; readonly workspace?: undefined; readonly problem: Diagnostic };
 
 /**
  * Copies the engine's plan file to `path` and adds Conn3x's metadata. Only the owner can read the copy, because it
@@ -44,9 +51,8 @@ export async function saveEnginePlan(
   try {
     const plan = await readRegular(from);
     const text = JSON.stringify({ version, ...facts, diagnostics: facts.diagnostics.map(withoutRange) });
-    // An encrypted plan is not a ZIP archive, so it is saved unchanged. Adding the metadata would expose values in
-    // clear text.
-    const file = withZipEntry(plan, entryName, Buffer.from(text)) ?? plan;
+    // An encrypted plan is not a ZIP archive, and the other metadata would expose values in clear text.
+    const file = withZipEntry(plan, entryName, Buffer.from(text)) ?? addWorkspace(plan, facts.workspace);
     await replaceFile(path, file, { mode: 0o600 });
     return [];
   } catch (error) {
@@ -59,6 +65,21 @@ export async function saveEnginePlan(
       ),
     ];
   }
+}
+
+/** Adds the workspace to an encrypted plan, which is a JSON object. OpenTofu ignores members that it does not define. */
+const addWorkspace = (plan: Buffer, workspace: string | undefined): Buffer =>
+  workspace === undefined || plan.toString("utf8", 0, 2) !== '{"'
+    ? plan
+    : Buffer.concat([
+        Buffer.from(`{"conn3x_workspace":"${encodeURIComponent(workspace)}",`),
+        plan.subarray(1),
+      ]);
+
+/** Returns the workspace that {@link addWorkspace} added. */
+function readWorkspace(plan: Buffer): string | undefined {
+  const [, name] = /^\{"conn3x_workspace":"([^"]*)",/.exec(plan.toString("utf8", 0, 4096)) ?? [];
+  return name && percentDecode(name);
 }
 
 /** Removes the source range from a diagnostic, because the file may change before the saved plan is read. */
@@ -82,8 +103,9 @@ export async function readEnginePlan(path: string): Promise<ReadEnginePlanResult
     };
   }
   if (isEmbeddedPlan(file)) return { problem: embeddedPlanError(path) };
-  if (!isZip(file)) return { facts: undefined };
-  return { facts: parseMetadata(readZipEntry(file, entryName)) };
+  if (!isZip(file)) return { facts: undefined, workspace: readWorkspace(file) };
+  const facts = parseMetadata(readZipEntry(file, entryName));
+  return { facts, workspace: facts?.workspace };
 }
 
 /** The gzip magic number, which identifies a plan file from the embedded engine. */

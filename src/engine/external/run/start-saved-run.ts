@@ -5,7 +5,8 @@ import { arrayAt, type Json, objectAt } from "../../../values/json/json-tree.ts"
 import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
 import type { RunAwaitingApply } from "../../run.ts";
 import { stalePlanError } from "../../saved/provider-recording.ts";
-import { pluginChecksums } from "../../saved/saved-plan.ts";
+import { pluginChecksums, workspaceMismatchError } from "../../saved/saved-plan.ts";
+import { selectedWorkspace } from "../../state/backend/workspace.ts";
 import { applyExternalForecasts } from "../plan/apply-forecasts.ts";
 import { keepSharedObjects } from "../plan/retain-shared-objects.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";
@@ -22,14 +23,17 @@ import { readEnginePlan } from "./plan-file.ts";
 import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
 
 /**
- * Opens a saved plan and returns a run that applies it. The run has no plan if the file is invalid or the plug-ins have
- * changed.
+ * Opens a saved plan and returns a run that applies it. The run has no plan if the file is invalid or belongs to another
+ * workspace, or if the plug-ins have changed.
  *
  * @param path a plan file that was written by {@link RunAwaitingApply.save} or by the engine itself
  */
 export async function startSavedRun(options: ExternalRunOptions, path: string): Promise<RunAwaitingApply> {
-  const { facts, problem } = await readEnginePlan(path);
+  const { facts, workspace, problem } = await readEnginePlan(path);
   if (problem !== undefined) return createRunWithoutPlan([problem]);
+  const selected = selectedWorkspace(process.env);
+  if (workspace !== undefined && workspace !== selected)
+    return createRunWithoutPlan([workspaceMismatchError(workspace, selected)]);
   if (facts?.plugins !== undefined && facts.plugins !== pluginChecksums())
     return createRunWithoutPlan([stalePlanError("The plug-ins have changed since the plan was created.")]);
   const log = createProviderLog(facts?.log);
