@@ -108,6 +108,30 @@ describe.skipIf(programs === undefined)("with a server", () => {
     ).toEqual([{ n: 0 }]);
   });
 
+  test.each([
+    ["default", "blue"],
+    ["blue", "default"],
+    ["blue", "green"],
+  ])(
+    "the first apply in the workspace %s does not block the existing workspace %s",
+    async (created, existing) => {
+      await store(backend({}, existing), "x");
+      const first = backend({}, created);
+      const { lock } = await first.lock(lockOptions);
+      await first.write(first.encode(["{}"]));
+      expect(await store(backend({}, existing), "y")).toEqual([]);
+      // A client with its own directory is excluded only by the database.
+      process.chdir(mkdtempSync(join(folder, "other-")));
+      const second = backend({}, created);
+      expect((await second.lock(lockOptions)).problem?.code).toBe("state-locked");
+      await second.close();
+      process.chdir(folder);
+      await lock!.release();
+      expect((await witness.query("SELECT 1 FROM pg_locks WHERE locktype = 'advisory'")).rows).toEqual([]);
+      await first.close();
+    },
+  );
+
   test("does not write after losing the connection and the lock, and stores the changes in the next run", async () => {
     await store(backend(), "x");
     const at = backend();
@@ -233,8 +257,8 @@ describe.skipIf(programs === undefined)("with a server", () => {
     expect(problem?.detail).not.toMatch(/word\/1|wrong/);
   });
 
-  const backend = (more: BackendSettingValues = {}): StateBackend =>
-    createPgBackend(parsePgSettings({ conn_str: server.connection, ...more }, {}, refuse)!);
+  const backend = (more: BackendSettingValues = {}, workspace?: string): StateBackend =>
+    createPgBackend(parsePgSettings({ conn_str: server.connection, ...more }, {}, refuse)!, workspace);
 });
 
 const refuse = (problem: { readonly detail: string }): never => {

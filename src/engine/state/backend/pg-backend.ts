@@ -12,6 +12,7 @@ import {
 import { defaultWorkspace } from "../../../values/urn.ts";
 import { requestFailures, type StateBackend } from "../state-backend.ts";
 import { listConnectionWarnings } from "./connection-problem.ts";
+import { createCreationNotice } from "./pg-creation-notice.ts";
 import { createPgSegmentStore, listJournalWorkspaces } from "./pg-journal.ts";
 import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
 import { createPgSession, isMissingTableError } from "./pg-session.ts";
@@ -46,6 +47,7 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
   const session = createPgSession(settings.connection, name);
   const { query, close } = session;
   const creation = computeCreationLockId(settings.schema, settings.table);
+  const notice = createCreationNotice(session, Number(creation), fnv1(Buffer.from(workspace)));
 
   const workspaces = { list: listWorkspaces, deleteCurrent };
   return {
@@ -99,13 +101,15 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
     const [row] = await query(locking, [creation, workspace], title);
     if (row === undefined) {
       const [tableLock] = await query("SELECT pg_try_advisory_lock($1) AS own", [creation], title);
-      return tableLock?.own === true ? taken(creation) : held(creation);
+      if (tableLock?.own !== true) return held(creation);
+      await notice.announce();
+      return taken(creation);
     }
     const id = String(row.id);
     // Release the advisory lock that guards the creation of the state row, because the row already exists. If another
-    // session holds that lock, it may still be creating the state.
+    // session holds that lock, it may still be creating the state, unless it has announced another workspace.
     if (row.creation === true) await unlock(creation, title);
-    if (row.own === true && row.creation === true) return taken(id);
+    if (row.own === true && (row.creation === true || (await notice.isForOtherWorkspace()))) return taken(id);
     if (row.own === true) await unlock(id, title);
     return held(row.own === true ? creation : id);
   }
@@ -114,6 +118,7 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
     session.isLocked = true;
     return {
       async release() {
+        if (id === creation) await notice.withdraw();
         await unlock(id, requestFailures.release);
         session.isLocked = false;
       },
