@@ -5,6 +5,7 @@ import { createScope } from "../../../../lang/eval/scope.ts";
 import { parseFile } from "../../../../lang/hcl/parse/parse.ts";
 import { remoteBackends } from "../backends.ts";
 import { readBodySettings } from "../settings.ts";
+import { parseS3Settings } from "./s3-settings.ts";
 import { s3Spec } from "./s3-spec.ts";
 
 function configure(text: string, environment: NodeJS.ProcessEnv = {}, workspace = "default") {
@@ -73,4 +74,9 @@ test.each([
   ['use_lockfile = true\nendpoint = "http://a.test"', ["insecure-backend-connection"]],
 ])("warns about %j with %j", (text, codes) => {
   expect(configure(text).backend!.cautions!.map(({ code }) => code)).toEqual(codes);
+});
+
+test("lists workspaces under the prefix that their keys have", () => {
+  const settings = { bucket: "b", key: "state", region: "eu-west-1", workspace_key_prefix: "teams//web" };
+  expect(parseS3Settings(settings, {}, () => undefined)?.workspacePrefix).toBe("teams/web");
 });

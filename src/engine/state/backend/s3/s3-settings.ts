@@ -70,11 +70,12 @@ export function parseS3Settings(
   const parsed: S3Settings = {
     bucket: required("bucket"),
     key: checkKey(reader, "key", required("key")),
+    // The keys of workspaces have no repeated slashes, so a listing with such a prefix would find none.
     workspacePrefix: checkKey(
       reader,
       "workspace_key_prefix",
       String(settings.workspace_key_prefix ?? "env:"),
-    ),
+    ).replace(/\/+/g, "/"),
     usesLockFile: reader.flag("use_lockfile") === true,
     dynamoDbTable: reader.text("dynamodb_table"),
     encryption: reader.flag("encrypt") ? (key ?? { kind: "s3" }) : undefined,
