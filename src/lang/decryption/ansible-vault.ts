@@ -21,15 +21,33 @@ export function decryptVault(text: string, password: string, passwordName = "the
   if (!/^\$ANSIBLE_VAULT;1\.[12];AES256(;|$)/.test(header))
     throw new DecryptionError("unsupported Ansible Vault format. Only formats 1.1 and 1.2 can be decrypted");
   const [salt = "", mac, payload = ""] = Buffer.from(lines.join(""), "hex").toString().split("\n");
-  // Ansible trims the password, so that a password file may end with a newline.
-  const keys = pbkdf2Sync(password.trim(), Buffer.from(salt, "hex"), 10_000, 80, "sha256");
   const encrypted = Buffer.from(payload, "hex");
-  if (createHmac("sha256", keys.subarray(32, 64)).update(encrypted).digest("hex") !== mac)
+  const keys = findKeys(password, Buffer.from(salt, "hex"), encrypted, mac);
+  if (keys === undefined)
     throw new DecryptionError(
       `decryption failed. Either ${passwordName} is wrong or the encrypted data is corrupt`,
     );
   const padded = createDecipheriv("aes-256-ctr", keys.subarray(0, 32), keys.subarray(64)).update(encrypted);
   return padded.subarray(0, padded.length - (padded.at(-1) ?? 0));
+}
+
+/** Returns the keys that authenticate a payload, or undefined if the password is wrong. */
+function findKeys(
+  password: string,
+  salt: Buffer,
+  encrypted: Buffer,
+  mac: string | undefined,
+): Buffer | undefined {
+  // Ansible removes ASCII whitespace around a password from a file or a prompt, but only line breaks around the output
+  // of a password script (ansible/ansible#87460).
+  const forms = [/^[ \t-\r]+|[ \t-\r]+$/g, /^[\r\n]+|[\r\n]+$/g].map((padding) =>
+    password.replace(padding, ""),
+  );
+  for (const form of new Set(forms)) {
+    const keys = pbkdf2Sync(form, salt, 10_000, 80, "sha256");
+    if (createHmac("sha256", keys.subarray(32, 64)).update(encrypted).digest("hex") === mac) return keys;
+  }
+  return undefined;
 }
 
 /**

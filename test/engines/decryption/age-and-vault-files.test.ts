@@ -1,5 +1,7 @@
 /** Decrypts files that the real age and ansible-vault wrote. */
 import { randomBytes } from "node:crypto";
+import { chmodSync } from "node:fs";
+import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { decryptAgeFile, decryptAnsibleVaultFile } from "../../../src/lang/decryption/index.ts";
@@ -62,6 +64,16 @@ describe.runIf(hasEncryptionTools)("Ansible Vault files", () => {
     expect(() => decrypt(encrypted, "other")).toThrow("the password is wrong");
     expect(() => decrypt(encrypted.slice(0, -9))).toThrow("corrupt");
     expect(() => decrypt("a: b")).toThrow("neither encrypted");
+  });
+
+  test.each([
+    ["a file with a byte order mark", "\ufeffword \r\n", "\ufeffword \r\n", 0o600],
+    ["a script that prints spaces", '#!/bin/sh\necho " word "\n', " word \n", 0o700],
+  ])("accepts the password from %s", (_, source, password, mode) => {
+    const path = join(tools.directory, write(source));
+    chmodSync(path, mode);
+    const args = ["encrypt", "--output", "-", "--vault-password-file", path, write("text")];
+    expect(decrypt(tools.run("ansible-vault", args).toString(), password)).toBe("text");
   });
 
   test("replaces the !vault values of a YAML file with strings", () => {
