@@ -109,6 +109,15 @@ describe.runIf(hasEncryptionTools)("sops files", () => {
     expect(decrypt(".env.production", encrypted)).toEqual(expected);
   });
 
+  test.each([
+    ["a.env", "A=one\nB_unencrypted=two\n"],
+    ["a.yaml", "A: one\nB_unencrypted: two\n"],
+    ["a.json", '{"A": "one", "B_unencrypted": "two"}'],
+  ])("decrypts %s after its line endings were converted to CRLF", (name, text) => {
+    const converted = encrypt(name, text).replaceAll("\n", "\r\n");
+    expect(decrypt(name, converted)).toEqual({ A: "one", B_unencrypted: "two" });
+  });
+
   test("returns a binary file as a string, and a JSON file with the key data as an object", () => {
     expect(decrypt("a.pem", encrypt("a.pem", "\ufeffline\r\n\n"))).toBe("\ufeffline\r\n\n");
     expect(decrypt("a.json", encrypt("a.json", '{"data": "x"}'))).toEqual({ data: "x" });

@@ -110,7 +110,9 @@ function resolvePlainScalar(text: string): SopsScalar | null {
 export function parseDotenvTree(text: string): SopsMapping {
   const mapping = new Map<string, SopsNode>();
   const metadata = new Map<string, SopsNode>();
-  for (const [index, line] of text.split("\n").entries()) {
+  // Git on Windows converts the line endings (getsops/sops#2293). Otherwise, a carriage return is part of a value.
+  const lineEnding = /^sops_mac=[^\r\n]*\r\n/m.test(text) ? "\r\n" : "\n";
+  for (const [index, line] of text.split(lineEnding).entries()) {
     if (line === "" || line.startsWith("#")) continue;
     const [, name, escaped = ""] = /^([^=]*)=(.*)$/s.exec(line) ?? [];
     if (name === undefined) throw new DecryptionError(`line ${index + 1} is not of the form NAME=VALUE`);
