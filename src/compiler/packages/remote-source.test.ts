@@ -68,6 +68,9 @@ test.each([
   ["git::https://token@host/a?ref=v1", "git::https://…@host/a?ref=v1"],
   ["http://me:p@ss@host/a?key=value&bare&archive=zip", "http://…@host/a?key=…&…&archive=zip"],
   ["git::ssh://me:password@host/a", "git::ssh://me:…@host/a"],
+  ["git::https://me:pass/word@host/a", "git::https://…@host/a"],
+  ["git::ssh://me:pass/word@host/a", "git::ssh://me:…@host/a"],
+  ["https://host:8443/a@1.zip", "https://host:8443/a@1.zip"],
   ["git::ssh://git@host:22/a?depth=1", "git::ssh://git@host:22/a?depth=1"],
 ])("masks the credentials of %s", (source, masked) => {
   expect(maskSourceCredentials(source)).toBe(masked);

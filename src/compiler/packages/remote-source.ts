@@ -169,6 +169,8 @@ export const withoutLogin = (url: URL): URL => Object.assign(new URL(url), { use
  */
 export const maskSourceCredentials = (source: string): string =>
   source
+    // A password with an unescaped slash makes the URL invalid, and the error would quote it.
+    .replace(/(:\/\/[^/:@[]*:)(?!\d+\/)[^/@]*\/[^@]*@/, "$1…@")
     .replace(/(https?:\/\/)[^/]*@|(:\/\/[^/:@]*:)[^/]*@/i, "$1$2…@")
     .replace(/([?&](?!(?:ref|depth|archive|checksum)=)(?:[^=&]*=)?)[^&]+/g, "$1…");
 
