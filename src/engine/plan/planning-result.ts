@@ -137,6 +137,7 @@ export function assemblePlan(
         .map((instance) => toChange(instance, { moves, refreshed }))
         .map((change) => withDependants(change, dependants)),
       selection.coverage(),
+      [...deletes, ...others].flatMap(({ realNames, existing }) => [realNames, existing?.realNames]),
     ),
     ...toPlanRollouts(hostSchedules.values()),
     ...(deferredReads.length > 0 && { deferredReads }),

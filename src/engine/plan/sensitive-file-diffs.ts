@@ -2,7 +2,7 @@
  * @module Hides the file diffs of a plan that could reveal a sensitive value. The provider cannot do this completely,
  * because it plans one instance at a time and OpenTofu does not tell it which values are sensitive.
  */
-import { providerSchema } from "../../core/index.ts";
+import { providerSchema, type RealNames } from "../../core/index.ts";
 import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -22,18 +22,21 @@ export type DiffedChange = Pick<PlannedChange, "type" | "before" | "after" | "de
  * diffs that quote existing lines are hidden too. For example, adding a JSON member adds a comma to the previous line.
  *
  * @param coverage the selection of a partial run. An unselected step is not evaluated, so it might write a secret to any file.
+ * @param realNames the resolved paths that the hosts have reported, so that a file is recognised behind a symbolic link
  */
 export function hideSensitiveFileDiffs<C extends DiffedChange>(
   planned: readonly C[],
   coverage: SelectedStepAndHostCounts | undefined,
+  realNames: readonly (RealNames | undefined)[],
 ): readonly C[] {
-  const changes = withholdExistingContent(planned);
-  if (changes.every(({ decision }) => decision.fileDiffs === undefined)) return changes;
+  if (!planned.some((change) => change.decision.fileDiffs || quotesExistingContent(change))) return planned;
+  const listNames = createPathResolver(realNames);
+  const changes = withholdExistingContent(planned, listNames);
   const omitsSteps =
     coverage !== undefined &&
     (coverage.steps.chosen < coverage.steps.all || coverage.omitsInstances === true);
   const withSecrets = changes.filter((change) => listSecrets(change).length > 0);
-  const filesWithSecrets = new Set(withSecrets.flatMap(listPaths));
+  const filesWithSecrets = new Set(withSecrets.flatMap(listPaths).flatMap(listNames));
   const linesByHost = new Map(
     [...groupBy(withSecrets, ({ host }) => host ?? "")].map(([host, here]) => [
       host,
@@ -51,7 +54,7 @@ export function hideSensitiveFileDiffs<C extends DiffedChange>(
       const mayQuoteSecret =
         diff.removedLines > 0 &&
         (omitsSteps ||
-          filesWithSecrets.has(removeExtraSlashes(diff.path ?? "")) ||
+          listNames(removeExtraSlashes(diff.path ?? "")).some((name) => filesWithSecrets.has(name)) ||
           secretLines.some((line) => quoted.includes(line)));
       if (secrets.length === 0 && !mayQuoteSecret) return diff;
       const { path, ...hidden } = hideFileDiff(diff, "sensitive");
@@ -62,6 +65,18 @@ export function hideSensitiveFileDiffs<C extends DiffedChange>(
   });
 }
 
+/** Returns a path, followed by the paths that it resolves to on any host. */
+type PathResolver = (path: string) => readonly string[];
+
+function createPathResolver(realNames: readonly (RealNames | undefined)[]): PathResolver {
+  const targets = new Map<string, Set<string>>();
+  for (const [name, target] of realNames.flatMap((names) => Object.entries(names ?? {}))) {
+    const path = removeExtraSlashes(name);
+    targets.set(path, (targets.get(path) ?? new Set<string>()).add(removeExtraSlashes(target)));
+  }
+  return (path) => [path, ...(targets.get(path) ?? [])];
+}
+
 /** The attributes in which a step reports the content of its file, a part of that content or its hash. */
 const contentAttributes = new Set(["content", "content_base64", "sha256", "line", "value", "values"]);
 
@@ -70,14 +85,18 @@ export const quotesExistingContent = ({ decision }: Pick<DiffedChange, "decision
   decision.existing !== undefined || decision.contents !== undefined;
 
 /** Removes the existing content from each change to a file into which another step writes, or wrote, a write-only value. */
-function withholdExistingContent<C extends DiffedChange>(changes: readonly C[]): readonly C[] {
+function withholdExistingContent<C extends DiffedChange>(
+  changes: readonly C[],
+  listNames: PathResolver,
+): readonly C[] {
+  const listFiles = (change: C) => listPaths(change).flatMap(listNames);
   if (!changes.some(quotesExistingContent)) return changes;
   const files = new Set(
-    changes.filter(({ before, after }) => [before, after].some(hasWriteOnlyContent)).flatMap(listPaths),
+    changes.filter(({ before, after }) => [before, after].some(hasWriteOnlyContent)).flatMap(listFiles),
   );
   if (files.size === 0) return changes;
   return changes.map((change) => {
-    if (!quotesExistingContent(change) || !listPaths(change).some((path) => files.has(path))) return change;
+    if (!quotesExistingContent(change) || !listFiles(change).some((path) => files.has(path))) return change;
     const { existing, contents: _, ...decision } = change.decision;
     const withheld =
       existing &&

@@ -103,8 +103,9 @@ function withoutWriteOnlyLines(
         decision: answer.decision,
       };
     });
+  const realNames = calls.map(({ answer }) => ("realNames" in answer ? answer.realNames : undefined));
   const hidden = new Map<ProviderCall, ProviderCall>(
-    hideSensitiveFileDiffs(planned, coverage).map(({ one, decision }) => [
+    hideSensitiveFileDiffs(planned, coverage, realNames).map(({ one, decision }) => [
       one,
       { ...one, answer: { ...one.answer, decision } },
     ]),

@@ -163,6 +163,32 @@ describeLab("secret forms of edits", () => {
         expect(findLeaks(evidence, { ...secrets, hash })).toEqual([]);
       });
 
+      test.each([
+        ["a link to the file", 'path = "/srv/s/link"; follow = true'],
+        ["a link to its directory", 'path = "/srv/s/current/app"'],
+      ])(
+        "keeps the secret out of the plan of a step that uses %s",
+        { tags: ["exhaustive"] },
+        async (_, alias) => {
+          const { configure, run, evidence } = createProject(program);
+          await write("app", "{}");
+          await host().must("ln -s app /srv/s/link; ln -s . /srv/s/current");
+          const withLink = (text: string) => text.replace('path = "/srv/s/app"', alias.replace("; ", "\n"));
+          const port = step("port", "json_value", 'path = "/srv/s/app"; key = ["port"]; value = 80');
+          for (const [secret, other] of [
+            [secretKey, withLink(port)],
+            [withLink(secretKey), port],
+          ] as const) {
+            configure(secret);
+            await run("apply -auto-approve");
+            configure(secret + other);
+            expect(await run("plan -out=saved")).toContain("may contain a sensitive value");
+            for (const command of ["show saved", "plan -json"]) await run(command);
+          }
+          expect(findLeaks(evidence, secrets)).toEqual([]);
+        },
+      );
+
       test("rejects another step that would undo the secret", { tags: ["exhaustive"] }, async () => {
         await write("app", "{}");
         const { configure, run, evidence } = createProject(program);

@@ -103,7 +103,11 @@ export function buildPlan(json: Json, source: PlanConversionInput): Plan {
     ...readPlanTime(json),
     ...readDeferredReads(json),
     changes: withDependencies(
-      sortChanges(hideSensitiveFileDiffs(changes.map(withPrior), source.coverage), source.configured, json),
+      sortChanges(
+        hideSensitiveFileDiffs(changes.map(withPrior), source.coverage, source.log.listRealNames()),
+        source.configured,
+        json,
+      ),
       source.configured,
     ),
     outputs: Object.entries(objectAt(json, "output_changes")).map(([name, change]) =>

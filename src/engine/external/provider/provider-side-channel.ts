@@ -96,6 +96,8 @@ export interface ProviderSideChannel {
    * refresh the object.
    */
   realNames(type: string, prior: Value): RealNames | undefined;
+  /** Returns the other names of all objects that this process has refreshed or planned. */
+  listRealNames(): readonly (RealNames | undefined)[];
   /** Returns the errors that the plan expects from removing a stored object. See `PlanResponse.removalErrors`. */
   removalErrors(type: string, prior: Value): readonly Diagnostic[] | undefined;
   /**
@@ -191,10 +193,14 @@ export function createProviderLog(
   let reportProgress: ((request: ApplyRequest, line: string) => void) | undefined;
   let planner: Provider | undefined;
   const diffed: DiffedChange[] = [];
+  const listRealNames = () => [...realNames.values(), ...[...wants.values()].map((one) => one.realNames)];
   /** Serializes the decisions without the diffs that could quote write-only content, which must never be saved. */
   const serializeEntries = (coverage: Plan["coverage"]) => {
     const hidden = new Map(
-      hideSensitiveFileDiffs(diffed, coverage).map(({ decision }, i) => [diffed[i]!.decision, decision]),
+      hideSensitiveFileDiffs(diffed, coverage, listRealNames()).map(({ decision }, i) => [
+        diffed[i]!.decision,
+        decision,
+      ]),
     );
     return [...entries].flatMap(([prior, found]) =>
       found.map(({ planned, decision }) => ({
@@ -324,6 +330,7 @@ export function createProviderLog(
     },
     removalErrors: (type, prior) => removalErrors.get(objectKey(type, prior)),
     realNames: (type, prior) => realNames.get(objectKey(type, prior)),
+    listRealNames,
     differences(type, refreshed) {
       const found =
         differences.size === 0 ? undefined : differences.get(objectKey(type, unmarkDeep(refreshed).value));
