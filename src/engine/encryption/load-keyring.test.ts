@@ -75,6 +75,12 @@ describe("settings", () => {
       "",
       /^unsupported-state-encryption.*methods.*-engine=tofu/,
     ],
+    [provider("openbao", 'key_name = "../../sys/seal"'), "", /key_name.*segment "\.\."/],
+    [
+      provider("openbao", 'key_name = "a"\ntransit_engine_path = "a/../sys"'),
+      "",
+      /transit_engine_path.*segment/,
+    ],
     [provider("pbkdf2", 'passphrase = "short"'), "", /at least 16 characters/],
     [provider("pbkdf2", 'passphrase = "sixteen characters"\niterations = 199999'), "", /from 200000/],
     [provider("pbkdf2", 'pasphrase = "sixteen characters"'), "", /Did you mean "passphrase"/],

@@ -36,9 +36,9 @@ export const openbaoProvider: KeyProvider = {
 };
 
 async function callTransit(settings: BlockArguments, operation: string, body: object) {
-  const name = settings.string("key_name");
+  const name = readPath(settings, "key_name");
   if (!name) throw settings.error("key_name", "is required");
-  const path = `${settings.string("transit_engine_path") || "transit"}/${operation}/${name}`.replace(
+  const path = `${readPath(settings, "transit_engine_path") || "transit"}/${operation}/${name}`.replace(
     /^\/+/,
     "",
   );
@@ -63,6 +63,13 @@ async function callTransit(settings: BlockArguments, operation: string, body: ob
     if (!(error instanceof VaultError)) throw error;
     throw keyUnavailableError(settings.declaration.address, error.diagnostic.detail);
   }
+}
+
+/** Reads a part of the request's path. With `..`, a checkout could use the token for any endpoint, such as `sys/seal`. */
+function readPath(settings: BlockArguments, name: string): string | undefined {
+  const path = settings.string(name);
+  if (path?.split("/").includes("..")) throw settings.error(name, 'must not contain the segment ".."');
+  return path;
 }
 
 /**
