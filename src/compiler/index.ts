@@ -47,7 +47,7 @@ export {
   type ModulePackage,
   maskSourceCredentials,
   parseRemoteSource,
-  toPathExpression,
+  matchesComponent,
   withoutLogin,
 } from "./packages/remote-source.ts";
 

@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import {
   type HttpPackage,
   type ModulePackage,
+  matchesComponent,
   parseRemoteSource,
-  toPathExpression,
 } from "../../compiler/index.ts";
 import { sendHttpRequest } from "../../platform/http/http-client.ts";
 import { HttpError } from "../../platform/http/http-error.ts";
@@ -115,8 +115,15 @@ async function followRedirection(
 
 /** Makes a subdirectory the root of a package. */
 function selectSubdirectory(downloaded: DownloadedPackage, pattern: string): DownloadedPackage {
-  const expression = new RegExp(`^${toPathExpression(pattern)}/`);
-  const prefixes = new Set([...downloaded.files.keys()].flatMap((path) => expression.exec(path)?.[0] ?? []));
+  const parts = pattern.split("/");
+  const prefixes = new Set(
+    [...downloaded.files.keys()]
+      .map((path) => path.split("/"))
+      .filter(
+        (names) => names.length > parts.length && parts.every((part, i) => matchesComponent(part, names[i]!)),
+      )
+      .map((names) => `${names.slice(0, parts.length).join("/")}/`),
+  );
   const [prefix] = prefixes;
   if (prefix === undefined || prefixes.size > 1)
     throw new DownloadError(

@@ -7,7 +7,7 @@ import { unreadableFileError } from "../../diagnostics/source-bytes.ts";
 import { lockFile } from "../../platform/files/dependency-lock.ts";
 import { computePackageChecksum } from "./package-checksum.ts";
 import { packagesDirectory, readPackagePins } from "./package-pins.ts";
-import { type ModulePackage, toPathExpression } from "./remote-source.ts";
+import { type ModulePackage, matchesComponent } from "./remote-source.ts";
 
 /**
  * Returns the directory that contains a package, or an error without a source range.
@@ -61,10 +61,9 @@ function verifyPackage(root: string, address: string): string | Diagnostic {
 export function findSubdirectory(directory: string, pattern: string, address: string): string | Diagnostic {
   let matches = [directory];
   for (const part of pattern === "." ? [] : pattern.split("/")) {
-    const expression = new RegExp(`^${toPathExpression(part)}$`);
     matches = matches.flatMap((parent) =>
       readdirSync(parent, { withFileTypes: true })
-        .filter((entry) => entry.isDirectory() && expression.test(entry.name))
+        .filter((entry) => entry.isDirectory() && matchesComponent(part, entry.name))
         .map(({ name }) => join(parent, name)),
     );
   }

@@ -1,6 +1,6 @@
 /** `test/engines/remote-modules.test.ts` compares the accepted forms with OpenTofu. */
 import { expect, test } from "vitest";
-import { maskSourceCredentials, parseRemoteSource } from "./remote-source.ts";
+import { maskSourceCredentials, matchesComponent, parseRemoteSource } from "./remote-source.ts";
 
 test.each([
   ["github.com/a/b", "git::https://github.com/a/b.git", "."],
@@ -74,4 +74,18 @@ test.each([
   ["git::ssh://git@host:22/a?depth=1", "git::ssh://git@host:22/a?depth=1"],
 ])("masks the credentials of %s", (source, masked) => {
   expect(maskSourceCredentials(source)).toBe(masked);
+});
+
+test.each([
+  ["lib", "lib", true],
+  ["lib", "lib-1", false],
+  ["*", "lib", true],
+  ["lib-*.*", "lib-1.0", true],
+  ["lib-*.*", "lib-100", false],
+  ["ab*bc", "abc", false],
+  ["a**c", "ac", true],
+  ["l?b", "lib", false],
+  [`${"*a".repeat(25)}b`, "a".repeat(60), false],
+])("matches the subdirectory pattern %s against %s", (pattern, name, expected) => {
+  expect(matchesComponent(pattern, name)).toBe(expected);
 });

@@ -174,6 +174,20 @@ export const maskSourceCredentials = (source: string): string =>
     .replace(/(https?:\/\/)[^/]*@|(:\/\/[^/:@]*:)[^/]*@/i, "$1$2…@")
     .replace(/([?&](?!(?:ref|depth|archive|checksum)=)(?:[^=&]*=)?)[^&]+/g, "$1…");
 
-/** Converts the subdirectory of a source to the text of a regular expression, without anchors. */
-export const toPathExpression = (subdirectory: string): string =>
-  subdirectory.replace(/\*+|\W/g, (text) => (text.startsWith("*") ? "[^/]*" : `\\${text}`));
+/**
+ * Checks whether a name matches one component of a source's subdirectory, in which `*` matches any text. A server can
+ * choose both strings, so this avoids a regular expression, whose backtracking could take exponential time.
+ */
+export function matchesComponent(pattern: string, name: string): boolean {
+  const [first = "", ...middle] = pattern.split("*");
+  const last = middle.pop();
+  if (last === undefined) return name === first;
+  if (!name.startsWith(first)) return false;
+  let position = first.length;
+  for (const text of middle) {
+    const found = name.indexOf(text, position);
+    if (found === -1) return false;
+    position = found + text.length;
+  }
+  return name.slice(position).endsWith(last);
+}
