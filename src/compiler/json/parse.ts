@@ -37,6 +37,7 @@ const advice: Readonly<Record<ExpectedJsonToken, string>> = {
   itemOrEndOfArray: "A comma or a closing ] is required here.",
   closingQuote: "The string has no closing quote on this line.",
   escape: 'A backslash must be followed by one of "\\/bfnrt, or by u and four hexadecimal digits.',
+  smallerExponent: "The exponent of the number is too large.",
   lessNesting: `The value is nested more than ${maxNestingDepth} levels deep.`,
   end: "Extra characters follow the JSON value. Remove them.",
 };

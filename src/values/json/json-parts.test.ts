@@ -78,3 +78,7 @@ test("returns the same result as parsing everything and removing the unselected 
     }),
   );
 });
+
+test.each(["1e999999999", "-1e-999999999"])("rejects the exponent of %s", (number) => {
+  expect(() => parseJson(`[${number}]`)).toThrow("expected a number with a smaller exponent at offset 1");
+});

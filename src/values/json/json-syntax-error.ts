@@ -19,6 +19,7 @@ export type ExpectedJsonToken =
   | "closingQuote"
   | "escape"
   | "lessNesting"
+  | "smallerExponent"
   | "end";
 
 const expectations: Readonly<Record<ExpectedJsonToken, string>> = {
@@ -33,6 +34,7 @@ const expectations: Readonly<Record<ExpectedJsonToken, string>> = {
   closingQuote: "a string that has a closing quote and contains no control characters",
   escape: "a valid escape sequence",
   lessNesting: `at most ${maxNestingDepth} levels of nesting`,
+  smallerExponent: "a number with a smaller exponent",
   end: "the end of the input",
 };
 

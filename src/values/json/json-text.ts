@@ -101,8 +101,12 @@ function read(reading: JsonParseContext, selection: JsonSelection): Json {
     }
     case "string":
       return share(scanner.string());
-    case "number":
-      return BigFloat.parse(scanner.number())!;
+    case "number": {
+      const { position } = scanner;
+      const number = BigFloat.parse(scanner.number());
+      if (number === undefined) throw new JsonSyntaxError("smallerExponent", position);
+      return number;
+    }
     default:
       return scanner.word();
   }
