@@ -1,7 +1,7 @@
 /** @module Reads one secret from a KV version 2 secrets engine. Source: "KV secrets engine - version 2 (API)". */
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { impliedValue } from "../../../values/json/implied-value.ts";
-import { parseJson } from "../../../values/json/json-text.ts";
+import { tryParseJson } from "../../../values/json/json-text.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { collectStrings, registerSecrets } from "../../../values/secrets/secret-registry.ts";
@@ -48,7 +48,10 @@ export async function readKvSecret(
   if (response.status !== 200 || !Number.isSafeInteger(version) || !getMember(response.json, "data", "data"))
     throw await explainFailure(connection, request, response);
   // The text is parsed again, because `JSON.parse` rounds large numbers.
-  const data = getPath(impliedValue(parseJson(response.text)), at("data", "data"))!;
+  const json = tryParseJson(response.text);
+  const data = json === undefined ? undefined : getPath(impliedValue(json), at("data", "data"));
+  if (data === undefined)
+    throw requestError(connection, "the secret is nested too deeply or contains a number that is too large");
   registerSecrets(collectStrings(data));
   const custom = Object.entries(getMember(metadata, "custom_metadata") ?? {});
   return {
@@ -56,7 +59,12 @@ export async function readKvSecret(
     version: numberValue(version as number),
     custom_metadata: mapValue(
       stringType,
-      new Map(custom.map(([name, value]) => [name, stringValue(String(value))])),
+      new Map(
+        custom.map(([name, value]) => [
+          name,
+          stringValue(typeof value === "string" ? value : JSON.stringify(value)),
+        ]),
+      ),
     ),
   };
 }
@@ -108,7 +116,8 @@ async function explainFailure(
 }
 
 function deletedError({ mount, path }: KvSecretRequest, secret: string, metadata: unknown): VaultError {
-  const version = Number(getMember(metadata, "version"));
+  const reported = getMember(metadata, "version");
+  const version = typeof reported === "number" ? reported : "N";
   const advice = getMember(metadata, "destroyed")
     ? 'was destroyed and cannot be restored. Write a new version, or select another one with "version"'
     : `was deleted. Restore it with "vault kv undelete -mount=${mount} -versions=${version} ${path}", or select another one with "version"`;

@@ -107,3 +107,28 @@ test("does not quote the response of a server that is not Vault", async () => {
     `The request to ${address} failed: the server responded with status 200.`,
   );
 });
+
+test.each([
+  [
+    "deep nesting",
+    200,
+    secret.replace(/\d{20}/, "[".repeat(50_000) + "]".repeat(50_000)),
+    /nested too deeply/,
+  ],
+  ["a huge number", 200, secret.replace(/\d{20}/, "1e999999999"), /too large/],
+  ["an object as an error", 400, '{"errors":[{"toString":1}]}', /status 400\.$/],
+  ["an object as a version", 404, '{"data":{"metadata":{"version":{"toString":1}}}}', /was deleted/],
+  ["the token in an error", 400, '{"errors":["bad hvs.HUSH"]}', /\(bad \(sensitive value\)\)/],
+])("reports a response with %s", async (_, status, body, message) => {
+  const { address } = await serve((_, response) => response.writeHead(status).end(body));
+  expect((await createReader(address)({ token: "hvs.HUSH" })).problem?.detail).toMatch(message);
+});
+
+test("converts custom metadata that is not a string to JSON", async () => {
+  const { address } = await serve((_, response) =>
+    response.end(secret.replace("null", '{"a":{"toString":1}}')),
+  );
+  expect(toPlain((await createReader(address)()).attributes!.custom_metadata!)).toEqual({
+    a: '{"toString":1}',
+  });
+});

@@ -5,6 +5,7 @@ import { stripControlSequences } from "../../../diagnostics/terminal-text.ts";
 import { sendHttpRequest } from "../../../platform/http/http-client.ts";
 import { HttpError } from "../../../platform/http/http-error.ts";
 import type { HttpResponse } from "../../../platform/http/http-message.ts";
+import { findRegisteredSecrets } from "../../../values/secrets/secret-registry.ts";
 import type { VaultConnection } from "./vault-connection.ts";
 import { VaultError } from "./vault-error.ts";
 
@@ -109,16 +110,16 @@ export function describeResponse({ status, json, text }: VaultResponse): string 
   const errors = getMember(json, "errors");
   // Go's HTTP server sends this message as plain text. Other bodies are not quoted, because they could hold a secret.
   const messages = Array.isArray(errors)
-    ? errors
+    ? errors.filter((message) => typeof message === "string")
     : (/^Client sent an HTTP request to an HTTPS server/.exec(text) ?? []);
-  const lines = messages.flatMap((message) =>
-    String(message)
-      .replace(/^\d+ errors? occurred:/, "")
-      .split("\n"),
-  );
+  const lines = messages.flatMap((message) => message.replace(/^\d+ errors? occurred:/, "").split("\n"));
   const quoted = lines.map((line) => line.replace(/^\s*\*?\s*/, "")).filter((line) => line !== "");
-  const details =
-    quoted.length === 0 ? "" : ` (${stripControlSequences(quoted.join("; ").slice(0, 500), "message")})`;
+  // A server or a proxy may quote the token of the request.
+  const masked = findRegisteredSecrets(quoted).reduce(
+    (message, secret) => message.replaceAll(secret, "(sensitive value)"),
+    quoted.join("; "),
+  );
+  const details = masked === "" ? "" : ` (${stripControlSequences(masked.slice(0, 500), "message")})`;
   return `the server responded with status ${status}${details}`;
 }
 
