@@ -167,6 +167,9 @@ async function deleteObject(
   }
 }
 
+/** The limits that end an endless listing. A full page has 1,000 keys. */
+const maxListing = { pages: 1000, keys: 1_000_000 };
+
 async function listKeys(
   { aws, client }: AwsSession,
   { bucket: Bucket }: S3Settings,
@@ -180,6 +183,10 @@ async function listKeys(
     if (!page.IsTruncated) break;
     if (tokens.has(page.NextContinuationToken))
       throw new S3Problem("the server returned an incomplete list of objects");
+    if (tokens.size >= maxListing.pages || keys.length >= maxListing.keys)
+      throw new S3Problem(
+        'the list of objects is too long. Move other objects out of this prefix, or check "workspace_key_prefix"',
+      );
     tokens.add(page.NextContinuationToken);
   }
   return keys.sort();
