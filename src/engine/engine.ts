@@ -14,6 +14,7 @@ import type { Plan, StreamedResourceChanges } from "./plan.ts";
 import type { RunAwaitingApply } from "./run.ts";
 import type { SavedPlanVariables } from "./saved/ephemeral-inputs.ts";
 import type { RunFilterOptions } from "./select/selection-options.ts";
+import type { MigratedState } from "./state/backend/init-backend.ts";
 import type { WorkspaceList } from "./state/backend/workspace-operations.ts";
 import type { StateMove } from "./state/instance-edits.ts";
 import type { DiscardJournalResult } from "./state/journal/discard-journal.ts";
@@ -184,8 +185,12 @@ export interface InitRequest extends EncryptionVariables {
 
 export interface InitResult {
   readonly diagnostics: readonly Diagnostic[];
-  /** The state backend and the number of resource instances that were migrated to it, if the engine reports them. */
-  readonly backend?: { readonly type?: string; readonly name?: string; readonly copied?: number };
+  /** The state backend and the states that were migrated to it, if the engine reports them. */
+  readonly backend?: {
+    readonly type?: string;
+    readonly name?: string;
+    readonly migrated?: readonly MigratedState[];
+  };
   /** The name and version of the external program (OpenTofu or Terraform). It is absent for the embedded engine. */
   readonly program?: { readonly product: string; readonly version: string };
 }

@@ -163,10 +163,27 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
   test.skipIf(type === "local")("migrates every workspace", async () => {
     for (const name of ["default", "blue"]) await conn3x("apply -auto-approve", { TF_WORKSPACE: name });
     useLocation("migrated");
-    await conn3x("init -migrate-state");
+    const output = await conn3x("init -migrate-state");
+    expect(output.match(/^Copied the state/gm)).toHaveLength(2);
+    for (const path of ["terraform.tfstate", "terraform.tfstate.d/blue/terraform.tfstate"])
+      expect(output).toContain(`  ${path}.backup\n  ${path}.history\n`);
     await tofu("init -reconfigure");
     for (const name of ["default", "blue"])
       expect(await tofu("output -raw name", { TF_WORKSPACE: name })).toBe(name);
+  });
+
+  test.skipIf(type === "local")("accepts the empty files that OpenTofu's migration leaves", async () => {
+    for (const name of ["default", "blue"]) await conn3x("apply -auto-approve", { TF_WORKSPACE: name });
+    useLocation("by_tofu");
+    await tofu("init -force-copy");
+    useLocation("unrelated");
+    expect((await attempt("init")).stderr).toContain("State file is empty");
+    useLocation("by_tofu");
+    await conn3x("init");
+    useBackend("");
+    await conn3x("init -migrate-state");
+    for (const name of ["default", "blue"])
+      expect(await conn3x("output -raw name", { TF_WORKSPACE: name })).toBe(name);
   });
 });
 

@@ -62,9 +62,17 @@ export async function runInit({ terminal, options, engine }: CommandContext<Init
   });
   terminal.report(diagnostics);
   if (hasErrors(diagnostics)) return 1;
-  const { type, name, copied } = backend;
-  if (copied !== undefined)
-    terminal.out(`Copied the state (${copied} ${copied === 1 ? "instance" : "instances"}) to ${name}.\n`);
+  const { type, name, migrated = [] } = backend;
+  for (const { destination, instances } of migrated)
+    terminal.out(
+      `Copied the state (${instances} ${instances === 1 ? "instance" : "instances"}) to ${destination}.\n`,
+    );
+  const leftovers = migrated.flatMap((state) => state.leftovers);
+  if (leftovers.length > 0)
+    terminal.out(
+      "\nThe history was not copied. The following data remains in the previous backend and may not be encrypted.\n" +
+        `Delete it when you no longer need it:\n${leftovers.map((one) => `  ${one}\n`).join("")}\n`,
+    );
   if (type !== undefined && type !== "local")
     terminal.out(`The state is stored at ${name} (backend ${type}).\n`);
   const { bold, green } = terminal.colors;

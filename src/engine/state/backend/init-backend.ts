@@ -3,6 +3,7 @@
  * backend on request, and records the backend settings.
  */
 
+import { existsSync } from "node:fs";
 import type { Configuration } from "../../../compiler/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import {
@@ -16,6 +17,7 @@ import { systemErrorSentence, systemErrorText } from "../../../diagnostics/syste
 import { createScope } from "../../../lang/eval/scope.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { historyPath } from "../../../platform/files/state-paths.ts";
 import { rm } from "../../../platform/files/write.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
 import { pushState } from "../edit.ts";
@@ -55,13 +57,23 @@ export interface InitBackendOptions {
   readonly withEncryption: (backend: StateBackend) => StateBackend;
 }
 
+/** The state of one workspace that `init` has copied to a new backend. */
+export interface MigratedState {
+  /** The display name of the new location. */
+  readonly destination: string;
+  /** The number of resource instances in the state. */
+  readonly instances: number;
+  /** The display names of the copies that remain in the previous backend, such as a backup and a local history. */
+  readonly leftovers: readonly string[];
+}
+
 export interface InitBackendResult {
   /** The backend type. Absent if initialisation failed. */
   readonly type?: string;
   /** The display name of the backend that now stores the state. */
   readonly name?: string;
-  /** The number of instances that were migrated. Absent if no migration took place. */
-  readonly copied?: number;
+  /** The states that were copied to the backend. */
+  readonly migrated?: readonly MigratedState[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
@@ -170,7 +182,7 @@ async function migrateWorkspaces(
   if (problem !== undefined) return { diagnostics: [problem] };
   const hasWorkspaces = open(next, defaultWorkspace)?.workspaces !== undefined;
   if (!hasWorkspaces && names.length > 1) diagnostics.push(workspacesLeftWarning(next.type, names.slice(1)));
-  let copied: number | undefined;
+  const migrated: MigratedState[] = [];
   for (const workspace of hasWorkspaces ? names : [defaultWorkspace]) {
     const [before, after] = [open(previous, workspace), open(next, workspace)];
     const result =
@@ -179,9 +191,9 @@ async function migrateWorkspaces(
       (await migrateState(options.withEncryption(before), options.withEncryption(after), options));
     diagnostics.push(...(result?.diagnostics ?? []));
     if (hasErrors(diagnostics)) return { diagnostics };
-    if (result?.copied !== undefined) copied = (copied ?? 0) + result.copied;
+    migrated.push(...(result?.migrated ?? []));
   }
-  return { diagnostics, ...(copied !== undefined && { copied }) };
+  return { diagnostics, migrated };
 }
 
 const workspacesLeftWarning = (type: string, names: readonly string[]): Diagnostic =>
@@ -199,6 +211,10 @@ async function migrateState(
 ): Promise<InitBackendResult> {
   if (before.name === usable.name) return { diagnostics: [] };
   const source = await peekState(before);
+  if (source.problem?.code === "state-file-empty" && (await peekState(usable)).file?.lineage)
+    // OpenTofu and Terraform truncate a local state after they have migrated it. The empty file would block a later
+    // migration back to it.
+    return { diagnostics: await removeOldState(before, false) };
   if (source.problem !== undefined) return { diagnostics: [source.problem] };
   if (isEmptyState(source.file)) return { diagnostics: [] };
   const destination = await peekState(usable);
@@ -217,21 +233,27 @@ async function migrateState(
     false,
   );
   if (hasErrors(pushed)) return { diagnostics: pushed };
+  const diagnostics = [...pushed, ...(await removeOldState(before, true))];
+  const instances = countInstances(source.file);
   return {
-    copied: countInstances(source.file),
-    diagnostics: [...pushed, ...(await archiveOldState(before))],
+    migrated: [{ destination: usable.name, instances, leftovers: listLeftovers(before) }],
+    diagnostics,
   };
 }
+
+/** Returns the names of the copies that remain in the previous backend after a migration. */
+const listLeftovers = ({ isRemote, name }: StateBackend): readonly string[] =>
+  isRemote ? [name] : [`${name}.backup`, historyPath(name)].filter((path) => existsSync(path));
 
 /** Checks whether the destination already has the same or a newer version of the state. */
 const isAlreadyMigrated = (state: StateFile, destination: StateFile): boolean =>
   state.lineage === destination.lineage && state.serial <= destination.serial;
 
-/** Backs up and removes the old local state file, so that it cannot be mistaken for the current state. */
-async function archiveOldState(before: StateBackend): Promise<readonly Diagnostic[]> {
+/** Removes the old local state file, so that it cannot be mistaken for the current state. */
+async function removeOldState(before: StateBackend, needsBackup: boolean): Promise<readonly Diagnostic[]> {
   if (before.isRemote) return [];
   try {
-    await before.backUp();
+    if (needsBackup) await before.backUp();
     await rm(before.name);
     return [];
   } catch (error) {
