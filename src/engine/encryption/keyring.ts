@@ -72,7 +72,7 @@ export class Keyring {
       errorDiagnostic(
         "unencrypted-data-refused",
         "Unencrypted data not allowed",
-        `${name} is not encrypted, but the encryption settings accept only encrypted data. Nothing was changed. If you are enabling encryption and trust this data, ${first}declare method "unencrypted" "migrate" {}, add fallback { method = method.unencrypted.migrate } next to the method, and run "conn3x apply".`,
+        `${name} is not encrypted, but the encryption settings accept only encrypted data. Nothing was changed. If you are enabling encryption and trust this data, ${first}declare method "unencrypted" "migrate" {}, add fallback { method = method.unencrypted.migrate } next to the method, and run this command again. "conn3x apply" then encrypts the state of the selected workspace, and "conn3x init -migrate-state" encrypts the states that it copies.`,
       ),
     );
   }

@@ -4,7 +4,7 @@ import { loadConfiguration } from "../../compiler/index.ts";
 import type { BackendError } from "../state/state-backend.ts";
 import { parseEnvelope } from "./envelope.ts";
 import { encryptEnvelope } from "./keyring.ts";
-import { loadKeyring } from "./load-keyring.ts";
+import { checkSettings, loadKeyring } from "./load-keyring.ts";
 import { aesMethod, target, unencrypted, useEmptyDirectory } from "./testing/settings.ts";
 
 useEmptyDirectory();
@@ -46,6 +46,32 @@ describe("settings", () => {
     expect(await getKey("", { "main.tf": text.replace(": var.byte", ": local.other") })).toMatch(
       /^missing-variable-value.*TF_VAR_unset/,
     );
+  });
+
+  test.each([
+    ['provider::conn3x::sops("s.yaml").key', "sops"],
+    ["trimspace(local.age)", "age"],
+    ['local["indirect"]', "age"],
+  ])("rejects the passphrase %s, also during validation", async (passphrase, name) => {
+    const locals = 'locals {\nage = provider::conn3x::age("k.age")\nindirect = local.age\n}\n';
+    const message = new RegExp(`depends on provider::conn3x::${name},.*-var-file`);
+    const text = locals + block(provider("pbkdf2", `passphrase = ${passphrase}`));
+    expect(await getKey("", { "main.tf": text })).toMatch(message);
+    const configuration = await loadConfiguration(".", { kinds: new Map() });
+    expect(checkSettings(configuration).map(({ detail }) => detail)).toEqual([
+      expect.stringMatching(message),
+    ]);
+  });
+
+  test.each([
+    ["", true],
+    ["sensitive = true", false],
+    ["ephemeral = true", false],
+  ])("suggests -var for a missing variable only if it is not secret (%s)", async (setting, isSuggested) => {
+    const text = `variable "key" {\n${setting}\n}\n${block(provider("pbkdf2", "passphrase = var.key"))}`;
+    const error = await getKey("", { "main.tf": text });
+    expect(error).toMatch(/The variable "key" has no default value.*TF_VAR_key/);
+    expect(error.includes("-var 'key=")).toBe(isSuggested);
   });
 
   test("reports a second block, and survives a cycle of local values", async () => {

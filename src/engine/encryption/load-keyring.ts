@@ -7,7 +7,7 @@ import { EncryptionError, errorAt } from "./encryption-error.ts";
 import { createEncryptionMethod } from "./encryption-method.ts";
 import { explainUnsupportedType, listMethods, readEncryptionSettings } from "./encryption-settings.ts";
 import { Keyring } from "./keyring.ts";
-import { createStaticScope, type VariableCollector } from "./static-scope.ts";
+import { checkProviderCalls, createStaticScope, type VariableCollector } from "./static-scope.ts";
 
 /** The inputs of the encryption settings, apart from the environment. */
 export interface EncryptionInputs {
@@ -32,6 +32,7 @@ export function loadKeyring(
   const settings = readEncryptionSettings(trusted.encryption ?? [], process.env.TF_ENCRYPTION);
   const target = settings[name];
   if (target === undefined) return undefined;
+  checkProviderCalls(settings, trusted.locals);
   const collect =
     typeof variables === "function" ? variables : () => ({ inputs: variables, diagnostics: [] });
   const context = { ...settings, scope: createStaticScope(trusted, collect) };
@@ -42,10 +43,14 @@ export function loadKeyring(
 }
 
 /** Checks the structure of the settings for `validate`. Keys and methods may be missing, because CI often has none. */
-export function checkSettings({ encryption = [] }: EncryptionInputs["configuration"]): readonly Diagnostic[] {
+export function checkSettings({
+  encryption = [],
+  locals,
+}: EncryptionInputs["configuration"]): readonly Diagnostic[] {
   try {
-    const { declarations } = readEncryptionSettings(encryption, process.env.TF_ENCRYPTION);
-    return [...declarations.values()].flatMap((block) => {
+    const settings = readEncryptionSettings(encryption, process.env.TF_ENCRYPTION);
+    checkProviderCalls(settings, locals);
+    return [...settings.declarations.values()].flatMap((block) => {
       const reason = explainUnsupportedType(block);
       if (reason === undefined) return [];
       const detail = `${reason} Use -engine=tofu.`;

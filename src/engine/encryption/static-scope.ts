@@ -7,14 +7,18 @@ import type { Configuration } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { createFunctionTable } from "../../lang/eval/functions/function-table.ts";
+import { findReferences } from "../../lang/eval/references.ts";
 import { createScope, type Scope } from "../../lang/eval/scope.ts";
+import { forEachSubexpression, noBoundNames } from "../../lang/hcl/subexpressions.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { objectValue, stringValue, type Value } from "../../values/value.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { undeclaredReferenceError } from "../evaluate/names/reference-errors.ts";
 import type { VariableInput } from "../evaluate/variables/input-value.ts";
 import { loadVariables, readVariableConstraint } from "../evaluate/variables/variables.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
-import { throwFirstError } from "./encryption-error.ts";
+import { invalidSettingsError, throwFirstError } from "./encryption-error.ts";
+import type { EncryptionSettings } from "./encryption-settings.ts";
 
 /** Collects the values of the input variables, and the errors of the sources that could not be read. */
 export type VariableCollector = () => {
@@ -75,4 +79,41 @@ export function createStaticScope(
     },
   };
   return scope;
+}
+
+/**
+ * Checks that no key provider or method calls a provider function, directly or through local values.
+ * @throws EncryptionError
+ */
+export function checkProviderCalls(
+  { declarations }: EncryptionSettings,
+  locals: Configuration["locals"],
+): void {
+  for (const { address, attributes } of declarations.values())
+    for (const { name, expression } of attributes.values()) {
+      const call = findProviderCall(expression, locals);
+      if (call === undefined) continue;
+      throw invalidSettingsError(
+        expression,
+        `The argument ${name} of ${address} depends on ${call}, but the encryption settings cannot use provider functions. Use an input variable instead. To read the variable from a sops file, pass that file with -var-file.`,
+      );
+    }
+}
+
+/** Returns the name of the first provider function that an expression needs. */
+function findProviderCall(root: Expression, locals: Configuration["locals"]): string | undefined {
+  const pending = new Set([root]);
+  for (const expression of pending) {
+    if (expression.kind === "call" && expression.name.startsWith("provider::")) return expression.name;
+    forEachSubexpression(expression, noBoundNames, (child) => void pending.add(child));
+    for (const {
+      root: name,
+      steps: [step],
+    } of findReferences(expression)) {
+      if (name !== "local" || step === undefined || "index" in step) continue;
+      const local = locals.get("attribute" in step ? step.attribute : step.key);
+      if (local !== undefined) pending.add(local.expression);
+    }
+  }
+  return undefined;
 }

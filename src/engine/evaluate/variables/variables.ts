@@ -182,7 +182,10 @@ export const missingValueError = (variable: VariableBlock): Diagnostic =>
   errorDiagnostic(
     "missing-variable-value",
     `No value for variable "${variable.name}"`,
-    `The variable has no default value. Set it with -var '${variable.name}=…', in a -var-file, or with the environment variable TF_VAR_${variable.name}.`,
+    // Other users of the machine can read a program's arguments, so -var is not suitable for a secret.
+    variable.sensitive || variable.ephemeral
+      ? `The variable "${variable.name}" has no default value. Set it with the environment variable TF_VAR_${variable.name}, or in a -var-file.`
+      : `The variable "${variable.name}" has no default value. Set it with -var '${variable.name}=…', in a -var-file, or with the environment variable TF_VAR_${variable.name}.`,
     { range: variable.range },
   );
 
