@@ -39,7 +39,7 @@ export function checkEdit(
       : [
           {
             ...warnAboutRemovedLines(planned, removedLines.length),
-            attribute: at(planned.line === null ? "regexp" : "line"),
+            attribute: at(planned.line === null || planned.secret_intact === true ? "regexp" : "line"),
           },
         ]),
     ...(unmatchedAnchor === undefined ? [] : [unmatchedAnchorWarning(planned.path, unmatchedAnchor, "line")]),

@@ -101,6 +101,15 @@ describe("plan warnings", () => {
     expect(planDiagnostics({ line: "c" }, "a\n")).toEqual([]);
   });
 
+  test.each([
+    [null, "line"],
+    [true, "regexp"],
+  ])("with secret_intact = %s, attaches the warning to %s", (intact, setting) => {
+    const planned = lineObject({ regexp: "^a", line: "a=2", secret_intact: intact });
+    const [warning] = lineKind.planCheck?.(planned, file("a=1\n")) ?? [];
+    expect(warning?.attribute).toEqual([{ attribute: setting }]);
+  });
+
   test("does not quote the lines, whatever the mode of the file", () => {
     expect(planDiagnostics({ regexp: "^a", state: "absent" }, "a SECRET\n", 0o600)).toEqual([
       ["warning", "Lines will be removed", "On the host, 1 line will be removed from /etc/conf."],
