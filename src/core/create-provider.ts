@@ -34,7 +34,7 @@ import { RemovalScopes } from "./objects/removal-scopes.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
 import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
-import type { ProviderContext, RunProgress } from "./provider-context.ts";
+import { type ProviderContext, type RunProgress, withoutConnecting } from "./provider-context.ts";
 import { createCanonicalNames } from "./read/canonical-names.ts";
 import { createFactReader } from "./read/fact-reader.ts";
 import { listDeliveredFiles } from "./read/list-delivered-files.ts";
@@ -202,9 +202,9 @@ export function createProvider({
     maskInMessages: secrets.registerStrings,
     validateProviderConfig: (config) =>
       secrets.hide(validateBlock(providerBlock, config, []), secrets.register(providerBlock, config)),
-    configure(config) {
+    configure(config, onMissingSecret) {
       secrets.register(providerBlock, config);
-      context.configured.now = readProviderSettings(config, process.env);
+      context.configured.now = { ...readProviderSettings(config, process.env), onMissingSecret };
       Object.assign(context.run, createRunProgress());
       return checkProviderEnvironment(process.env);
     },
@@ -254,9 +254,11 @@ export function createProvider({
     recordUnplanned(request, planned) {
       const kind = getKind(request.type);
       const data = decodePrivate(kind.schema, request.priorPrivate);
-      recordPeer(context, kind, { state: request.prior, private: request.priorPrivate, isApplied: false });
-      recordPlannedMembers(context, kind, request, planned, data);
-      recordPlannedProvenance(context, kind, request, planned, data);
+      withoutConnecting(context, () => {
+        recordPeer(context, kind, { state: request.prior, private: request.priorPrivate, isApplied: false });
+        recordPlannedMembers(context, kind, request, planned, data);
+        recordPlannedProvenance(context, kind, request, planned, data);
+      });
     },
     findExistingObject(request) {
       return findExistingObject(context, getKind(request.type), request);

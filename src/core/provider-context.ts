@@ -4,6 +4,7 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../diagnostics/internal-error.ts";
 import type { LoginSettingsProblem } from "../host/login/index.ts";
+import { hasUnknownSecret } from "../host/login/index.ts";
 import { HostError, type Session, type SessionPool } from "../host/ssh/index.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import type { GuardedPaths } from "../resources/index.ts";
@@ -139,8 +140,26 @@ export function findSession(context: ProviderContext, block: Value | undefined):
 
 function resolveSession({ configured, sessions }: ProviderContext, block: Value | undefined): Session {
   const login = resolveConfiguredLogin(configured.now, block);
-  if ("problem" in login) throw missingLoginFailure(login);
-  return sessions.session(login);
+  if (!("problem" in login)) return sessions.session(login);
+  const { circuitLogins, onMissingSecret } = configured.now;
+  if (onMissingSecret !== undefined && hasUnknownSecret(circuitLogins, block))
+    throw new InstanceFailure(onMissingSecret());
+  throw missingLoginFailure(login);
+}
+
+/**
+ * Runs synchronous code that uses sessions only to identify hosts, which also works if login secrets are missing. The
+ * code must not connect, because its sessions may lack their secrets.
+ */
+export function withoutConnecting({ configured }: ProviderContext, identify: () => void): void {
+  const { now } = configured;
+  if (now.onMissingSecret !== undefined)
+    configured.now = { ...now, circuitLogins: undefined, sessions: new WeakMap() };
+  try {
+    identify();
+  } finally {
+    configured.now = now;
+  }
 }
 
 /**

@@ -382,8 +382,11 @@ export interface Provider {
   /**
    * Configures the provider. It must be called before any read, plan or apply, with a value of the provider schema's
    * type.
+   *
+   * @param onMissingSecret is passed if login secrets or credentials are unknown because they could not be read. It is
+   *   called whenever an operation needs one of them, and returns the error for that operation.
    */
-  configure(config: Value): readonly Diagnostic[];
+  configure(config: Value, onMissingSecret?: () => Diagnostic): readonly Diagnostic[];
   /** Validates the configuration of a resource without contacting a host. Unknown values are accepted. */
   validateResourceConfig(type: string, config: Value): readonly Diagnostic[];
   /** Validates the configuration of a data source without contacting a host. Unknown values are accepted. */

@@ -6,11 +6,9 @@ import { parseDriftPolicy } from "../revision/drift-policy.ts";
 import { type InstanceKey, instanceAddress } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { openEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
-import { configureProvider, listProviderExpressions } from "./evaluate/resources/provider-config.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
@@ -20,6 +18,7 @@ import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "./plan/st
 import { type RefreshedInstance, type RefreshedInstances, refresh } from "./plan/stored/refresh.ts";
 import { refreshOnlyPlan } from "./plan/stored/refresh-only.ts";
 import type { Plan } from "./plan.ts";
+import { prepareProvider } from "./prepare-provider.ts";
 import { createSelection, type InstanceSelection, registerConfiguredInstances } from "./select/selection.ts";
 import type { RunFilterOptions } from "./select/selection-options.ts";
 import { peekState } from "./state/read-without-lock.ts";
@@ -54,10 +53,7 @@ export async function detectDrift(
     { configuration, schema: provider.schema, variables, functions, planTime },
     problems,
   );
-  await openEphemeralResources(loaded, provider, problems, () => [
-    listProviderExpressions(loaded.evalContext),
-  ]);
-  if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
+  await prepareProvider(loaded, options, problems, { listUses: () => [], checksLogins: false });
   const { file, problem } = await peekState(options.statePath);
   if (problem !== undefined) problems.report(problem);
   if (problems.failed || file === undefined) return failure();

@@ -13,13 +13,14 @@ import {
 } from "../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { didYouMean } from "../diagnostics/suggestions.ts";
+import { hasUnknownSecret } from "../host/login/index.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import { inModule } from "../values/address.ts";
 import { groupBy } from "../values/group-by.ts";
 import { isEntries } from "../values/nested-values.ts";
-import { isNull } from "../values/value.ts";
+import { isNull, type Value } from "../values/value.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { openEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
+import { openLoginSecrets } from "./evaluate/ephemeral/open-login-secrets.ts";
 import { isHostSelected } from "./evaluate/hosts/host-pattern.ts";
 import { getInventory, Inventory } from "./evaluate/hosts/inventory.ts";
 import { createLoginEvaluation, type LoginEvaluation } from "./evaluate/hosts/login-evaluation.ts";
@@ -33,7 +34,7 @@ import { createFunctions } from "./evaluate/names/functions.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { expandResource, listInstanceKeys } from "./evaluate/resources/instance-expansion.ts";
 import { circuitNames, getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
-import { configureProvider, listProviderExpressions } from "./evaluate/resources/provider-config.ts";
+import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { createHostLimiter } from "./plan/host-limiter.ts";
@@ -74,6 +75,8 @@ interface HostSource {
   readonly loaded: LoadedConfiguration;
   readonly provider: Provider;
   readonly problems: DiagnosticCollector;
+  /** The errors in login secrets, which matter only if a selected host uses the secret. */
+  readonly deferred: DiagnosticCollector;
 }
 
 /** @param ignoreUnsupportedBlocks whether blocks that require OpenTofu or Terraform are accepted */
@@ -97,14 +100,8 @@ function loadHostSource(
     problems,
   );
   const loaded = problems.failed ? unobserved : (options.observe?.(unobserved) ?? unobserved);
-  return { loaded, provider, problems };
+  return { loaded, provider, problems, deferred: new DiagnosticCollector() };
 }
-
-/** Opens the ephemeral resources that the logins depend on, and no others. */
-const openLoginSecrets = ({ loaded, provider, problems }: HostSource): Promise<void> =>
-  openEphemeralResources(loaded, provider, problems, () => [
-    listProviderExpressions(loaded.evalContext, ["ssh", "circuit_logins"]),
-  ]);
 
 /**
  * Lists the hosts of every `circuit` block in configuration order, without connecting to them. Each host's SSH settings
@@ -112,7 +109,7 @@ const openLoginSecrets = ({ loaded, provider, problems }: HostSource): Promise<v
  * @param names filters such as `-limit`
  */
 function listCircuitHosts(
-  { loaded, provider, problems, needsLogin }: HostSource & { readonly needsLogin?: HostFilter },
+  { loaded, provider, problems, deferred, needsLogin }: HostSource & { readonly needsLogin?: HostFilter },
   names?: RunFilterOptions,
 ): {
   readonly hosts: readonly HostWithSshSettings[];
@@ -120,6 +117,8 @@ function listCircuitHosts(
   readonly withoutLogin: readonly CircuitAndHostName[];
   /** The hosts whose first step has unknown SSH settings, including those that use the settings of a later step. */
   readonly partlyUnknown: readonly CircuitAndHostName[];
+  /** The first `ssh` block of each host whose login secrets are unknown. */
+  readonly withoutSecrets: readonly Value[];
   readonly inventory: Inventory;
   readonly diagnostics: readonly Diagnostic[];
 } {
@@ -134,12 +133,19 @@ function listCircuitHosts(
     },
   };
   if (!problems.failed)
-    configureProvider(withoutCredentials(configuration), loaded.evalContext, capturingProvider, problems);
+    configureProvider(
+      withoutCredentials(configuration),
+      loaded.evalContext,
+      capturingProvider,
+      problems,
+      deferred,
+    );
   if (problems.failed)
     return {
       hosts: [],
       withoutLogin: [],
       partlyUnknown: [],
+      withoutSecrets: [],
       inventory: new Inventory(new Map()),
       diagnostics: problems.all,
     };
@@ -150,6 +156,7 @@ function listCircuitHosts(
   const selection = createSelection(names ?? {}, loaded, { resources: new Map() }, "normal");
   const found = new Map<string, HostWithSshSettings>();
   const unknown = new Map<string, CircuitAndHostName>();
+  const withoutSecrets = new Map<string, Value>();
   for (const { resource, module } of sortDelegatedLast(listResourcesInSourceOrder(loaded))) {
     // The instances of a shared handler are keyed by its targets, which need not be hosts of the circuit.
     if (resource.origin?.isShared) continue;
@@ -168,12 +175,15 @@ function listCircuitHosts(
         const isOptional = loaded.circuits.get(circuit)?.circuit.skipsUnreachable === true;
         found.set(`${circuit}/${host}`, { circuit, host, login, isOptional });
       } else unknown.set(`${circuit}/${host}`, { circuit, host });
+      if (!withoutSecrets.has(`${circuit}/${host}`) && hasUnknownSecret(configured.circuitLogins, ssh))
+        withoutSecrets.set(`${circuit}/${host}`, ssh!);
     }
   }
   return {
     hosts: [...found.values()],
     withoutLogin: [...unknown].flatMap(([endpoint, one]) => (found.has(endpoint) ? [] : [one])),
     partlyUnknown: [...unknown.values()],
+    withoutSecrets: [...withoutSecrets.values()],
     inventory: getInventory(loaded),
     diagnostics: problems.all,
   };
@@ -182,16 +192,16 @@ function listCircuitHosts(
 /**
  * Returns the deduplicated hosts that match `-circuit` and `-limit`, without connecting to them. Reports an error if no
  * host matches. Encrypted files and variables without a default are required only if these hosts' logins use them.
- * Ephemeral resources are opened only if one of these logins is unknown without them.
+ * The same applies to ephemeral resources.
  */
 export async function selectHosts(
   options: HostListOptions,
   { circuits, limits }: { readonly circuits: readonly string[]; readonly limits: readonly string[] },
 ): Promise<{ readonly hosts: readonly TargetHost[]; readonly diagnostics: readonly Diagnostic[] }> {
-  const list = async (decrypts: boolean, opensResources = false) => {
+  const list = async (decrypts: boolean, toOpen?: readonly Value[]) => {
     const evaluation = createLoginEvaluation(options.configuration, options.variables, decrypts);
     const source = loadHostSource({ ...options, ...evaluation });
-    if (opensResources) await openLoginSecrets(source);
+    if (toOpen !== undefined) await openLoginSecrets(source, toOpen);
     const listed = listCircuitHosts({
       ...source,
       needsLogin: createHostFilter(circuits, limits),
@@ -206,13 +216,15 @@ export async function selectHosts(
       !hasErrors(listed.diagnostics) &&
       candidates.hosts.every((host) => "login" in host) &&
       (limits.length === 0 || listed.inventory.incomplete.length === 0);
-    return { ...listed, isComplete, unavailable: isComplete ? [] : evaluation.listUnavailable() };
+    const unavailable = isComplete ? [] : evaluation.listUnavailable();
+    const errors = unavailable.length === 0 && listed.withoutSecrets.length > 0 ? source.deferred.all : [];
+    return { ...listed, isComplete, unavailable: [...unavailable, ...errors] };
   };
   const modules = [...walkConfigurations(options.configuration)];
   let result = await list(false);
   if (!result.isComplete && mayDecryptFiles(options.configuration)) result = await list(true);
   if (!result.isComplete && modules.some(({ configuration }) => configuration.ephemeralResources))
-    result = await list(true, true);
+    result = await list(true, result.withoutSecrets);
   const { hosts, withoutLogin, inventory, diagnostics, unavailable } = result;
   if (unavailable.length > 0) return { hosts: [], diagnostics: unavailable };
   // After an error the host list may be incomplete, so return early instead of reporting misleading "unknown host"

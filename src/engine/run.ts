@@ -6,11 +6,9 @@ import { resourceAddress } from "../values/address.ts";
 import { applyPlan } from "./apply/apply-plan.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { openEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
-import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { checkMaintenance } from "./maintenance-warnings.ts";
 import { buildPlan } from "./plan/build-plan.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
@@ -26,6 +24,7 @@ import {
   type StateAfterMoves,
 } from "./plan/stored/moved-blocks.ts";
 import type { Plan } from "./plan.ts";
+import { prepareProvider } from "./prepare-provider.ts";
 import { applyProcedure } from "./procedure/apply-procedure.ts";
 import { checkUnfinishedApplies } from "./procedure/check-unfinished-applies.ts";
 import { describeProcedurePlan } from "./procedure/describe-procedure-plan.ts";
@@ -88,11 +87,12 @@ export async function startRun(requested: RunOptions): Promise<RunAwaitingApply>
     problems,
   );
   // Displaying a saved plan needs no secrets.
-  if (saved === undefined || options.operation !== "OperationTypePlan")
-    await openEphemeralResources(loaded, provider, problems, () =>
-      listEvaluatedExpressions(loaded, options, options.mode),
-    );
-  if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
+  const isDisplayed = saved !== undefined && options.operation === "OperationTypePlan";
+  const listUses = () => listEvaluatedExpressions(loaded, options, options.mode);
+  await prepareProvider(loaded, options, problems, {
+    listUses: isDisplayed ? undefined : listUses,
+    checksLogins: !isDisplayed && options.mode === "normal",
+  });
   if (problems.failed) return createFailedRun(problems.all);
   const backend = toBackend(options.statePath);
   const locked = await lockState(backend, options);

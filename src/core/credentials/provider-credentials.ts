@@ -3,7 +3,7 @@
 import { convert, isConversionError } from "../../values/convert.ts";
 import { isEntries, isWhollyKnown } from "../../values/nested-values.ts";
 import type { Type } from "../../values/type.ts";
-import { isNull, type Value } from "../../values/value.ts";
+import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 
 /** The write-only values in the provider's configuration. Null, unknown and ill-typed values count as missing. */
@@ -12,6 +12,8 @@ export interface ProviderCredentials {
   find(entry: string, setting: string, type: Type): Value | undefined;
   /** Returns the distinct values that any entry has for a setting, starting with the hand-written entries. */
   list(setting: string, type: Type): readonly Value[];
+  /** Checks whether the named entry has an unknown value for a setting. Without a name, checks all entries. */
+  hasUnknown(setting: string, entry?: string): boolean;
 }
 
 const noEntries: ReadonlyMap<string, Value> = new Map();
@@ -25,6 +27,12 @@ export function indexCredentials(...maps: readonly (Value | undefined)[]): Provi
   return {
     find: (entry, setting, type) =>
       maps.flatMap((map) => readSetting(getEntries(map).get(entry), setting, type))[0],
+    hasUnknown: (setting, entry) =>
+      maps.some((map) => {
+        if (entry !== undefined) return isUnknownSetting(getEntries(map).get(entry), setting);
+        const entries = [...getEntries(map).values()];
+        return (map !== undefined && isUnknown(map)) || entries.some((one) => isUnknownSetting(one, setting));
+      }),
     list(setting, type) {
       if (!lists.has(setting)) {
         const entries = maps.flatMap((map) => [...getEntries(map).values()]);
@@ -34,6 +42,11 @@ export function indexCredentials(...maps: readonly (Value | undefined)[]): Provi
       return lists.get(setting)!;
     },
   };
+}
+
+function isUnknownSetting(entry: Value | undefined, setting: string): boolean {
+  const value = entry !== undefined && isUnknown(entry) ? entry : getEntries(entry).get(setting);
+  return value !== undefined && !isWhollyKnown(value);
 }
 
 function readSetting(entry: Value | undefined, setting: string, type: Type): readonly Value[] {

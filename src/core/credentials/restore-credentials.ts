@@ -31,6 +31,8 @@ export interface RestoredCredentials {
   readonly missing: readonly string[];
   /** Whether the operation cannot read the object. If {@link missing} is empty, a deletion has nothing to do anyway. */
   readonly isIncomplete: boolean;
+  /** The error of a secret that could not be read, if it explains why a credential is missing. */
+  readonly cause?: Diagnostic | undefined;
 }
 
 /** The parts of a request that describe a stored instance. */
@@ -53,6 +55,7 @@ export async function restoreCredentials(
   const found = new Map<string, Value>();
   const missing: string[] = [];
   let isIncomplete = false;
+  let cause: Diagnostic | undefined;
   for (const setting of credentialSettings(kind.schema)) {
     if (!isSet(setting.flag)) continue;
     const isNeeded = needsCredential(setting, operation, isSet);
@@ -60,11 +63,29 @@ export async function restoreCredentials(
     if (!isNeeded && !needsCredential(setting, "refresh", isSet)) continue;
     const value = await findCredential(context, kind, instance, setting.name);
     if (value !== undefined) found.set(setting.name, value);
-    else if (isNeeded) missing.push(setting.name);
+    else if (isNeeded) {
+      missing.push(setting.name);
+      cause ??= reportUnreadableSecret(context, instance.prior, setting.name, operation);
+    }
     isIncomplete ||= value === undefined && setting.use[operation] !== undefined;
   }
   const object = found.size === 0 ? instance.prior : objectValue(new Map([...fields!, ...found]));
-  return { object, missing, isIncomplete };
+  return { object, missing, isIncomplete, cause };
+}
+
+/** Reports and returns the error of a secret that could not be read, if that secret could be the missing credential. */
+function reportUnreadableSecret(
+  { configured }: ProviderContext,
+  object: Value,
+  name: string,
+  operation: UnconfiguredOperation,
+): Diagnostic | undefined {
+  const { credentials, onMissingSecret } = configured.now;
+  if (onMissingSecret === undefined) return undefined;
+  // A deletion can use the value of any entry. A refresh without an entry is repeated with the step's configuration.
+  if (operation === "delete") return credentials.hasUnknown(name) ? onMissingSecret() : undefined;
+  const entry = getEntryName(object);
+  return entry !== undefined && credentials.hasUnknown(name, entry) ? onMissingSecret() : undefined;
 }
 
 async function findCredential(
@@ -124,7 +145,8 @@ export function unrefreshedWarning(kind: Kind, { object, missing }: RestoredCred
 }
 
 /** Creates the error for an instance that cannot be deleted without its credentials. */
-export function undeletableError(kind: Kind, { object, missing }: RestoredCredentials): Diagnostic {
+export function undeletableError(kind: Kind, { object, missing, cause }: RestoredCredentials): Diagnostic {
+  if (cause !== undefined) return cause;
   const { problem, advice } = describeMissing(object, missing);
   const [subject, outcome] =
     kind.role === "action"

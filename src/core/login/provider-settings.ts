@@ -19,6 +19,8 @@ import type { ProviderSshSettings } from "../hosts/resolve-ssh-settings.ts";
 export interface ProviderSettings extends ProviderSshSettings {
   readonly loginFiles: LoginFiles;
   readonly credentials: ProviderCredentials;
+  /** See the parameter of `Provider.configure`. */
+  readonly onMissingSecret?: (() => Diagnostic) | undefined;
   readonly goneHosts: GoneHostRules;
   /** Checks whether the host of a stored `ssh` block was removed from a circuit with `on_host_removed = "forget"`. */
   readonly isHostForgotten: (ssh: Value | undefined) => boolean;

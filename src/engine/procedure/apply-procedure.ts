@@ -196,7 +196,8 @@ class ProcedureRun {
     if (this.#cleanupProvider === undefined) {
       const provider = cleanup.createProvider();
       // The same configuration has already been accepted, so there are no new problems to report.
-      configureProvider(loaded.configuration, loaded.evalContext, provider, new DiagnosticCollector());
+      const [problems, deferred] = [new DiagnosticCollector(), new DiagnosticCollector()];
+      configureProvider(loaded.configuration, loaded.evalContext, provider, problems, deferred);
       cleanup.signal?.addEventListener("abort", () => provider.stop(), { once: true });
       this.#cleanupProvider = provider;
     }

@@ -1,4 +1,5 @@
 /** @module Lists the instances of a configuration without reading the state or planning. */
+import type { InstanceKey } from "../../values/address.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { expandResource, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
@@ -8,6 +9,7 @@ import { unknownResources } from "../evaluate/resources/resource-values.ts";
 /** The identity of an instance, with the address of its resource. */
 export interface ResourceInstanceIdentity extends InstanceIdentity {
   readonly resource: string;
+  readonly key?: InstanceKey;
   /** Set if this entry stands for a whole resource, because its `for_each` or `count` cannot be evaluated yet. */
   readonly hasUnknownKeys?: true;
 }
@@ -27,6 +29,7 @@ export function listConfiguredInstances(loaded: LoadedConfiguration): readonly R
     return listInstanceKeys(expansion).map((key) => ({
       ...getInstanceSubject(resource, address, key, expansion),
       resource: address,
+      key,
     }));
   });
 }

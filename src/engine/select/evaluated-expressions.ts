@@ -2,13 +2,12 @@
 import { collectResourceExpressions } from "../../compiler/index.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { ModuleExpressions } from "../evaluate/names/reference-index.ts";
-import { listProviderExpressions } from "../evaluate/resources/provider-config.ts";
 import type { Plan } from "../plan.ts";
 import { listConfiguredInstances } from "./configured-instances.ts";
 import { createSelection } from "./selection.ts";
 import { normalizeSelection, type RunFilterOptions } from "./selection-options.ts";
 
-/** Returns the expressions of the provider block, of the selected resources and of the conditions that a run checks. */
+/** Returns the expressions of the selected resources and of the conditions that a run checks. */
 export function listEvaluatedExpressions(
   loaded: LoadedConfiguration,
   options: RunFilterOptions,
@@ -28,7 +27,6 @@ export function listEvaluatedExpressions(
     return { module, expressions: all.flatMap(({ condition, message }) => [condition, message]) };
   });
   return [
-    listProviderExpressions(loaded.evalContext),
     ...resources.map(({ resource, module }) => ({
       module,
       expressions: collectResourceExpressions(resource),

@@ -61,5 +61,5 @@ export function memoryProject(addresses: readonly string[]) {
       read: new Set(fleet.reads.splice(0).flatMap((line) => line.split(" ").slice(2))),
     };
   };
-  return { hosts: fleet.hosts, write, apply };
+  return { directory, hosts: fleet.hosts, reads: fleet.reads, provider: fleet.provider, write, apply };
 }

@@ -62,7 +62,7 @@ export {
 export { getJumpPathKey } from "./jump-host-route-key.ts";
 
 // SSH secrets, which are passed in the provider's `circuit_logins` map to keep them out of the state.
-export { findCircuitLogin, missingEntryAdvice } from "./login-secrets-lookup.ts";
+export { findCircuitLogin, hasUnknownSecret, missingEntryAdvice } from "./login-secrets-lookup.ts";
 export { entryMember, entryNameSegments, formatEntryName } from "./login-secrets-map-key.ts";
 export { moduleSecretMarker, secretInModuleError } from "./login-secrets-lookup.ts";
 

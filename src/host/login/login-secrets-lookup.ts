@@ -7,7 +7,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isEntries } from "../../values/nested-values.ts";
+import { isEntries, isWhollyKnown } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { getMemberName, listFallbackNames, parseEntryName } from "./login-secrets-map-key.ts";
@@ -31,6 +31,12 @@ export function findCircuitLogin(
   if (logins !== undefined && isUnknown(logins)) return unknownSecretProblem;
   const entry = findEntry(name, logins);
   return entry !== undefined && isUnknown(entry) ? unknownSecretProblem : entry;
+}
+
+/** Checks whether the entry that {@link findCircuitLogin} selects is unknown or contains an unknown secret. */
+export function hasUnknownSecret(logins: Value | undefined, ssh: Value | undefined): boolean {
+  const entry = findCircuitLogin(logins, ssh);
+  return entry !== undefined && ("problem" in entry || !isWhollyKnown(entry));
 }
 
 /**

@@ -15,10 +15,11 @@ import { type InstanceKey, inModule, withKey } from "../../../values/address.ts"
 import { markPaths, unmarkDeep, withMark } from "../../../values/marks.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
+import { schemaType } from "../../../values/schema/schema.ts";
 import { schemaMarks } from "../../../values/schema/sensitive-paths.ts";
-import { objectValue, tupleValue, type Value } from "../../../values/value.ts";
+import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
-import type { DiagnosticCollector } from "../diagnostic-collector.ts";
+import { DiagnosticCollector } from "../diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { unknownBindings } from "../names/instance-bindings.ts";
@@ -61,22 +62,40 @@ const listEphemeralResources = ({ modules }: LoadedConfiguration): readonly Load
  * configuration could disclose them.
  *
  * @param listUses returns the expressions that the command evaluates. It is called only if ephemeral resources exist.
+ * @param optional further expressions that the command may not need. If a resource that only they use cannot be
+ *   opened, its failed instances are unknown and the errors are added to `deferred`.
  */
 export async function openEphemeralResources(
   loaded: LoadedConfiguration,
   { ephemeral }: Provider,
   problems: DiagnosticCollector,
   listUses: () => readonly ModuleExpressions[],
+  optional?: { readonly uses: ModuleExpressions; readonly deferred: DiagnosticCollector },
 ): Promise<void> {
   const declared = new Map(listEphemeralResources(loaded).map((one) => [one.address, one]));
   if (declared.size === 0 || ephemeral === undefined || problems.failed || isCheckoutUntrusted()) return;
   const handles: string[] = [];
   try {
-    for (const name of loaded.references.namesOf(listUses())) {
+    const required = new Set(loaded.references.namesOf(listUses()));
+    for (const name of new Set([
+      ...required,
+      ...loaded.references.namesOf(optional ? [optional.uses] : []),
+    ])) {
       const one = declared.get(name);
       if (one === undefined) continue;
-      const value = await openResource(one, loaded, { ephemeral, problems, handles });
-      if (value === undefined) return;
+      const own = required.has(name) ? problems : new DiagnosticCollector();
+      const value = await openResource(one, loaded, { ephemeral, problems: own, handles });
+      if (problems.failed) return;
+      if (own !== problems) {
+        // The configuration of a resource is unknown if it uses another one that has failed.
+        const isConsequence = value === undefined && optional!.deferred.failed;
+        if (!isConsequence) (own.failed ? optional!.deferred : problems).reportAll(own.all);
+      }
+      if (value === undefined) {
+        // The cache may hold local values whose errors were not reported to `problems`.
+        loaded.evalContext.fixed.clear();
+        continue;
+      }
       loaded.evalContext.ephemeralValues.set(name, value);
       // The cache may hold values that were computed while the resource was unknown.
       loaded.evalContext.fixed.clear();
@@ -86,7 +105,10 @@ export async function openEphemeralResources(
   }
 }
 
-/** Opens all instances of a resource and returns its value, or undefined after reporting an error. */
+/**
+ * Opens all instances of a resource and returns its value, in which the instances that failed are unknown. Returns
+ * undefined after reporting an error in the configuration.
+ */
 async function openResource(
   one: LoadedEphemeralResource,
   loaded: LoadedConfiguration,
@@ -108,21 +130,21 @@ async function openResource(
     problems.report(unknownConfigurationError(one, "a value that is known only during the apply"));
   if (problems.failed) return undefined;
   const results = getResults(ephemeral);
-  const sensitive = schemaMarks(ephemeralResourceSchemas.get(resource.type)!);
+  const schema = ephemeralResourceSchemas.get(resource.type)!;
+  const sensitive = schemaMarks(schema);
   const values = await Promise.all(
     instances.map(async (instance) => {
       const key = `${resource.type} ${valueKey(instance.value)}`;
       if (!results.has(key)) {
         const { opened, diagnostics } = await ephemeral.open(resource.type, instance.value);
         problems.reportAll(locate(diagnostics, one, instance));
-        if (opened === undefined) return undefined;
+        if (opened === undefined) return unknownValue(schemaType(schema));
         handles.push(opened.handle);
         results.set(key, opened.result);
       }
       return markPaths(results.get(key)!, [...instance.paths, ...sensitive]);
     }),
   );
-  if (!values.every((value) => value !== undefined)) return undefined;
   if (kind === "single") return withMark(values[0]!, "ephemeral");
   const whole =
     kind === "count"

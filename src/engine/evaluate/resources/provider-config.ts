@@ -5,6 +5,8 @@ import type { Provider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Block } from "../../../lang/hcl/syntax-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
+import { getPath, setPath } from "../../../values/nested-values.ts";
+import { at } from "../../../values/path.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { markedStrings, registerSensitiveSettings } from "../../../values/secrets/secret-registry.ts";
 import { nullValue } from "../../../values/value.ts";
@@ -20,15 +22,22 @@ import { settingRange } from "./setting-source-range.ts";
 /** The meta-arguments of a provider block, which the engine does not pass to the provider. */
 const metaArguments = new Set(["alias", "version"]);
 
+/** The generated settings whose entries are each needed only by some hosts or steps. */
+export const circuitSecretSettings: readonly string[] = ["circuit_logins", "circuit_credentials"];
+
 /**
  * Evaluates and validates the provider block, then configures the provider. Values that depend on resources are passed
  * as unknown.
+ *
+ * @param deferred receives the errors in {@link circuitSecretSettings}, whose affected entries are unknown. The errors
+ *   are copied to `problems` when the provider needs such an entry.
  */
 export function configureProvider(
   { providers }: Configuration,
   evalContext: EvaluationContext,
   provider: Provider,
   problems: DiagnosticCollector,
+  deferred?: DiagnosticCollector,
 ): void {
   const [block, ...others] = providers;
   for (const other of others) problems.report(multipleProvidersError(other));
@@ -38,26 +47,30 @@ export function configureProvider(
   const { value: config, paths: marks } =
     block === undefined
       ? { value: nullValue(schemaType(provider.schema.provider)), paths: [] }
-      : evaluateProviderBlock(block, evalContext, provider, problems);
+      : evaluateProviderBlock(block, evalContext, provider, problems, deferred);
   if (problems.failed) return;
   const report = (found: readonly Diagnostic[]): boolean =>
     problems.reportAll(addSettingRanges(withoutSecrets(found, config, marks), block));
-  if (report(provider.validateProviderConfig(config))) report(provider.configure(config));
+  const errors = deferred?.all.filter(({ severity }) => severity === "error") ?? [];
+  const onMissingSecret = (): Diagnostic => {
+    problems.reportAll(errors);
+    return errors[0]!;
+  };
+  if (report(provider.validateProviderConfig(config)))
+    report(provider.configure(config, errors.length === 0 ? undefined : onMissingSecret));
 }
 
 /**
  * Returns the expressions of the provider block.
  *
- * @param names the settings and nested blocks to include. By default, all are included.
+ * @param includes selects the settings and nested blocks by name. By default, all are included.
  */
 export function listProviderExpressions(
   { root }: EvaluationContext,
-  names?: readonly string[],
+  includes: (name: string) => boolean = () => true,
 ): ModuleExpressions {
   const expressions = root.configuration.providers.flatMap(({ body }) => {
-    const items = body.items.filter(
-      (item) => names?.includes(item.kind === "block" ? item.type : item.name) ?? true,
-    );
+    const items = body.items.filter((item) => includes(item.kind === "block" ? item.type : item.name));
     return collectBodyExpressions({ ...body, items });
   });
   return { module: root, expressions };
@@ -79,8 +92,34 @@ function evaluateProviderBlock(
   evalContext: EvaluationContext,
   provider: Provider,
   problems: DiagnosticCollector,
+  deferred: DiagnosticCollector | undefined,
 ): ReturnType<typeof unmarkDeep> {
   const items = block.body.items.filter((item) => item.kind === "block" || !metaArguments.has(item.name));
+  const secrets = items.filter(
+    (item) => item.kind === "attribute" && circuitSecretSettings.includes(item.name),
+  );
+  if (deferred === undefined || secrets.length === 0)
+    return evaluateItems(block, items, evalContext, provider, problems);
+  const others = items.filter((item) => !secrets.includes(item));
+  const required = evaluateItems(block, others, evalContext, provider, problems);
+  // A local value reports its error only once. It must not be cached, because a selected step may use it too.
+  const optional = evaluateItems(block, secrets, { ...evalContext, fixed: new Map() }, provider, deferred);
+  return {
+    value: circuitSecretSettings.reduce(
+      (config, name) => setPath(config, at(name), () => getPath(optional.value, at(name))!),
+      required.value,
+    ),
+    paths: [...required.paths, ...optional.paths],
+  };
+}
+
+function evaluateItems(
+  block: Block,
+  items: Block["body"]["items"],
+  evalContext: EvaluationContext,
+  provider: Provider,
+  problems: DiagnosticCollector,
+): ReturnType<typeof unmarkDeep> {
   const decoder = createBodyDecoder({ ...block.body, items }, provider.schema.provider, block.header, "used");
   problems.reportAll(decoder.problems);
   // Use a separate cache for this evaluation. Locals that depend on resources are still unknown, and the plan must not
