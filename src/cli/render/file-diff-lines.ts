@@ -7,7 +7,7 @@ import { revealTrailingWhitespace } from "./text-diff.ts";
 
 const hiddenReasons: Readonly<Record<HiddenDiffReason, string>> = {
   private: "only the file's owner can read it",
-  sensitive: "they may contain a sensitive value",
+  sensitive: "the file may contain a sensitive value",
   too_large: "the change is too large",
 };
 
