@@ -49,6 +49,7 @@ test(
     expect(existsSync(site.path("srv/site"))).toBe(false);
     expect(JSON.parse(read("a.sarif")).runs[0].results).toMatchObject([
       { ruleId: "security/world-writable" },
+      { ruleId: "security/unencrypted-state" },
     ]);
 
     const { text } = await conn3x("plan -analyzer=security -var=text=password=hunter2");

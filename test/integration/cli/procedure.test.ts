@@ -355,7 +355,9 @@ describe("maintenance", () => {
       const env = { CONN3X_HISTORY_PASSPHRASE: "a passphrase for the test" };
       write(deployment(1) + patching(failsOnB));
       await run({ env });
-      expect((await conn3x("procedure p -auto-approve -limit a")).text).toContain("another passphrase");
+      expect((await conn3x("procedure p -auto-approve -limit a")).text).toContain(
+        "encrypted with another key",
+      );
       expect((await conn3x("plan", { env })).text).toContain(notice);
     });
 
