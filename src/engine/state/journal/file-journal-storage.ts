@@ -1,4 +1,5 @@
 /** @module Stores a journal in a local file that only its owner can read. */
+import { checkAccess } from "../../../platform/files/file-access-boundary.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import { rm } from "../../../platform/files/write.ts";
 import { readTextIfExists } from "../state-file-text.ts";
@@ -26,6 +27,8 @@ export function createFileJournalStorage(path: string): JournalStorage {
     flush: async () => file?.durable(),
     async replace(lines) {
       await close();
+      // Report a link that leaves the configuration directory, as `append` does, instead of silently replacing it.
+      checkAccess(path, "write");
       if (lines.length === 0) await rm(path, { force: true });
       else await replaceFile(path, joinLines(lines), { mode: 0o600 });
     },
