@@ -15,7 +15,7 @@ import type { PlannedChange, SelectedStepAndHostCounts } from "../plan.ts";
 
 /** The parts of a planned change that determine whether its diffs are shown. */
 export type DiffedChange = Pick<PlannedChange, "type" | "before" | "after" | "decision"> &
-  Partial<Pick<PlannedChange, "host">>;
+  Partial<Pick<PlannedChange, "host" | "importing">>;
 
 /**
  * Hides the diffs of each step that has a sensitive setting. If another step writes a sensitive value to the same file,
@@ -91,9 +91,10 @@ function withholdExistingContent<C extends DiffedChange>(
 ): readonly C[] {
   const listFiles = (change: C) => listPaths(change).flatMap(listNames);
   if (!changes.some(quotesExistingContent)) return changes;
-  const files = new Set(
-    changes.filter(({ before, after }) => [before, after].some(hasWriteOnlyContent)).flatMap(listFiles),
-  );
+  // An import represents the content of any private file as write-only, although no step has written a secret to it.
+  const writesSecret = ({ before, after, importing }: C): boolean =>
+    hasWriteOnlyContent(after) || (importing === undefined && hasWriteOnlyContent(before));
+  const files = new Set(changes.filter(writesSecret).flatMap(listFiles));
   if (files.size === 0) return changes;
   return changes.map((change) => {
     if (!quotesExistingContent(change) || !listFiles(change).some((path) => files.has(path))) return change;
