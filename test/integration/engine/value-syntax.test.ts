@@ -18,7 +18,7 @@ const otherLineBreaks = [..."\r\v\f\x1c\x1d\x1e\x85\u2028\u2029"];
 /** Settings whose readers end a line only at a line feed, or at a character that the setting's own check refuses. */
 const exempt = [
   // Text in arbitrary files, where a form feed separates pages.
-  /^line\.line$/,
+  /^line\.(?:secret_)?line$/,
   // Evaluated by Conn3x itself.
   /^(?:custom|http_request)\.(?:ignore|select)$/,
   // One quoted argument, or a quoted SQL name.

@@ -8,6 +8,7 @@ import {
   bool,
   credentialFlag,
   entries,
+  hasLineBreak,
   hostPath,
   knownEntries,
   lines,
@@ -142,7 +143,7 @@ export const fetchSettings = {
     description:
       "The login for the proxy server, in the form `USER:PASSWORD`. It never appears in a plan, the state or a command line, and it accepts ephemeral values. This setting requires curl on the host.",
     check: (login) =>
-      /^[^:\r\n]+:[^\r\n]*$/.test(login)
+      /^[^:]+:/.test(login) && !hasLineBreak(login)
         ? undefined
         : "must have the form USER:PASSWORD, without line breaks",
   }),
