@@ -17,5 +17,5 @@ export function exportHttpLogin(settings: HttpLoginSettings, url: string): Scrip
   if (password === undefined || server === undefined) return raw("");
   const key = `credential.${server}.helper`;
   return script`export C3X_GIT_USER=${definiteValue(settings.login_user) ?? "git"} C3X_GIT_PASSWORD=${password}
-export GIT_CONFIG_COUNT=2 GIT_CONFIG_KEY_0=${key} GIT_CONFIG_VALUE_0= GIT_CONFIG_KEY_1=${key} GIT_CONFIG_VALUE_1=${helper}`;
+export GIT_CONFIG_COUNT=2 GIT_CONFIG_KEY_0=${key} GIT_CONFIG_VALUE_0='' GIT_CONFIG_KEY_1=${key} GIT_CONFIG_VALUE_1=${helper}`;
 }
