@@ -48,6 +48,7 @@ test(
       });
     expect(existsSync(site.path("srv/site"))).toBe(false);
     expect(JSON.parse(read("a.sarif")).runs[0].results).toMatchObject([
+      { ruleId: "security/unencrypted-state" },
       { ruleId: "security/world-writable" },
       { ruleId: "security/unencrypted-state" },
     ]);
