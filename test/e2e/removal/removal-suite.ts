@@ -3,6 +3,8 @@
  * apply does not create an object that it planned to adopt. Each test file runs the suite for the kinds whose software
  * is installed on its host.
  */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import type { labHosts } from "../../support/lab/for-tests.ts";
@@ -27,7 +29,7 @@ export function defineRemovalTests(
       rows.map((row) => step(name, edit(row))).join("");
 
     async function moveBetweenSteps(flags: readonly string[]): Promise<void> {
-      const { apply, configure, run } = setUpRemovalTest(lab, program, flags);
+      const { apply, configure, directory, run } = setUpRemovalTest(lab, program, flags);
       await apply(alternativeSteps(rows, "first"));
       await onHost(({ fill }) => fill);
       const moves: readonly (readonly [steps: string, circuit?: string])[] = [
@@ -42,6 +44,13 @@ export function defineRemovalTests(
 
       // A disabled step declares nothing, so the objects are deleted now.
       configure(alternativeSteps(rows, "neither"));
+      // The renamed step is gone, and the state does not store the password that its deletion needs.
+      for (const { kind, respelled = "" } of rows) {
+        const [password] = /login_password = ".*"/.exec(respelled) ?? [];
+        if (password === undefined) continue;
+        const provider = `provider "conn3x" {\ncredentials = { "other/renamed_${kind}" = { ${password} } }\n}\n`;
+        writeFileSync(join(directory, "credentials.tf"), provider);
+      }
       const removal = await run("apply -auto-approve");
       for (const { location } of rows)
         if (location !== undefined) expect(removal).toContain(`all data in ${location} is deleted`);
