@@ -89,6 +89,8 @@ while grep -q '^TracerPid:.0$' /proc/$pid/status; do sleep 0.05; done`);
       for (const line of commandLines) await run(line, { TF_VAR_secrets: JSON.stringify(secrets) });
     };
 
+    // A destroy keeps unpacked archives and releases. The next engine would adopt them without a download.
+    await must("rm -rf /srv/fetched");
     if (use.isDirect) await compile();
     const trace = await traceHost(async () => {
       await runAll(first, "plan -out=saved", "show -json saved", "apply saved");
