@@ -62,7 +62,7 @@ const controlSequences = {
    * message, so it must remain searchable for secrets.
    */
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match control characters
-  message: /[\x1b␛]\[[0-9;?]*[A-Za-z]/g,
+  message: /[\x1b\u241b]\[[0-9;?]*[A-Za-z]/g,
 };
 
 /** Removes terminal control sequences from the raw output of a program, or from a message that quotes such output. */

@@ -32,7 +32,7 @@ export const cronWithoutMailto: BuiltInRule = {
       /^\/etc\/cron(?:tab$|\.d\/)/.test(getStringSetting(resource, "path") ?? "")
     ) {
       const text = getUncommentedText(resource, "content");
-      if (/^[ \t]*[\d*@]/m.test(text) && !/^[ \t]*(?:MAILTO\s*=|…)/m.test(text))
+      if (/^[ \t]*[\d*@]/m.test(text) && !/^[ \t]*(?:MAILTO\s*=|\u2026)/m.test(text))
         yield {
           path: ["content"],
           message:

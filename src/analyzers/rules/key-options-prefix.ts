@@ -13,7 +13,7 @@ const quotedValue = /"(?:\\"|[^"\n])*"/g;
  * for the interpolation). Lines that start with a key type, a comment or the interpolation itself do not have options
  * and do not match.
  */
-const prefixedInterpolation = /^[ \t]*(?!#|(?:ssh|ecdsa|sk)-)\S*[^\s…]\S*[ \t]+…/m;
+const prefixedInterpolation = /^[ \t]*(?!#|(?:ssh|ecdsa|sk)-)\S*[^\s\u2026]\S*[ \t]+\u2026/m;
 
 export const keyOptionsPrefix: BuiltInRule = {
   id: "key-options-prefix",

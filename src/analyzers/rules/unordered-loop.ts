@@ -79,7 +79,7 @@ const splitLines = (text: string): readonly (readonly string[])[] =>
 function hbaRecordsConflict(a: readonly string[], b: readonly string[]): boolean {
   if ((a[0] === "local") !== (b[0] === "local")) return false;
   const mayMatchBoth = (x = "", y = "") =>
-    [x, y].some((field) => /^(all|same\w+)$|[+@/"…]/.test(field)) ||
+    [x, y].some((field) => /^(all|same\w+)$|[+@/"\u2026]/.test(field)) ||
     x.split(",").some((name) => y.split(",").includes(name));
   const methodIndex = a[0] === "local" ? 3 : 4;
   const networks = [a, b].map((record) =>

@@ -48,3 +48,8 @@ test.each(["version", "validate", "plan"])("%s works without the separate bundle
   const { status, stderr } = await program.spawn(process.execPath, ["conn3x.cjs", command], { cwd });
   expect(status, stderr).toBe(0);
 });
+
+// The bundler escapes other characters in strings, but not in regular expressions. One of them slows down every start.
+test("the main bundle contains only ASCII", () => {
+  expect(readBundle("conn3x-commands.cjs").match(/[^\0-\x7f].{0,40}/g)).toBeNull();
+});
