@@ -79,6 +79,7 @@ circuit "web" {
       configure();
       expect(await run("apply -auto-approve -analyzer=security")).toEqual([
         1,
+        "security/unencrypted-state",
         "security/world-writable",
         "rollout/database-restart",
         "rollout/fleet-share",
@@ -94,7 +95,11 @@ circuit "web" {
       expect(await run("plan -out=saved")).toEqual([1, "rollout/fleet-share"]);
       expect(existsSync(path("saved"))).toBe(false);
       expect(await run("plan -out=saved -var=percent=100")).toEqual([0]);
-      expect(await run("apply -analyzer=security saved")).toEqual([1, "security/world-writable"]);
+      expect(await run("apply -analyzer=security saved")).toEqual([
+        1,
+        "security/unencrypted-state",
+        "security/world-writable",
+      ]);
       expect(await run("apply saved")).toEqual([0]);
 
       await hosts()[0].must("echo s3cret-2 > /srv/note");
