@@ -55,7 +55,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(json.status).toBe(1);
     expect(json.stderr).toContain("[security/world-writable]");
     expect(json.stderr).toContain('on main.circuit.hcl line 13, in circuit "web", step "open"');
-    expect(json.stdout).toContain("1 error, 0 warnings; 1 allowed.");
+    expect(json.stdout).toContain("1 error, 1 warning; 1 allowed.");
     expect(await conn3x("lint", "-plan=tfplan", `-engine=${engine.program}`)).toEqual(json);
     expect(["open.txt", "terraform.tfstate"].filter((name) => existsSync(join(directory, name)))).toEqual([]);
   });
