@@ -13,7 +13,11 @@ import { openWorkspace, type Workspace } from "./workspace.ts";
  */
 export function providerWorkspaces(
   entry = "provider/main.ts",
-): (engine: Engine, files: Readonly<Record<string, string>>) => Workspace {
+): (
+  engine: Engine,
+  files: Readonly<Record<string, string>>,
+  environment?: Readonly<Record<string, string>>,
+) => Workspace {
   let provider: { readonly directory: string };
   const open: Workspace[] = [];
   beforeAll(async () => {
@@ -23,8 +27,8 @@ export function providerWorkspaces(
   afterEach(() => {
     for (const workspace of open.splice(0)) workspace.remove();
   });
-  return (engine, files) => {
-    const workspace = openWorkspace({ engine, files, provider });
+  return (engine, files, environment = {}) => {
+    const workspace = openWorkspace({ engine, files, provider, environment });
     open.push(workspace);
     return workspace;
   };

@@ -42,7 +42,14 @@ export const decryptionFunctions = [
     name: "ansible_vault",
     description:
       "Decrypts an Ansible Vault file and returns its content as a string. For a YAML file that contains `!vault` values, it returns the YAML text with these values decrypted. In both cases, use `yamldecode` to read the variables.",
-    example: `locals {
+    example: `variable "vault_password" {
+  type      = string
+  default   = null
+  sensitive = true
+  ephemeral = true
+}
+
+locals {
   vault = yamldecode(sensitive(provider::conn3x::ansible_vault("vars/vault.yml", var.vault_password)))
 }`,
     params: [

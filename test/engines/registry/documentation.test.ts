@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { registryPages } from "../../../src/cli/reference/registry/registry-pages.ts";
+import { createEncryptionTools, hasEncryptionTools } from "../decryption/encryption-tools.ts";
 import { findEngines, withTitles } from "../engine.ts";
 import { providerWorkspaces } from "../provider-workspaces.ts";
 
@@ -23,6 +24,7 @@ interface ProviderJson {
 
 const pages = registryPages();
 const open = providerWorkspaces();
+const tools = createEncryptionTools();
 const getExample = (text: string): string => /^```terraform\n(.*?)^```$/ms.exec(text)?.[1] ?? "";
 const [requirements = ""] = /^terraform \{.*?^\}\n/ms.exec(getExample(pages.get("index.md")!)) ?? [];
 
@@ -84,19 +86,31 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       expect(listPageMembers(pages.get(path)!), path).toEqual(listEngineMembers(block));
   });
 
-  test("every example is valid and formatted, and uses the type of its page", async () => {
-    const files: Record<string, string> = { "main.tf": getExample(pages.get("index.md")!) };
-    for (const [path, text] of pages) {
-      if (path === "index.md") continue;
-      const name = path.slice(0, -".md".length);
-      expect(getExample(text), path).toMatch(new RegExp(`conn3x(_|::)${name.split("/")[1]}\\b`));
-      files[`${name}/main.tf`] = `${requirements}\n${getExample(text).replace("~/.ssh/", "ssh/")}`;
-      files["main.tf"] += `\nmodule "${name.replace("/", "-")}" {\n  source = "./${name}"\n}\n`;
-    }
-    const workspace = open(engine, { ...files, "inventory/production": "[web]\nweb1\n", "ssh/config": "" });
-    for (const args of [["fmt", "-check", "-diff", "-recursive"], ["get"], ["validate"]]) {
-      const { status, stdout, stderr } = await workspace.run([...args, "-no-color"]);
-      expect(status, stdout + stderr).toBe(0);
-    }
-  });
+  test.skipIf(!hasEncryptionTools)(
+    "every example is valid and formatted, and uses the type of its page",
+    async () => {
+      const files: Record<string, string> = { "main.tf": getExample(pages.get("index.md")!) };
+      for (const [path, text] of pages) {
+        if (path === "index.md") continue;
+        const name = path.slice(0, -".md".length);
+        expect(getExample(text), path).toMatch(new RegExp(`conn3x(_|::)${name.split("/")[1]}\\b`));
+        files[`${name}/main.tf`] = `${requirements}\n${getExample(text).replace("~/.ssh/", "ssh/")}`;
+        files["main.tf"] += `\nmodule "${name.replace("/", "-")}" {\n  source = "./${name}"\n}\n`;
+      }
+      // The engine calls the functions during validation, so their files must exist.
+      const { identity, recipient } = tools.createKey();
+      const inputs = {
+        "inventory/production": "[web]\nweb1\n",
+        "ssh/config": "",
+        "secrets.yaml": tools.sops("secrets.yaml", "db: { password: a }\n", "--age", recipient),
+        "tls.key.age": tools.age("a", "--armor", "--recipient", recipient).toString(),
+        "vars/vault.yml": tools.ansibleVault("a", "encrypt", "--output=-", tools.write("vault", "a: b\n")),
+      };
+      const workspace = open(engine, { ...files, ...inputs }, { SOPS_AGE_KEY: identity });
+      for (const args of [["fmt", "-check", "-diff", "-recursive"], ["get"], ["validate"]]) {
+        const { status, stdout, stderr } = await workspace.run([...args, "-no-color"]);
+        expect(status, stdout + stderr).toBe(0);
+      }
+    },
+  );
 });
