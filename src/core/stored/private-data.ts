@@ -176,16 +176,25 @@ const toStringMap = (json: Json | undefined): ReadonlyMap<string, string> =>
 export const isReadablePrivate = (bytes: Uint8Array): boolean =>
   bytes.length === 0 || decodePrivateField(bytes) !== undefined;
 
-/** Decodes the protocol's `private` field. Returns undefined if it is empty or is not a JSON object. */
-export function decodePrivateField(bytes: Uint8Array): JsonObject | undefined {
-  if (bytes.length === 0) return undefined;
+/**
+ * Decodes the protocol's `private` field. The result is shared, so callers must not modify it.
+ *
+ * @returns undefined if the field is empty or is not a JSON object
+ */
+export const decodePrivateField = (bytes: Uint8Array): JsonObject | undefined =>
+  bytes.length === 0 ? undefined : parsePrivateField(utf8.decode(bytes)).json;
+
+const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/** The result is memoized because a plan decodes the field of each instance several times. */
+const parsePrivateField = memoizeByString(1000, (text): { readonly json?: JsonObject } => {
   try {
-    const json = parseJson(Buffer.from(bytes).toString("utf8"));
-    return isJsonObject(json) ? json : undefined;
+    const json = parseJson(text);
+    return isJsonObject(json) ? { json } : {};
   } catch {
-    return undefined;
+    return {};
   }
-}
+});
 
 /** Returns the object as it was last applied, by restoring the drifted attributes of the stored object. */
 export function lastApplied(stored: Value, data: PrivateData): Value {
