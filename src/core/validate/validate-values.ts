@@ -15,6 +15,10 @@ import {
 } from "../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 
+/** Checks whether an optional setting is unset. That applies to most settings, so validation skips them early. */
+export const isOmitted = (attribute: AttributeSchema, value: Value): boolean =>
+  isNull(value) && !attribute.required;
+
 /** Returns the first error in the value of one setting, or undefined if the value is valid. */
 export function findValueError(attribute: AttributeSchema, value: Value, path: Path): Diagnostic | undefined {
   if (isNull(value))
@@ -37,7 +41,7 @@ export function findBlockError(schema: BlockSchema, block: Value, path: Path = [
   if (fields === undefined) return undefined;
   return (
     firstError(attributeEntries(schema), ([name, one]) =>
-      isConfigurable(one)
+      isConfigurable(one) && !isOmitted(one, fields.get(name)!)
         ? findValueError(one, fields.get(name)!, [...path, { attribute: name }])
         : undefined,
     ) ??

@@ -21,7 +21,7 @@ import {
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { findEncryptedValueError } from "./encrypted-values.ts";
-import { findValueError } from "./validate-values.ts";
+import { findValueError, isOmitted } from "./validate-values.ts";
 
 const loginEntry = at("ssh", "login");
 
@@ -78,12 +78,14 @@ export function validateBlock(schema: BlockSchema, block: Value, path: Path): re
   if (!(block.data instanceof Map)) return [];
   const fields = getFields(block)!;
   const { checked, groups, blocks } = getBlockChecks(schema);
-  const valueErrors = attributeEntries(schema)
-    .map(([name, attribute]) => {
-      const [value, location] = [fields.get(name)!, [...path, { attribute: name }]];
-      return findEncryptedValueError(value, location) ?? findValueError(attribute, value, location);
-    })
-    .filter((problem) => problem !== undefined);
+  const valueErrors: Diagnostic[] = [];
+  for (const [name, attribute] of attributeEntries(schema)) {
+    const value = fields.get(name)!;
+    if (isOmitted(attribute, value)) continue;
+    const location = [...path, { attribute: name }];
+    const error = findEncryptedValueError(value, location) ?? findValueError(attribute, value, location);
+    if (error !== undefined) valueErrors.push(error);
+  }
   if (valueErrors.length > 0) return valueErrors;
   const settings = checked.flatMap(([name, check]) => {
     const value = fields.get(name)!;
