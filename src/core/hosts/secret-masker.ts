@@ -91,14 +91,14 @@ export function createSecretMasker(
       return (text, isCut) => maskLogins(globalRedactor.conceal(redactor.conceal(text, isCut), isCut));
     },
     register(schema, object, paths = []) {
-      const values = paths
-        .map((path) => getPath(object, path))
-        .filter((value): value is Value => value !== undefined && value.data !== null);
-      // SSH settings that exist only in the state were not evaluated in this run, so register their secrets here.
-      const login = paths.flatMap((path) =>
-        isWithinPath(path, loginPath) ? (getPath(object, path) ?? []) : [],
-      );
-      registerSensitiveSettings(login.flatMap(collectStrings));
+      const values: Value[] = [];
+      for (const path of paths) {
+        const value = getPath(object, path);
+        if (value === undefined || value.data === null) continue;
+        values.push(value);
+        // SSH settings that exist only in the state were not evaluated in this run, so register their secrets here.
+        if (isWithinPath(path, loginPath)) registerSensitiveSettings(collectStrings(value));
+      }
       collectSensitiveValues(sensitivePart(schema), object, values);
       const texts = [
         ...values.flatMap(collectStrings),
