@@ -38,13 +38,17 @@ export function needsCredential(
 
 /** Checks whether a stored object, given as JSON, still has a credential that an earlier version stored in clear text. */
 export const storesCredentials = (schema: BlockSchema, text: string): boolean =>
-  listNestedNames(schema).some((name) => new RegExp(`"${name}":\\s*["{]`).test(text)) &&
+  listCredentialPatterns(schema).some((pattern) => pattern.test(text)) &&
   hasCredentialValue(schema, parseJson(text));
 
-const listNestedNames: (schema: BlockSchema) => readonly string[] = memoize((schema: BlockSchema) => [
+const listCredentialPatterns = memoize((schema: BlockSchema): readonly RegExp[] =>
+  listNestedNames(schema).map((name) => new RegExp(`"${name}":\\s*["{]`)),
+);
+
+const listNestedNames = (schema: BlockSchema): readonly string[] => [
   ...credentialSettings(schema).map(({ name }) => name),
   ...Object.values(schema.blocks).flatMap(listNestedNames),
-]);
+];
 
 function hasCredentialValue(schema: BlockSchema, json: Json | undefined): boolean {
   if (isJsonArray(json)) return json.some((element) => hasCredentialValue(schema, element));
