@@ -8,5 +8,9 @@ export const isWithin = (path: string, directory: string): boolean =>
   path === directory || path.startsWith(directory === "/" ? "/" : `${directory}/`);
 
 /** Returns a normalised absolute path and its ancestors below the root directory, starting with the outermost one. */
-export const withAncestors = (path: string): readonly string[] =>
-  [...path.matchAll(/(?<=.)(?:\/|$)/g)].map(({ index }) => path.slice(0, index));
+export function withAncestors(path: string): readonly string[] {
+  const paths: string[] = [];
+  for (let end = path.indexOf("/", 1); end !== -1; end = path.indexOf("/", end + 1))
+    paths.push(path.slice(0, end));
+  return path === "" ? paths : [...paths, path];
+}
