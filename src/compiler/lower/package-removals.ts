@@ -8,7 +8,7 @@
 import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
-import { bindLaterStepEach, keyVariable, valueVariable } from "./later-step-each.ts";
+import { bindLaterStepEach, repeatForLaterStep } from "./later-step-each.ts";
 import { resolveExpression } from "./resolve-references.ts";
 import type { CircuitNameScope } from "./scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
@@ -127,14 +127,6 @@ function buildNames(
       build.forTuple({ valueName: nameVariable, collection, value: build.path(nameVariable), condition }),
     resolve(list),
   );
-  const all =
-    forEach === undefined
-      ? selected
-      : build.forTuple({
-          keyName: keyVariable,
-          valueName: valueVariable,
-          collection: resolve(forEach),
-          value: selected,
-        });
+  const all = repeatForLaterStep(forEach && resolve(forEach), selected, build);
   return problems.length === 0 ? all : undefined;
 }

@@ -11,7 +11,7 @@ import { getDeliveredName, getPathOccupant, secretEditMarker } from "../../../va
 import type { CircuitDeclaration, StepDeclaration } from "../../declare/declaration.ts";
 import { literalString } from "../../hosts/literal-expressions.ts";
 import { buildFirstHost } from "../host-order.ts";
-import { bindLaterStepEach, keyVariable, valueVariable } from "../later-step-each.ts";
+import { bindLaterStepEach, repeatForLaterStep } from "../later-step-each.ts";
 import { resolveExpression } from "../resolve-references.ts";
 import { rewriteExpression } from "../rewrite-expression.ts";
 import type { CircuitNameScope } from "../scope.ts";
@@ -144,15 +144,7 @@ function buildEdits(other: StepDeclaration, delivering: DeliveringStep): Express
           ),
           value: edit,
         });
-  const all =
-    forEach === undefined
-      ? selected
-      : build.forTuple({
-          keyName: keyVariable,
-          valueName: valueVariable,
-          collection: resolve(forEach),
-          value: selected,
-        });
+  const all = repeatForLaterStep(forEach && resolve(forEach), selected, build);
   return problems.length === 0 ? all : undefined;
 }
 
