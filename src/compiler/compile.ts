@@ -27,8 +27,8 @@ import {
 import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import { type DirectoryDeclarations, declareAll } from "./declare/collect-declarations.ts";
 import type { CircuitHostsReference, KindRegistry } from "./declare/declaration.ts";
-import { orderEncryptionBlocks } from "./declare/encryption-blocks.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
+import { orderEncryptionBlocks } from "./declare/opentofu-blocks/encryption-blocks.ts";
 import { listProcedures } from "./declare/procedure.ts";
 import { hostsLocalName } from "./generated-names.ts";
 import { type CircuitCompileResult, lowerCircuit } from "./lower/circuit.ts";

@@ -8,7 +8,7 @@ import { declareAllowances } from "../declare/allow-findings.ts";
 import type { ModuleCallDeclaration } from "../declare/declaration.ts";
 import { fleetAttributes } from "../declare/host-execution-settings.ts";
 import { readNameLabel } from "../declare/labels.ts";
-import { declareModule } from "../declare/module.ts";
+import { declareModule } from "../declare/opentofu-blocks/module.ts";
 import { readReferenceList } from "../declare/reference-list.ts";
 import { readNotifications, readRunOnce } from "../declare/step.ts";
 import { declareTags } from "../declare/tags.ts";

@@ -31,17 +31,21 @@ import { getSourceType } from "../source/configuration-files.ts";
 import { findSkippedNames, hasGap } from "../source/syntax-error-ranges.ts";
 import { explainUnsupportedBlock, isBackend, topLevelTypes } from "../source/unsupported-blocks.ts";
 import { declareAnalyzer } from "./analyzer.ts";
-import { declareCheck } from "./check.ts";
 import { declareCircuit } from "./circuit.ts";
 import { type CircuitDeclaration, type KindRegistry, listMaintenanceActions } from "./declaration.ts";
-import { declareEphemeralResource } from "./ephemeral-resource.ts";
 import { checkNoLabels } from "./labels.ts";
-import { declareLocals, declareOutput } from "./locals-and-outputs.ts";
-import { declareModule } from "./module.ts";
-import { declareImport, declareMoved, declareRemoved } from "./moved-removed-import-blocks.ts";
+import { declareCheck } from "./opentofu-blocks/check.ts";
+import { declareEphemeralResource } from "./opentofu-blocks/ephemeral-resource.ts";
+import { declareLocals, declareOutput } from "./opentofu-blocks/locals-and-outputs.ts";
+import { declareModule } from "./opentofu-blocks/module.ts";
+import {
+  declareImport,
+  declareMoved,
+  declareRemoved,
+} from "./opentofu-blocks/moved-removed-import-blocks.ts";
+import { declareResource } from "./opentofu-blocks/resource.ts";
+import { declareVariable } from "./opentofu-blocks/variable.ts";
 import { declareProcedure, summarizeProcedure } from "./procedure.ts";
-import { declareResource } from "./resource.ts";
-import { declareVariable } from "./variable.ts";
 
 /** The blocks declared in one directory, before the `circuit` blocks are compiled to OpenTofu resources. */
 export interface DirectoryDeclarations {

@@ -9,7 +9,7 @@ import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
 import { checkSettings } from "../check/settings.ts";
 import type { DeclarationContext, DirectoryDeclarations } from "../declare/collect-declarations.ts";
 import { checkLifecycle } from "../declare/conditions.ts";
-import { declareModule } from "../declare/module.ts";
+import { declareModule } from "../declare/opentofu-blocks/module.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { CompiledMembers, ModuleCall, Resource } from "../model.ts";
 import { explainUnsupportedBlock } from "../source/unsupported-blocks.ts";

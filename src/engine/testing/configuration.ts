@@ -4,14 +4,14 @@
  * handler if it has `triggers`.
  */
 
-import { declareCheck } from "../../compiler/declare/check.ts";
-import { declareOutput } from "../../compiler/declare/locals-and-outputs.ts";
-import { declareModule } from "../../compiler/declare/module.ts";
+import { declareCheck } from "../../compiler/declare/opentofu-blocks/check.ts";
+import { declareOutput } from "../../compiler/declare/opentofu-blocks/locals-and-outputs.ts";
+import { declareModule } from "../../compiler/declare/opentofu-blocks/module.ts";
 import {
   declareImport,
   declareMoved,
   declareRemoved,
-} from "../../compiler/declare/moved-removed-import-blocks.ts";
+} from "../../compiler/declare/opentofu-blocks/moved-removed-import-blocks.ts";
 import type { Configuration, Resource, VariableBlock } from "../../compiler/model.ts";
 import { readModuleSource } from "../../compiler/source/module-source.ts";
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";

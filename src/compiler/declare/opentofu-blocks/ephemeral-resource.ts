@@ -1,15 +1,15 @@
 /** @module Reads `ephemeral "conn3x_…"` blocks. */
 
-import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quote-names.ts";
-import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import { ephemeralResourceTypes } from "../../lang/decryption/index.ts";
-import { type Block, findAttribute } from "../../lang/hcl/syntax-tree.ts";
-import { checkSettings } from "../check/settings.ts";
-import type { EphemeralResource } from "../ephemeral-model.ts";
-import { findDirectDependencies } from "../lower/dependencies.ts";
-import { externalEngineBlocks } from "../source/unsupported-blocks.ts";
-import { readReferenceList } from "./reference-list.ts";
+import { type DiagnosticCallback, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
+import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
+import { ephemeralResourceTypes } from "../../../lang/decryption/index.ts";
+import { type Block, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
+import { checkSettings } from "../../check/settings.ts";
+import type { EphemeralResource } from "../../ephemeral-model.ts";
+import { findDirectDependencies } from "../../lower/dependencies.ts";
+import { externalEngineBlocks } from "../../source/unsupported-blocks.ts";
+import { readReferenceList } from "../reference-list.ts";
 import { readResourceLabels, reportCircuitNames } from "./resource.ts";
 
 const metaArguments: readonly string[] = ["for_each", "count", "depends_on", "provider"];

@@ -1,12 +1,12 @@
 /** @module Reads `check` blocks. */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Block } from "../../lang/hcl/syntax-tree.ts";
-import type { CheckBlock } from "../model.ts";
-import { readBody } from "./body-reader.ts";
-import { declareCondition } from "./conditions.ts";
-import { readIdentifierLabel } from "./labels.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Block } from "../../../lang/hcl/syntax-tree.ts";
+import type { CheckBlock } from "../../model.ts";
+import { readBody } from "../body-reader.ts";
+import { declareCondition } from "../conditions.ts";
+import { readIdentifierLabel } from "../labels.ts";
 
 /**
  * Reads the assertions of a `check` block. Nested `data` blocks are skipped, because they work only when OpenTofu or

@@ -1,14 +1,14 @@
 /** @module Reads `locals` and `output` blocks. */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quote-names.ts";
-import type { Block } from "../../lang/hcl/syntax-tree.ts";
-import type { NamedExpression, OutputBlock } from "../model.ts";
-import { readBody } from "./body-reader.ts";
-import { declareCondition, requireArgument } from "./conditions.ts";
-import { checkNoLabels, readIdentifierLabel } from "./labels.ts";
-import { readLiteralBoolean, readLiteralString } from "./literal-arguments.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
+import type { Block } from "../../../lang/hcl/syntax-tree.ts";
+import type { NamedExpression, OutputBlock } from "../../model.ts";
+import { readBody } from "../body-reader.ts";
+import { declareCondition, requireArgument } from "../conditions.ts";
+import { checkNoLabels, readIdentifierLabel } from "../labels.ts";
+import { readLiteralBoolean, readLiteralString } from "../literal-arguments.ts";
 import { readDependencyAddresses } from "./resource.ts";
 
 export function declareLocals(block: Block, report: DiagnosticCallback): readonly NamedExpression[] {

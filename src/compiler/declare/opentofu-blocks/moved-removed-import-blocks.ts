@@ -1,12 +1,12 @@
 /** @module Reads top-level `moved`, `removed` and `import` blocks. */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
-import { parseAddress } from "../address.ts";
-import type { ImportBlock, MovedBlock, RemovedBlock, ResourceOrModuleAddress } from "../model.ts";
-import { type BlockBodyContent, readBody, readSingleBlock } from "./body-reader.ts";
-import { checkNoLabels } from "./labels.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Block, Expression } from "../../../lang/hcl/syntax-tree.ts";
+import { parseAddress } from "../../address.ts";
+import type { ImportBlock, MovedBlock, RemovedBlock, ResourceOrModuleAddress } from "../../model.ts";
+import { type BlockBodyContent, readBody, readSingleBlock } from "../body-reader.ts";
+import { checkNoLabels } from "../labels.ts";
 
 export function declareMoved(block: Block, report: DiagnosticCallback): MovedBlock | undefined {
   checkNoLabels(block, report);

@@ -1,17 +1,17 @@
 /** @module Reads `module` blocks. */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quote-names.ts";
-import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
-import { isGeneratedName } from "../calls/module-interface-names.ts";
-import { describeLiteral } from "../check/literal-values.ts";
-import { checkInputAttributes } from "../check/undeclared-input-attributes.ts";
-import { literalString } from "../hosts/literal-expressions.ts";
-import type { Configuration, ModuleCall } from "../model.ts";
-import { readModuleSource, readyMadeName } from "../source/module-source.ts";
-import { readIdentifierLabel } from "./labels.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
+import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
+import type { Attribute, Block, Expression } from "../../../lang/hcl/syntax-tree.ts";
+import { isGeneratedName } from "../../calls/module-interface-names.ts";
+import { describeLiteral } from "../../check/literal-values.ts";
+import { checkInputAttributes } from "../../check/undeclared-input-attributes.ts";
+import { literalString } from "../../hosts/literal-expressions.ts";
+import type { Configuration, ModuleCall } from "../../model.ts";
+import { readModuleSource, readyMadeName } from "../../source/module-source.ts";
+import { readIdentifierLabel } from "../labels.ts";
 import { readDependencyAddresses } from "./resource.ts";
 
 const metaArguments: readonly string[] = [

@@ -1,7 +1,7 @@
 /** @module Orders the `encryption` blocks of a module. The engine validates and merges their contents. */
-import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Block } from "../../lang/hcl/syntax-tree.ts";
-import { isOverride } from "../source/configuration-files.ts";
+import { type DiagnosticCallback, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Block } from "../../../lang/hcl/syntax-tree.ts";
+import { isOverride } from "../../source/configuration-files.ts";
 
 /** Returns the blocks with those of override files last, and reports the duplicates that OpenTofu rejects. */
 export function orderEncryptionBlocks(

@@ -1,16 +1,16 @@
 /** @module Reads `variable` blocks. */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
-import { literalString } from "../hosts/literal-expressions.ts";
-import { visitExpression } from "../lower/rewrite-expression.ts";
-import type { CustomCondition, VariableBlock } from "../model.ts";
-import { readBody } from "./body-reader.ts";
-import { declareCondition } from "./conditions.ts";
-import { readIdentifierLabel } from "./labels.ts";
-import { readLiteralBoolean, readLiteralString } from "./literal-arguments.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { SourceRange } from "../../../diagnostics/source.ts";
+import type { Block, Expression } from "../../../lang/hcl/syntax-tree.ts";
+import { literalString } from "../../hosts/literal-expressions.ts";
+import { visitExpression } from "../../lower/rewrite-expression.ts";
+import type { CustomCondition, VariableBlock } from "../../model.ts";
+import { readBody } from "../body-reader.ts";
+import { declareCondition } from "../conditions.ts";
+import { readIdentifierLabel } from "../labels.ts";
+import { readLiteralBoolean, readLiteralString } from "../literal-arguments.ts";
 
 const variableRules = {
   where: "a variable",

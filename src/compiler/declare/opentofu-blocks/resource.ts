@@ -1,20 +1,20 @@
 /** @module Reads hand-written `resource "conn3x_…"` and `data "conn3x_…"` blocks. */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quote-names.ts";
-import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute, Block, BlockLabel, Expression } from "../../lang/hcl/syntax-tree.ts";
-import { dataSources } from "../../resources/index.ts";
-import { typeAddress } from "../../values/address.ts";
-import { isIdentifier } from "../../values/lexical-rules.ts";
-import { checkSettings } from "../check/settings.ts";
-import { findDirectDependencies, getReferencedAddress } from "../lower/dependencies.ts";
-import type { Resource } from "../model.ts";
-import { readSingleBlock } from "./body-reader.ts";
-import { checkLifecycle } from "./conditions.ts";
-import type { KindRegistry } from "./declaration.ts";
-import { getReferencePath, readReferenceList } from "./reference-list.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
+import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
+import type { Attribute, Block, BlockLabel, Expression } from "../../../lang/hcl/syntax-tree.ts";
+import { dataSources } from "../../../resources/index.ts";
+import { typeAddress } from "../../../values/address.ts";
+import { isIdentifier } from "../../../values/lexical-rules.ts";
+import { checkSettings } from "../../check/settings.ts";
+import { findDirectDependencies, getReferencedAddress } from "../../lower/dependencies.ts";
+import type { Resource } from "../../model.ts";
+import { readSingleBlock } from "../body-reader.ts";
+import { checkLifecycle } from "../conditions.ts";
+import type { KindRegistry } from "../declaration.ts";
+import { getReferencePath, readReferenceList } from "../reference-list.ts";
 
 const metaArguments: readonly string[] = ["for_each", "count", "depends_on"];
 
