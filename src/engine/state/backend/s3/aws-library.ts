@@ -16,4 +16,4 @@ export {
   STSClient,
 } from "@aws-sdk/client-sts";
 export { fromHttp, fromIni, fromInstanceMetadata } from "@aws-sdk/credential-providers";
-export { parseKnownFiles } from "@smithy/core/config";
+export { externalDataInterceptor, parseKnownFiles } from "@smithy/core/config";

@@ -7,6 +7,7 @@ import { type AwsServer, getSigningKey, startAwsServer } from "../../../testing/
 import { requestFailures } from "../../state-backend.ts";
 import type { BackendSettingValues } from "../settings.ts";
 import { createBucket } from "./bucket.ts";
+import { runCredentialProcess } from "./credential-process.ts";
 import { parseS3Settings } from "./s3-settings.ts";
 
 let server: AwsServer;
@@ -104,9 +105,19 @@ test("follows a chain of profiles to a credential_process", async () => {
   expect(server.requests.map(getSigningKey)).toEqual(["temporary", "first", "second"]);
 });
 
-test("reports a failed credential_process without its command line", async () => {
-  write(".aws/config", "[default]\ncredential_process = echo locked >&2 && false hunter2\n");
-  await expect(readState()).rejects.toThrow(/could not be obtained: credential_process failed\. locked\.$/);
+test.each(["false hunter2", "read code"])(
+  "reports a credential_process that ends with %j, without its command line",
+  async (command) => {
+    write(".aws/config", `[default]\ncredential_process = echo locked >&2 && ${command}\n`);
+    await expect(readState()).rejects.toThrow(/could not be obtained: credential_process failed\. locked\.$/);
+  },
+);
+
+test("stops a credential_process that does not finish", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  const running = runCredentialProcess("exec sleep 600");
+  vi.advanceTimersByTime(300_000).useRealTimers();
+  await expect(running).rejects.toThrow("did not finish within 300 seconds");
 });
 
 test("exchanges the web identity token of the environment", async () => {

@@ -3,6 +3,7 @@
  * prefers `AWS_PROFILE` to keys in the environment, and silently continues with the machine's role if a profile fails.
  * Either could give Conn3x another identity than OpenTofu.
  */
+import { callbackify } from "node:util";
 import type {
   AssumeRoleRequest,
   AssumeRoleWithWebIdentityRequest,
@@ -14,6 +15,7 @@ import { systemErrorText } from "../../../../diagnostics/system-error.ts";
 import { readRegular } from "../../../../platform/files/read-regular.ts";
 import { isExecutionForbidden, mayStartPrograms } from "../../../../platform/process/start.ts";
 import type * as AwsLibrary from "./aws-library.ts";
+import { runCredentialProcess } from "./credential-process.ts";
 import type { AwsCredentials, CredentialSettings, WebIdentity } from "./credential-settings.ts";
 import type { Profiles } from "./profiles.ts";
 import { S3Problem } from "./s3-problem.ts";
@@ -68,6 +70,8 @@ async function selectProfileSource(context: CredentialContext): Promise<Credenti
     );
   if (Object.keys(profiles[profile] ?? {}).some((key) => credentialKey.test(key))) {
     checkCredentialProcess(profiles, profile, settings);
+    // The SDK has no option for the function that runs a credential_process, but it uses this one if it is registered.
+    aws.externalDataInterceptor.interceptToken("exec", callbackify(runCredentialProcess));
     return aws.fromIni({
       ...files,
       profile,
@@ -86,7 +90,7 @@ async function selectProfileSource(context: CredentialContext): Promise<Credenti
 }
 
 /**
- * Checks that a profile and its source profiles may run their `credential_process`, which the SDK starts itself. Commands
+ * Checks that a profile and its source profiles may run their `credential_process`. Commands
  * such as `init` start no programs from the checkout, but still need the program in the user's own AWS files.
  */
 function checkCredentialProcess(

@@ -46,9 +46,7 @@ export function describeAwsError(error: unknown, secrets: Iterable<string>): str
       .slice(0, 500)
       .replace(/[. ]+$/, "");
   const status = getErrorStatus(error);
-  // The message of a failed credential_process begins with its command line, which may contain a password.
-  if (status === undefined)
-    return quote(message.replace(/^Command failed: .*/, "credential_process failed."));
+  if (status === undefined) return quote(message);
   const region = $response?.headers?.["x-amz-bucket-region"];
   if (region !== undefined && (status === 301 || name === "AuthorizationHeaderMalformed"))
     return `the bucket is in the region ${quote(region)}. Correct "region"`;
