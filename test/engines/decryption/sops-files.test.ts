@@ -48,6 +48,7 @@ db:
   quoted: "0123"
   nothing: null
   empty: ""
+  arrows: "<<"
   created: 2024-05-06T07:08:09.5+02:00
   day: 2024-05-06
 "10": ten
@@ -235,6 +236,16 @@ describe.runIf(hasEncryptionTools)("sops files", () => {
       for (const [name, value] of Object.entries(getEnvironment())) vi.stubEnv(name, value);
       expect(() => decrypt("a.yaml", encrypted)).toThrow(message);
       expect(() => decrypt("a.yaml", encrypted)).not.toThrow(/KEY-1/i);
+    });
+
+    test("that are malformed do not hide a matching key from another source", () => {
+      const env = {
+        SOPS_AGE_KEY: otherKey.identity.slice(0, -1),
+        SOPS_AGE_KEY_FILE: join(tools.directory, tools.write("intact.txt", key.identity)),
+      };
+      expect(String(tools.run("sops", ["--decrypt", tools.write("a.yaml", encrypted)], env))).toBe("a: b\n");
+      for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+      expect(decrypt("a.yaml", encrypted)).toEqual({ a: "b" });
     });
 
     test("of any recipient decrypt the file", () => {

@@ -14,7 +14,8 @@ interface AgeRequest {
 
 /**
  * The decrypted data, or the reason for a failure. The library's messages are dropped because they can quote a key.
- * `invalidIdentity` is an index into the request's identities.
+ * `invalidIdentity` is an index into the request's identities. As in sops, a malformed identity matters only if no other
+ * one decrypts the file.
  */
 export type AgeResponse =
   | { readonly data: Uint8Array }
@@ -34,16 +35,18 @@ const timeoutMs = 60_000;
 function serve({ Decrypter, armor }: typeof import("age-encryption"), { port, responses }: AgeThread): void {
   async function decrypt({ file, identities }: AgeRequest): Promise<AgeResponse> {
     const decrypter = new Decrypter();
+    let invalidIdentity: number | undefined;
     for (const [index, identity] of identities.entries()) {
       try {
         decrypter.addIdentity(identity);
       } catch {
-        return { invalidIdentity: index };
+        invalidIdentity ??= index;
       }
     }
     try {
       return { data: await decrypter.decrypt(typeof file === "string" ? armor.decode(file) : file) };
     } catch (error) {
+      if (invalidIdentity !== undefined) return { invalidIdentity };
       return { failure: String(error).includes("no identity matched") ? "no-matching-identity" : "corrupt" };
     }
   }

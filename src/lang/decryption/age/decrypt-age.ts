@@ -7,7 +7,7 @@ import { type AgeIdentities, getDefaultKeyFile } from "./identities.ts";
  * Decrypts a binary or armored age file.
  *
  * @returns the decrypted data, or undefined if none of the identities is a recipient
- * @throws DecryptionError if the data is not an intact age file, or if an identity is malformed
+ * @throws DecryptionError if the data is not an intact age file, or if an identity is malformed and no other one matches
  */
 export function decryptAge(content: Buffer, { identities }: AgeIdentities): Uint8Array | undefined {
   const start = content.toString("latin1", 0, 1024);

@@ -74,7 +74,9 @@ export function parseYamlTree(text: string): SopsNode {
     if (isSeq(node)) return node.items.map(convert);
     if (isScalar(node)) {
       const isString = node.tag === undefined ? node.type !== "PLAIN" : node.tag.endsWith(":str");
-      return isString ? String(node.value) : resolvePlainScalar(String(node.value ?? ""));
+      // The library converts "<<" to a symbol, even if it is not a key.
+      const value = node.source ?? "";
+      return isString ? value : resolvePlainScalar(value);
     }
     if (!isMap(node)) return null;
     const mapping = new Map<string, SopsNode>();
