@@ -69,10 +69,10 @@ export function decryptVaultDocument(
   let [value, copied] = ["", 0];
   yaml().visit(document, {
     Scalar(_, { tag, value: encrypted, range }) {
-      if (tag !== "!vault" || !range) return;
+      if ((tag !== "!vault" && tag !== "!vault-encrypted") || !range) return;
       const secret = decodeText(decryptVault(String(encrypted), password));
       // The range starts after the tag, and that of a block scalar includes its last line break.
-      const before = text.slice(copied, range[0]).replace(/!vault(?!.*!vault)/s, "!!str");
+      const before = text.slice(copied, range[0]).replace(/!vault(?:-encrypted)?(?!.*!vault)/s, "!!str");
       value += before + quoteYamlString(secret) + (text[range[1] - 1] === "\n" ? "\n" : "");
       copied = range[1];
       secrets.push(secret);

@@ -76,10 +76,10 @@ describe.runIf(hasEncryptionTools)("Ansible Vault files", () => {
     expect(decrypt(tools.run("ansible-vault", args).toString(), password)).toBe("text");
   });
 
-  test("replaces the !vault values of a YAML file with strings", () => {
+  test.each(["!vault", "!vault-encrypted"])("replaces the %s values of a YAML file with strings", (tag) => {
     const secret = 'a "b"\n\u2028 #c';
     const entry = tools.ansibleVault("pass word", "encrypt_string", "--name", "token", secret).trimEnd();
-    const text = `# !vault\n${entry}\nport: 1\nlist:\n  - ${entry.replace("token: ", "")}`;
+    const text = `# !vault\n${entry}\nport: 1\nlist:\n  - ${entry.replace("token: !vault", tag)}`;
     expect(parse(decrypt(text))).toEqual({ token: secret, port: 1, list: [secret] });
   });
 });
