@@ -90,6 +90,16 @@ test("follows a redirect only on request, and withholds the headers from another
   expect([received.url, received["x-token"]]).toEqual(["/there", undefined]);
 });
 
+test.each([
+  ["127.0.0.1", "Basic Ym9iOnNlY3JldA=="],
+  ["other.test", undefined],
+])("after an absolute redirect from 127.0.0.1 to %s, sends the URL's login as %s", async (host, expected) => {
+  const port = portOf(servers.http);
+  const url = `http://bob:secret@127.0.0.1:${port}/?to=http://${host}:${port}/there`;
+  const received = JSON.parse((await get(url, { followsRedirects: true })).body.toString());
+  expect([received.url, received.authorization]).toEqual(["/there", expected]);
+});
+
 test("rejects a response that exceeds the size limit", async () => {
   await expect(get(`http://127.0.0.1:${portOf(servers.http)}/`, { maxResponseBytes: 10 })).rejects.toThrow(
     "the response is larger than 10 bytes",

@@ -35,6 +35,9 @@ export async function sendHttpRequest(request: HttpRequest, options: HttpOptions
         `the server redirected to an unencrypted ${next.protocol} address`,
         "ERR_INVALID_REDIRECT",
       );
+    // An absolute location lacks the login that a relative one inherits.
+    if (next.origin === url.origin && next.username === "")
+      Object.assign(next, { username: url.username, password: url.password });
     url = next;
   }
 }
