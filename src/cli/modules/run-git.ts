@@ -39,13 +39,15 @@ export function createGitRunner(directory: string, url: URL): GitRunner {
   const [username, password] = [percentDecode(url.username), percentDecode(url.password)];
   if (/\p{Cc}/u.test(username + password))
     throw new DownloadError("The login in the URL contains a control character.");
-  const settings = [
-    "core.hooksPath=/dev/null",
-    "gc.auto=0",
-    "maintenance.auto=false",
-    // The empty value disables the user's helpers, which would store the login. Other servers do not receive it.
-    ...(hasLogin ? ["", loginHelper].map((helper) => `credential.${url.origin}.helper=${helper}`) : []),
-  ].flatMap((setting) => ["-c", setting]);
+  const settings = ["core.hooksPath=/dev/null", "gc.auto=0", "maintenance.auto=false"].flatMap((setting) => [
+    "-c",
+    setting,
+  ]);
+  // The empty value disables the user's helpers, which would store the login. Other servers do not receive it.
+  const helpers = (hasLogin ? ["", loginHelper] : []).flatMap((helper) => [
+    "-c",
+    `credential.${url.origin}.helper=${helper}`,
+  ]);
   const env = {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !repositoryVariables.test(name))),
     ...(hasLogin && { CONN3X_GIT_USERNAME: username, CONN3X_GIT_PASSWORD: password }),
@@ -58,7 +60,24 @@ export function createGitRunner(directory: string, url: URL): GitRunner {
     SSH_ASKPASS_REQUIRE: "never",
     LC_ALL: "C",
   };
-  return (args, input) => runGit([...settings, ...args], { cwd: directory, env }, input);
+  return async (args, input) => {
+    const result = await runGit([...settings, ...helpers, ...args], { cwd: directory, env }, input);
+    if (!hasLogin || password !== "" || !/Authentication failed|returned error: 403/.test(result.message))
+      return result;
+    // The name was not a token. As in Git, it then selects the account whose password the user's helpers supply.
+    const account = toConfigVariables(`credential.${url.origin}.username`, username);
+    return runGit([...settings, ...args], { cwd: directory, env: { ...env, ...account } }, input);
+  };
+}
+
+/** Returns the variables that add a setting without showing it in the argument list. Source: git-config(1). */
+function toConfigVariables(key: string, value: string): NodeJS.ProcessEnv {
+  const index = Number(process.env.GIT_CONFIG_COUNT) || 0;
+  return {
+    GIT_CONFIG_COUNT: String(index + 1),
+    [`GIT_CONFIG_KEY_${index}`]: key,
+    [`GIT_CONFIG_VALUE_${index}`]: value,
+  };
 }
 
 /** A credential helper, as described in gitcredentials(7). `printf` is built into the shell, so no process lists the login. */

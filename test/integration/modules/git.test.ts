@@ -169,6 +169,19 @@ test("passes a login in the URL to Git, but to no file, message or argument list
   expect(existsSync(join(project.home, ".git-credentials"))).toBe(false);
 });
 
+test("takes the password for the URL's user from a credential helper", async () => {
+  publish(repository("private/lib"), versionModule("one"));
+  project.call(remote("private/lib").replace("//", "//reader@"));
+  expect(await project.run(1, "init")).not.toContain("reader");
+  const logins = ["other:wrong", privateLogin.replace("/", "%2F")];
+  writeFiles(project.home, {
+    ".gitconfig": "[credential]\nhelper = store\n",
+    ".git-credentials": logins.map((login) => `https://${login}@${project.server.host}\n`).join(""),
+  });
+  await project.run(0, "init");
+  expect(project.server.requests.map(({ login }) => login)).not.toContain("other:wrong");
+});
+
 test("fails instead of prompting for a login", rare, async () => {
   publish(repository("private/lib"), versionModule("one"));
   project.call(remote("private/lib"));
