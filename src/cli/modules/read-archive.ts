@@ -66,10 +66,18 @@ async function readTar(archive: Buffer): Promise<Entries> {
   return new Promise((resolve, reject) => {
     new Parser({ strict: true, brotli: false, zstd: false, onReadEntry: add })
       .on("error", reject)
+      .on("ignoredEntry", ({ path, type }: ReadEntry) => {
+        if (type === "SparseFile") reject(sparseFileError(path));
+      })
       .on("end", () => resolve(entries))
       .end(tar);
   });
 }
+
+const sparseFileError = (path: string): DownloadError =>
+  new DownloadError(
+    `The archive stores ${JSON.stringify(path.slice(0, 200))} as a sparse file, which is not supported. Create the archive without "--sparse".`,
+  );
 
 /** Converts the target of a hard link, which is relative to the root of the archive, to that of a symbolic link. */
 const toRelativeTarget = (path: string, target: string): string =>

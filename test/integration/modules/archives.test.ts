@@ -139,6 +139,11 @@ sys.stdout.buffer.write(out.getvalue())`,
     };
   };
 
+  test("rejects a sparse file instead of omitting it", () =>
+    expect(extract("tar.gz", build("tar.gz", 'add("disk", type=tarfile.GNUTYPE_SPARSE)'))).rejects.toThrow(
+      '"disk" as a sparse file',
+    ));
+
   describe.each(["zip", "tar.gz"] as const)("%s", (format) => {
     test.each([
       'add("../x")',
