@@ -82,10 +82,10 @@ describe.skipIf(weed === undefined)("a journal on SeaweedFS", { timeout: 60_000 
     },
   );
 
-  test.each(["env:", ""])(
-    "belongs to one workspace with the prefix %j, and is deleted with it",
-    async (prefix) => {
-      const settings = await createSettings({ workspace_key_prefix: prefix });
+  test.each([{ workspace_key_prefix: "env:" }, { workspace_key_prefix: "" }, { key: "site//state" }])(
+    "belongs to one workspace with %j, and is deleted with it",
+    async (overrides) => {
+      const settings = await createSettings(overrides);
       const killed = await start(settings, "staging");
       killed.store.begin("conn3x_file", "a", storedInstance("begun"));
       await killed.put("x");
@@ -100,7 +100,8 @@ describe.skipIf(weed === undefined)("a journal on SeaweedFS", { timeout: 60_000 
       expect(await deleteWorkspace(createS3Backend(settings, "staging"), "staging", 0, true)).toMatchObject([
         { detail: expect.stringContaining("2 resource instances") },
       ]);
-      expect(await listKeys(settings)).toEqual([settings.key]);
+      // SeaweedFS merges repeated slashes.
+      expect(await listKeys(settings)).toEqual([settings.key.replace("//", "/")]);
     },
   );
 });

@@ -2,6 +2,7 @@
  * @module Stores a state in an S3 bucket, with the same objects as OpenTofu's `s3` backend.
  * Source: https://opentofu.org/docs/language/settings/backends/s3/
  */
+import { posix } from "node:path";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../../diagnostics/diagnostic.ts";
 import { requestFailures, type StateBackend } from "../../state-backend.ts";
 import { listConnectionWarnings } from "../connection-problem.ts";
@@ -33,10 +34,12 @@ export function createS3Backend(settings: S3Settings, workspace: string): StateB
     workspaces: {
       async list() {
         const prefix = settings.workspacePrefix === "" ? "" : `${settings.workspacePrefix}/`;
+        // Only the default workspace's key keeps repeated slashes.
+        const suffix = posix.normalize(settings.key);
         return (await bucket.list(prefix, requestFailures.read)).flatMap((found) => {
           const [candidate = "", ...rest] = found.slice(prefix.length).split("/");
           const object = rest.join("/");
-          const isStored = object === settings.key || object.startsWith(getJournalPrefix(settings.key));
+          const isStored = object === suffix || object.startsWith(getJournalPrefix(suffix));
           return candidate !== "" && isStored ? [candidate] : [];
         });
       },
