@@ -79,14 +79,14 @@ async function readRepository(
     download.entries.push([`${prefix}${path}`, entry]);
   }
   const submodules = tree.filter(({ mode }) => mode === "160000");
-  const addresses = submodules.length === 0 ? undefined : await readSubmoduleAddresses(git, commit);
-  for (const { id, path } of submodules)
-    await readRepository(
-      resolveSubmodule(url, path, addresses?.get(path)),
-      id,
-      `${prefix}${path}/`,
-      download,
-    );
+  const declarations = submodules.length === 0 ? undefined : await readSubmodules(git, commit);
+  for (const { id, path } of submodules) {
+    const declared = declarations?.get(path);
+    // A nested repository that was committed by accident has no URL. It is reported as a broken link.
+    if (declared === undefined) download.entries.push([`${prefix}${path}`, { target: "/" }]);
+    else if (!declared.isDisabled)
+      await readRepository(resolveSubmodule(url, path, declared.address), id, `${prefix}${path}/`, download);
+  }
   return commit;
 }
 
@@ -138,11 +138,14 @@ async function fetchCommit(git: GitRunner, url: URL, revision: string): Promise<
   );
 }
 
-/** Returns the URLs in the `.gitmodules` file of a commit, keyed by the submodule's path. */
-async function readSubmoduleAddresses(
-  git: GitRunner,
-  commit: string,
-): Promise<ReadonlyMap<string, string | undefined>> {
+interface Submodule {
+  readonly address: string | undefined;
+  /** Whether it has `update = none`, with which a recursive clone skips it. Source: gitmodules(5). */
+  readonly isDisabled: boolean;
+}
+
+/** Returns the submodules in the `.gitmodules` file of a commit, keyed by path. */
+async function readSubmodules(git: GitRunner, commit: string): Promise<ReadonlyMap<string, Submodule>> {
   const { stdout } = await git(["config", "--no-includes", `--blob=${commit}:.gitmodules`, "--list", "-z"]);
   const settings = new Map(
     String(stdout)
@@ -150,9 +153,12 @@ async function readSubmoduleAddresses(
       .map((line) => line.split("\n") as [string, string]),
   );
   return new Map(
-    [...settings].flatMap(([key, path]) =>
-      key.endsWith(".path") ? [[path, settings.get(key.replace(/path$/, "url"))] as const] : [],
-    ),
+    [...settings]
+      .filter(([key]) => key.endsWith(".path"))
+      .map(([key, path]) => {
+        const get = (name: string) => settings.get(key.replace(/path$/, name));
+        return [path, { address: get("url"), isDisabled: get("update") === "none" }];
+      }),
   );
 }
 

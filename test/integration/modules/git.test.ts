@@ -236,6 +236,19 @@ test("installs submodules, modes and linked files without running hooks or filte
   expect([installed("m/outside"), join(project.home, "trap")].filter(existsSync)).toEqual([]);
 });
 
+test.each([
+  ["has update = none", '[submodule "s"]\npath = s\nurl = ../missing.git\nupdate = none\n', false],
+  [".gitmodules does not list", "", true],
+])("skips a submodule that %s", rare, async (_, declaration, warns) => {
+  const commit = publish(repository(), { ...versionModule("one"), ".gitmodules": declaration });
+  git(repository(), "update-index", "--add", "--cacheinfo", `160000,${commit},s`);
+  git(repository(), "commit", "-qm", "submodule");
+  project.call(remote());
+  expect((await project.run(0, "init")).includes("lead outside the package: s.")).toBe(warns);
+  expect(await project.run(0, "plan")).toContain('version = "one"');
+  expect(existsSync(installed("m/s"))).toBe(false);
+});
+
 test.each(["ext::sh -c touch% /tmp/trap", "file://SERVED/inner.git", "SERVED/inner.git", "-u./trap"])(
   "refuses the submodule URL %s",
   rare,
