@@ -83,7 +83,8 @@ const unsafePathError = (path: string): DownloadError =>
 
 function insertEntry(root: Folder, path: string, entry: PackageEntry): void {
   const names = path.split("/").filter((name) => name !== "" && name !== ".");
-  const isUnsafe = posix.isAbsolute(path) || names.includes("..") || /[\p{Cc}\\]/u.test(path);
+  // The names of systemd units contain backslashes, but OpenTofu reads one in a module's path as a separator.
+  const isUnsafe = posix.isAbsolute(path) || path.split(/[/\\]/).includes("..") || /\p{Cc}/u.test(path);
   if (isUnsafe || names.length === 0 || path.length > maxPathLength) throw unsafePathError(path);
   // The configuration of a nested repository could make Git start programs.
   if (names.some((name) => name.toLowerCase() === ".git")) return;

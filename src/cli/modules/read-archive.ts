@@ -37,8 +37,10 @@ async function readZip(archive: Buffer): Promise<Entries> {
       const mode = entry.header.attr >>> 16;
       const content = entry.getData();
       const isLink = (mode & 0o170000) === 0o120000;
+      // Windows PowerShell separates names with backslashes. Like unzip, convert them if the creator is MS-DOS (0).
+      const isFromWindows = entry.header.made >>> 8 === 0;
       return [
-        entry.entryName,
+        isFromWindows ? entry.entryName.replaceAll("\\", "/") : entry.entryName,
         isLink ? { target: String(content) } : { content, isExecutable: (mode & 0o100) !== 0 },
       ];
     });

@@ -16,7 +16,8 @@ export const isPrecompiled = (names: readonly string[]): boolean =>
 const sha256 = (content: Buffer | string): string => createHash("sha256").update(content).digest("hex");
 
 /**
- * Returns `sha256:` and the hash of the lines that `sha256sum` prints for the package's files, sorted by path.
+ * Returns `sha256:` and the hash of the lines that `sha256sum` prints for the package's files, sorted by path and
+ * without escapes.
  * The files that the compiler generates are left out, because Conn3x rewrites them before an external engine runs and
  * never reads them. They count in a precompiled module, which Conn3x does not compile.
  *

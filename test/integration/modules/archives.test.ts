@@ -149,11 +149,17 @@ sys.stdout.buffer.write(out.getvalue())`,
       'add("../x")',
       'add("a/../../x")',
       'add("/tmp/x")',
+      'add("..\\\\x/y")',
       'add("a\\nb")',
       'symlink("a", "/tmp"); add("a/x")',
     ])("rejects %s", (statements) =>
       expect(extract(format, build(format, statements))).rejects.toThrow("unsafe path"),
     );
+
+    test("keeps a backslash in the name of a systemd unit", async () => {
+      const { files } = await extract(format, build(format, 'add(r"d/srv-a\\x2db.mount", b"text")'));
+      expect(files).toEqual({ "d/srv-a\\x2db.mount": "text" });
+    });
 
     test("copies links inside the package and skips the others", async () => {
       const archive = build(
@@ -184,6 +190,12 @@ symlink("up", "d/root/../x"); symlink("absolute", "/etc/passwd")`,
       for (const body of [archive.subarray(0, -20), Buffer.from("<html>")])
         await expect(extract(format, body)).rejects.toThrow(`not a valid ${format} archive`);
     });
+  });
+
+  test("reads a backslash as a separator in a zip archive from Windows", async () => {
+    const statements =
+      'add("d\\\\"); add(r"d\\f", b"text")\nfor info in archive.infolist(): info.create_system = 0';
+    expect((await extract("zip", build("zip", statements))).files).toEqual({ "d/f": "text" });
   });
 
   test("copies hard links inside a tar archive, and skips other hard links and devices", async () => {
