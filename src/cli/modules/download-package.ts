@@ -68,7 +68,8 @@ async function request(url: URL): Promise<HttpResponse> {
       : error;
   });
   const { status } = response;
-  if (status === 200) return response;
+  // A response with the header X-Terraform-Get needs no body.
+  if (status === 200 || status === 204) return response;
   const advice = [401, 403].includes(status)
     ? `Check the login for "machine ${url.host}" in ~/.netrc.`
     : status >= 500

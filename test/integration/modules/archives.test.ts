@@ -92,7 +92,7 @@ describe("downloads", () => {
     const { routes } = project.server;
     const commit = publish(join(project.served, "lib.git"), versionModule("one", "web"));
     const point = (path: string, source: string) =>
-      routes.set(path, (_, response) => response.writeHead(200, { "X-Terraform-Get": source }).end());
+      routes.set(path, (_, response) => response.writeHead(204, { "X-Terraform-Get": source }).end());
     routes.set("/vanity", (_, response) =>
       response.end(`<head><meta name="terraform-get" content="${url("next")}"></head>`),
     );
