@@ -13,6 +13,9 @@ import { createGitRunner, type GitRunner } from "./run-git.ts";
 /** The maximum number of submodules in a package, at any depth. */
 const maxSubmodules = 100;
 
+/** Checks whether a revision is a complete commit ID. Git never resolves one as the name of a tag or branch. */
+export const isCommitId = (revision: string): boolean => /^[0-9a-f]{40}$/i.test(revision);
+
 interface GitDownload {
   readonly directory: string;
   readonly count: (bytes: number) => void;
@@ -128,11 +131,14 @@ async function fetchCommit(git: GitRunner, url: URL, revision: string): Promise<
     throw new DownloadError(
       `Git reported:\n${message}\nGit cannot prompt here. Check that "git ls-remote ${remote}" works without any input.`,
     );
+  // A server could name a branch after a commit ID, to substitute other content for that commit.
+  const isCommit = isCommitId(revision);
   const commit =
-    (await resolve(revision)) || (await resolve(`origin/${revision.replace(/^refs\/heads\//, "")}`));
+    (await resolve(revision)) ||
+    (isCommit ? "" : await resolve(`origin/${revision.replace(/^refs\/heads\//, "")}`));
   if (commit !== "") return commit;
   throw new DownloadError(
-    /^[0-9a-f]{40}$/.test(revision)
+    isCommit
       ? `${remote} does not contain the commit ${revision}. If the commit is pinned and the history was rewritten, review the change and run "conn3x init -upgrade".`
       : `${remote} has no tag, branch or commit named "${revision}". Correct the parameter "ref".`,
   );

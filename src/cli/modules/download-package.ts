@@ -10,7 +10,7 @@ import { sendHttpRequest } from "../../platform/http/http-client.ts";
 import { HttpError } from "../../platform/http/http-error.ts";
 import type { HttpResponse } from "../../platform/http/http-message.ts";
 import { DownloadError } from "./download-error.ts";
-import { downloadGit } from "./download-git.ts";
+import { downloadGit, isCommitId } from "./download-git.ts";
 import { withNetrcLogin } from "./netrc.ts";
 import { maxPackageSize, type ResolvedFiles, resolveEntries } from "./package-files.ts";
 import { readArchive } from "./read-archive.ts";
@@ -48,7 +48,7 @@ export async function downloadPackage(
         'The download needs the program git, which -no-exec forbids. Run "conn3x init" without that option.',
       );
     // A lock file cannot override a commit that the configuration names.
-    const isCommit = /^[0-9a-f]{40}$/i.test(wanted.ref ?? "");
+    const isCommit = isCommitId(wanted.ref ?? "");
     const { commit, entries } = await downloadGit(wanted, isCommit ? undefined : options.commit);
     return { ...resolveEntries(entries), commit };
   }

@@ -147,5 +147,7 @@ const summarise = (stderr: string): string =>
     .split(/[\r\n]/)
     .filter((line) => line.trim() !== "" && !/\d% \(|objects: \d|^remote: Total /.test(line))
     .slice(-8)
+    // curl quotes a malformed proxy address, which may contain a password.
+    .map((line) => line.replace(/(Unsupported proxy\b[^']*)'.*/, "$1the proxy address"))
     .map((line) => `  ${line.trimEnd().replace(/:\/\/[^/\s]*@/g, "://")}`)
     .join("\n");

@@ -36,6 +36,24 @@ test("keeps the pinned commit after a tag has moved, until -upgrade", async () =
   expect(await project.run(0, "plan")).toContain('version = "two"');
 });
 
+test("does not accept a branch or tag that is named after the requested commit", async () => {
+  const missing = "a1".repeat(20);
+  publish(repository(), versionModule("forged"), missing);
+  for (const name of [missing, missing.toUpperCase()]) git(repository(), "branch", name);
+  for (const ref of [missing, missing.toUpperCase()]) {
+    project.call(`${remote()}?ref=${ref}`);
+    expect(await project.run(1, "init")).toContain(`does not contain the commit ${ref}`);
+  }
+});
+
+test("does not print the password in a malformed proxy address", async () => {
+  project.call(remote());
+  const env = { https_proxy: "http://me:hunter22#x@127.0.0.1:1", no_proxy: "", NO_PROXY: "" };
+  const output = await project.run(1, "init", { env });
+  expect(output).toContain("Unsupported proxy");
+  expect(output).not.toContain("hunter22");
+});
+
 test("downloads each package once, including those of nested modules and procedures", rare, async () => {
   publish(repository("base"), versionModule("base"));
   publish(repository("tasks"), {
