@@ -87,7 +87,8 @@ export function storePackage(
       makeDirectory(dirname(join(staged, path)));
       writeFileSync(join(staged, path), content, { flag: "wx", mode: isExecutable ? 0o777 : 0o666 });
     }
-    const pin = createPin(computePackageChecksum(staged)!);
+    // The pin does not cover generated files, so a server could use their header to add any content.
+    const pin = createPin(computePackageChecksum(staged, (path) => remove(join(staged, path)))!);
     const target = getPackageDirectory(pin.name);
     try {
       if (lstatSync(target, { throwIfNoEntry: false }) && !matchesPin(pin)) renameSync(target, previous);

@@ -21,10 +21,14 @@ const sha256 = (content: Buffer | string): string => createHash("sha256").update
  * The files that the compiler generates are left out, because Conn3x rewrites them before an external engine runs and
  * never reads them. They count in a precompiled module, which Conn3x does not compile.
  *
+ * @param onGenerated receives the relative path of each file that is left out
  * @returns undefined if the package contains anything other than directories and regular files
  * @throws a file system error, for example if the directory does not exist
  */
-export function computePackageChecksum(directory: string): string | undefined {
+export function computePackageChecksum(
+  directory: string,
+  onGenerated?: (path: string) => void,
+): string | undefined {
   const hashes = new Map<string, string>();
   /** @param inherited in the compiled dependencies of a module, whether that module is precompiled */
   const visit = (folder: string, inherited?: boolean): boolean => {
@@ -38,6 +42,7 @@ export function computePackageChecksum(directory: string): string | undefined {
       const content = readRegularSync(join(directory, path));
       const isGenerated = mayBeOutput(entry.name) && readHeader(String(content)) !== undefined;
       if (keepsGenerated || !isGenerated) hashes.set(path, sha256(content));
+      else onGenerated?.(path);
       return true;
     });
   };

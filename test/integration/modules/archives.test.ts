@@ -6,6 +6,7 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { resolveEntries } from "../../../src/cli/modules/package-files.ts";
 import { readArchive } from "../../../src/cli/modules/read-archive.ts";
+import { withHeader } from "../../../src/compiler/outputs/generated-file-header.ts";
 import { startProxyServer } from "../../../src/platform/http/testing/proxy-server.ts";
 import { useModuleProject, versionModule } from "./module-project.ts";
 import { privateLogin, publish, startModuleServer, writeFiles } from "./module-server.ts";
@@ -32,6 +33,20 @@ describe("downloads", () => {
     project.forget();
     expect(await project.run(1, "init")).toContain("Downloaded module does not match conn3x.lock.json");
     expect(existsSync(join(project.directory, ".conn3x/modules/m"))).toBe(false);
+  });
+
+  test("does not install added files that the pin omits because they look generated", async () => {
+    pack("lib.tar.gz", "one");
+    project.call(url("lib.tar.gz//*"));
+    await project.run(0, "init");
+    const added = ["lib-1.0/files/conn3x_secrets.tf", "lib-1.0/other/conn3x_override.tf"];
+    for (const path of added) writeFiles(project.served, { [path]: withHeader("x", "forged") });
+    pack("lib.tar.gz", "one");
+    project.forget();
+    await project.run(0, "init -lockfile=readonly");
+    expect(added.filter((path) => existsSync(join(project.directory, ".conn3x/modules/m", path)))).toEqual(
+      [],
+    );
   });
 
   test("verifies the checksum parameter, and keeps other parameters out of the lock file", async () => {
