@@ -203,6 +203,15 @@ describe.skipIf(programs === undefined)("with a server", () => {
       expect(listInstanceKeys((await stored())!)).toEqual(["x", "y"]);
     });
 
+    test("stays local if its table would bypass the row-level security of the state table", async () => {
+      await store(backend());
+      await witness.query("ALTER TABLE terraform_remote_state.states ENABLE ROW LEVEL SECURITY");
+      expect(await store(backend(), "x")).toMatchObject([
+        { code: "state-journal-local", detail: expect.stringContaining("row-level security") },
+      ]);
+      await expect(countSegments()).rejects.toThrow("does not exist");
+    });
+
     test.each([
       ["does not exist", "early", []],
       ["belongs to another role", "late", ["w"]],

@@ -21,6 +21,8 @@ const granteesQuery = `SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::re
   FROM pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
   WHERE oid = $1::regclass GROUP BY grantee HAVING bool_or(privilege_type = 'SELECT')`;
 
+const rowSecurityQuery = "SELECT 1 FROM pg_class WHERE oid = $1::regclass AND relrowsecurity";
+
 /** Returns the name of the journal's table. PostgreSQL would truncate a name of more than 63 bytes. */
 function getJournalTable(stateTable: string): string {
   const name = `${stateTable}_conn3x_journal`;
@@ -103,7 +105,14 @@ export function createPgSegmentStore(
     const title = requestFailures.write;
     if (settings.skips.table)
       throw createAccessError(title, "Its table does not exist, and skip_table_creation is set.");
-    const grants = (await query(granteesQuery, [formatTableName(settings)], title)).map(
+    const stateTable = [formatTableName(settings)];
+    // A role that a policy limits to one workspace could otherwise read and forge the journals of the others.
+    if ((await query(rowSecurityQuery, stateTable, title)).length > 0)
+      throw createAccessError(
+        title,
+        'Its table does not exist, and the state table uses row-level security. The new table will need equivalent policies for its column "workspace".',
+      );
+    const grants = (await query(granteesQuery, stateTable, title)).map(
       ({ role, writes }) => `GRANT ${writes ? "SELECT, INSERT, DELETE" : "SELECT"} ON ${table} TO ${role}`,
     );
     try {
