@@ -3,7 +3,8 @@
  *
  * A writer first adds a line with a random key, which is encrypted like a state. Each following line has the form
  * `{"put":true,"encrypted":"BASE64"}`. The type of the entry stays readable, because the provider has no key and must still detect unsaved
- * changes. The type and the position are authenticated, so lines cannot be reordered or removed from the middle.
+ * changes. The type and the position are authenticated, so the lines of a section cannot be reordered or removed from
+ * its middle. Sections are not bound to each other or to a workspace.
  */
 import { randomBytes } from "node:crypto";
 import type { JournalStorage } from "../state/journal/journal-storage.ts";
