@@ -290,10 +290,10 @@ export function createProvider({
         );
       },
     },
-    async importResource(type, id, login) {
+    async importResource(type, id, login, configured) {
       const ssh = getKind(type).schema.blocks.ssh;
       const requestSecrets = ssh === undefined || login === undefined ? [] : secrets.register(ssh, login);
-      return maskSecrets(await importResource(context, type, id, login), requestSecrets);
+      return maskSecrets(await importResource(context, type, id, login, configured), requestSecrets);
     },
     stop() {
       stopping.abort();

@@ -431,11 +431,14 @@ export interface Provider {
   /**
    * Imports the existing object that an import ID identifies.
    * @param login the `ssh` block of the target resource, if known, with sensitivity marks removed
+   * @param configured the names of the target resource's arguments, if known. If one is a write-only setting such as
+   *   `secret_value`, the host's value is imported only as a hash.
    */
   importResource(
     type: string,
     id: string,
     login?: Value,
+    configured?: readonly string[],
   ): Promise<{ readonly imported: readonly ImportedInstance[]; readonly diagnostics: readonly Diagnostic[] }>;
   /** Signals running calls to stop at the next safe point, and prevents new changes from starting. */
   stop(): void;

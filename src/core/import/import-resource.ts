@@ -16,7 +16,7 @@ import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from 
 import { belongsToInstance } from "../read/step-facts.ts";
 import { untrustedFailure } from "../read/untrusted-reads.ts";
 import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
-import { hashImportedSecrets } from "../stored/write-only-settings.ts";
+import { flagSecretVariants, hashImportedSecrets } from "../stored/write-only-settings.ts";
 import { parseCircuitImportId, parseHostlessImportId, parseSshImportId } from "./import-id.ts";
 
 export interface ImportResponse {
@@ -30,15 +30,17 @@ export interface ImportResponse {
  *   name. The identity alone is enough if `login` is set.
  * @param login the configured `ssh` block, if it is known. For a circuit ID, this is the block of the named host. For
  *   other IDs, it is the block of the target instance, which supplies the settings that the ID omits.
+ * @param configured the names of the target resource's arguments
  */
 export async function importResource(
   context: ProviderContext,
   type: string,
   id: string,
   login?: Value,
+  configured: readonly string[] = [],
 ): Promise<ImportResponse> {
   try {
-    return { imported: [await importOne(context, type, id, login)], diagnostics: [] };
+    return { imported: [await importOne(context, type, id, login, configured)], diagnostics: [] };
   } catch (error) {
     return { imported: [], diagnostics: [toDiagnostic(error)] };
   }
@@ -49,6 +51,7 @@ async function importOne(
   type: string,
   id: string,
   login: Value | undefined,
+  configured: readonly string[],
 ): Promise<ImportedInstance> {
   if (isCheckoutUntrusted()) throw untrustedFailure("An import could reveal any file or object on the host");
   const kind = context.kinds.get(type)!;
@@ -65,7 +68,8 @@ async function importOne(
   const { schema } = kind;
   checkSettings(schema, settings, id, form);
   const unset = Object.fromEntries(Object.keys(schema.attributes).map((name) => [name, null]));
-  const object: PlainObject = { ...unset, ...findImportSettings(context, kind), ...settings };
+  const flags = flagSecretVariants(kind, configured);
+  const object: PlainObject = { ...unset, ...flags, ...findImportSettings(context, kind), ...settings };
   const session = getSession(context, ssh);
   const found = await context.facts.read(session, kind, object, "refresh");
   if (found.state === "unreadable")

@@ -174,6 +174,21 @@ export async function hashAppliedSecrets(
   return result;
 }
 
+/**
+ * Returns the `intact` flags for the configured write-only settings that have a plain variant, such as `secret_content`.
+ * A kind does not report the host's value in the plain setting while the flag is set.
+ */
+export const flagSecretVariants = (
+  { schema }: Pick<Kind, "schema">,
+  configured: readonly string[],
+): PlainObject =>
+  Object.fromEntries(
+    writeOnlySettings(schema).flatMap(({ name, intact }) => {
+      const { twin, secretFormOf } = schema.attributes[name]!;
+      return configured.includes(name) && (twin ?? secretFormOf) !== undefined ? [[intact, true]] : [];
+    }),
+  );
+
 /** Returns the hashes to store for the write-only values that an import found on the host. */
 export async function hashImportedSecrets(
   hashes: SecretHasher,
@@ -183,8 +198,8 @@ export async function hashImportedSecrets(
 ): Promise<SecretHashes> {
   const result = new Map<string, string>();
   for (const { name, intact } of writeOnlySettings(kind.schema)) {
-    const found = kind.fingerprint?.(facts, name);
-    if (observed[intact] === true && found !== undefined) result.set(name, await hashes.of(found));
+    const found = observed[intact] === true ? readFingerprint(kind, observed, facts, name) : undefined;
+    if (found !== undefined) result.set(name, await hashes.of(found));
   }
   return result;
 }

@@ -75,8 +75,8 @@ export function createRecordingProvider(provider: Provider): RecordingProvider {
         calls.push({ call: "plan", request, answer });
         return answer;
       },
-      async importResource(type, id, login) {
-        const answer = await provider.importResource(type, id, login);
+      async importResource(type, id, login, configured) {
+        const answer = await provider.importResource(type, id, login, configured);
         calls.push({ call: "import", request: { type, id }, answer });
         return answer;
       },

@@ -112,6 +112,41 @@ describeLab("secret forms of edits", () => {
         expect(findLeaks(evidence, secrets)).toEqual([]);
       });
 
+      test("imports only the hash of a secret, and detects a different value", async () => {
+        const names = {
+          line: "^PW=",
+          ini: "[db]pw",
+          json_value: "pw",
+          yaml_value: "db.pw",
+          toml_value: "pw",
+        };
+        // An import finds only a block with the default markers.
+        const imported = kinds.filter((kind) => kind !== "block");
+        const { configure, run, evidence } = createProject(program);
+        for (const kind of kinds) await write(kind, edits[kind][4].replace("@", secrets.first));
+        await write("whole", secrets.first);
+        await write("repeated", `pw = ${secrets.manual}\npw = ${secrets.first}\n`);
+        await write(
+          "marked",
+          `# BEGIN db (managed by Conn3x)\n${secrets.first}\n# END db (managed by Conn3x)\n`,
+        );
+        configure(
+          renderEdits("secret_") +
+            step("whole", "file", 'path = "/srv/s/whole"; mode = "0640"; secret_content = var.pw') +
+            step("marked", "block", 'path = "/srv/s/marked"; name = "db"; secret_content = var.pw'),
+        );
+        for (const kind of imported) await run(`import test/${kind} /srv/s/${kind}:${names[kind]}`);
+        await run("import test/whole /srv/s/whole");
+        await run("import test/marked /srv/s/marked:db");
+        expect(await run("plan -out=saved")).not.toContain("will be updated because");
+        const rotation = await run("plan", 0, secrets.second);
+        expect(rotation.match(/will be updated because/g)).toHaveLength(imported.length + 2);
+        configure(step("repeated", "ini", 'path = "/srv/s/repeated"; key = "pw"; secret_value = var.pw'));
+        await run("import test/repeated /srv/s/repeated:pw");
+        expect(await run("plan")).toContain("will be updated because");
+        expect(findLeaks(evidence, secrets)).toEqual([]);
+      });
+
       test("changes nothing when a value moves between the regular and the secret form", async () => {
         await writeOriginals();
         const { configure, run, evidence } = createProject(program);

@@ -6,12 +6,13 @@ import { type Provider, parseCircuitImportId } from "../../../core/index.ts";
 import { splitResourceAddress } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { createLoginLookup, type SshSettingsLookup } from "../../plan/ssh-settings-lookup.ts";
-import { checkImportHost, type ImportTarget, importLogin } from "../../plan/stored/imports.ts";
+import { checkImportHost, type ImportTarget, importLogin, listArguments } from "../../plan/stored/imports.ts";
 
 /** The objects to import and the SSH settings of their hosts. */
 export interface ImportSshLookupInput {
   readonly targets: readonly ImportTarget[];
   readonly logins: SshSettingsLookup;
+  readonly resources: LoadedConfiguration["resources"];
 }
 
 export const createImportSource = (
@@ -20,6 +21,7 @@ export const createImportSource = (
 ): ImportSshLookupInput => ({
   targets,
   logins: createLoginLookup(loaded),
+  resources: loaded.resources,
 });
 
 /**
@@ -32,14 +34,15 @@ export function withImportLogins(provider: Provider, source: () => ImportSshLook
     ...provider,
     async importResource(type, id) {
       known ??= source();
-      const { targets, logins } = known;
+      const { targets, logins, resources } = known;
       const target = targets.find((one) => one.id === id && splitResourceAddress(one.resource).type === type);
       const named = parseCircuitImportId(id);
       const login =
         target !== undefined
           ? importLogin(target, logins)
           : named && logins.forHost(named.circuit, named.host);
-      const response = await provider.importResource(type, id, login);
+      const resource = target && resources.get(target.resource);
+      const response = await provider.importResource(type, id, login, resource && listArguments(resource));
       const [first] = response.imported;
       const otherHostWarning = target && first && checkImportHost(target, logins, first);
       return otherHostWarning === undefined

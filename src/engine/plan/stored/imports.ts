@@ -205,7 +205,12 @@ export async function importObject(
     problems.report(importNotConfiguredError(target));
     return undefined;
   }
-  const response = await provider.importResource(configured.type.name, id, importLogin(target, logins));
+  const response = await provider.importResource(
+    configured.type.name,
+    id,
+    importLogin(target, logins),
+    listArguments(configured),
+  );
   problems.reportAll(response.diagnostics.map((diagnostic) => ({ ...location, ...diagnostic })));
   const [first] = response.imported;
   if (hasErrors(response.diagnostics) || first === undefined) return undefined;
@@ -213,6 +218,10 @@ export async function importObject(
   if (mismatch !== undefined) problems.report({ ...mismatch, ...location });
   return toStateInstance(first, key, configured);
 }
+
+/** Returns the names of the arguments in a resource block. */
+export const listArguments = ({ resource }: LoadedResource): readonly string[] =>
+  resource.body.items.flatMap((item) => (item.kind === "attribute" ? [item.name] : []));
 
 /**
  * Returns the SSH connection settings to use for an import. If the import ID includes a host name, that host's settings

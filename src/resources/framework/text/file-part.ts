@@ -27,7 +27,12 @@ import {
 } from "./insert-position.ts";
 import { splitLines } from "./lines.ts";
 import { defineTextFileQuery } from "./read.ts";
-import { getDefaultCreateMode, type SecretFormSettings, warnAboutReadableSecret } from "./secret-form.ts";
+import {
+  getDefaultCreateMode,
+  type SecretFormSettings,
+  usesSecretForm,
+  warnAboutReadableSecret,
+} from "./secret-form.ts";
 import type { TextFile } from "./text-file.ts";
 import { EditError, tryEdit } from "./text-file.ts";
 import {
@@ -236,7 +241,9 @@ function readValues<L, V>(
   if (settings.state === "absent") return { ...values, state: "present" };
   // Entries in a malformed file do not take effect, so report drift. The next plan then reports the parse error.
   if (found instanceof EditError) return { ...values, state: "absent" };
-  for (const name of part.holds) if (isImport || settings[name] !== null) values[name] = found[name];
+  // The import of a secret must not report it in any setting, such as the `values` of a repeated INI key.
+  const readsAll = isImport && !usesSecretForm(settings);
+  for (const name of part.holds) if (readsAll || settings[name] !== null) values[name] = found[name];
   return values;
 }
 

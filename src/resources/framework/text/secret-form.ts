@@ -42,7 +42,8 @@ export const secretIntact = <const N extends string>(secret: N) =>
 export type SecretFormSettings = { readonly secret_intact?: MaybeUnknown<boolean> | null };
 
 /** Checks whether a planned or stored step uses the secret form of its value. */
-const usesSecretForm = ({ secret_intact: intact = null }: SecretFormSettings): boolean => intact !== null;
+export const usesSecretForm = ({ secret_intact: intact = null }: SecretFormSettings): boolean =>
+  intact !== null;
 
 /** Returns the mode for a file that a step creates, or undefined for the usual default. */
 export const getDefaultCreateMode = (settings: SecretFormSettings): string | undefined =>
