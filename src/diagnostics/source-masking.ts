@@ -249,7 +249,7 @@ function findLiteralSpans(
 /** Checks whether a string is the first argument of a function that decrypts a file. Errors must show that path. */
 const isEncryptedFilePath = (tokens: readonly ApproximateHclToken[], i: number): boolean =>
   !tokens[i]!.broken &&
-  /^conn3x::(?:sops|age|ansible_vault)\($/.test(
+  /^conn3x::(?:sops|age|ansible_vault)(?:_base64)?\($/.test(
     tokens
       .slice(Math.max(0, i - 4), i)
       .map(({ text }) => text)

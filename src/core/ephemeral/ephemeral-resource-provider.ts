@@ -1,6 +1,7 @@
 /** @module Validates, opens and closes ephemeral resources. They run on the controller and never contact a host. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
+  type ContentEncoding,
   DecryptionError,
   decryptAgeFile,
   decryptAnsibleVaultFile,
@@ -100,13 +101,14 @@ export function createEphemeralResourceProvider(
 
 function decryptFile(type: string, settings: PlainObject): SecretReading {
   const [path, directory] = [settings.path as string, process.cwd()];
+  const encoding = (settings.encoding ?? "text") as ContentEncoding;
   try {
     if (type === "conn3x_sops")
-      return { attributes: { data: fromPlain(decryptSopsFile(path, directory), dynamicType) } };
+      return { attributes: { data: fromPlain(decryptSopsFile(path, directory, encoding), dynamicType) } };
     const content =
       type === "conn3x_age"
-        ? decryptAgeFile(path, directory)
-        : decryptAnsibleVaultFile(path, directory, settings.password as string);
+        ? decryptAgeFile(path, directory, encoding)
+        : decryptAnsibleVaultFile(path, directory, settings.password as string, encoding);
     return { attributes: { content: stringValue(content) } };
   } catch (error) {
     if (!(error instanceof DecryptionError)) throw error;

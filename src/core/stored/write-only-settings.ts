@@ -129,7 +129,8 @@ export async function findUnchangedSecrets(
       if (hash === hashIn(applied) && hash === hashIn(prior)) same.add(name);
     } else if (stored !== undefined && isNull(value) && getFields(prior)?.get(intact)?.data === true) {
       const hash = hashIn(planned);
-      if (typeof hash === "string" && (await hashes.matches(stored, hash))) same.add(name);
+      const onHost = secrets.get(hostHashKey(name)) ?? stored;
+      if (typeof hash === "string" && (await hashes.matches(onHost, hash))) same.add(name);
     }
   }
   return same;

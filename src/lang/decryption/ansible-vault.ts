@@ -3,7 +3,8 @@
  * documentation.
  */
 import { createDecipheriv, createHmac, pbkdf2Sync } from "node:crypto";
-import { DecryptionError, decodeText } from "./decryption-error.ts";
+import { type ContentEncoding, encodeContent } from "./content-encoding.ts";
+import { DecryptionError } from "./decryption-error.ts";
 
 /** Loads the `yaml` library on first use. */
 const yaml = (): typeof import("yaml") => require("yaml");
@@ -53,24 +54,30 @@ function findKeys(
 /**
  * Decrypts the output of `ansible-vault encrypt`, or the values with the tag `!vault` in a YAML file.
  *
+ * @param encoding `base64` requires a file that is encrypted as a whole
  * @returns the text of the file, in which each `!vault` value has become a quoted string, and the decrypted parts
  * @throws DecryptionError if nothing in the file is encrypted, or for the reasons of {@link decryptVault}
  */
 export function decryptVaultDocument(
   text: string,
   password: string,
+  encoding: ContentEncoding,
 ): { readonly value: string; readonly secrets: readonly string[] } {
   if (isVaulted(text)) {
-    const value = decodeText(decryptVault(text, password));
+    const value = encodeContent(decryptVault(text, password), encoding);
     return { value, secrets: [value.trim()] };
   }
+  if (encoding === "base64")
+    throw new DecryptionError(
+      'the file is not encrypted as a whole, so it cannot be read as base64. Encrypt it with "ansible-vault encrypt"',
+    );
   const document = yaml().parseDocument(text, { schema: "failsafe", uniqueKeys: false });
   const secrets: string[] = [];
   let [value, copied] = ["", 0];
   yaml().visit(document, {
     Scalar(_, { tag, value: encrypted, range }) {
       if ((tag !== "!vault" && tag !== "!vault-encrypted") || !range) return;
-      const secret = decodeText(decryptVault(String(encrypted), password));
+      const secret = encodeContent(decryptVault(String(encrypted), password), "text");
       // The range starts after the tag, and that of a block scalar includes its last line break.
       const before = text.slice(copied, range[0]).replace(/!vault(?:-encrypted)?(?!.*!vault)/s, "!!str");
       value += before + quoteYamlString(secret) + (text[range[1] - 1] === "\n" ? "\n" : "");

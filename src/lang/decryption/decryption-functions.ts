@@ -11,6 +11,13 @@ import {
 
 const pathParameter = (description: string) => ({ name: "path", type: stringType, description });
 
+const passwordParameter = {
+  name: "password",
+  type: stringType,
+  neverQuoted: [[]],
+  description: "The vault password. As in Ansible, leading and trailing whitespace is ignored.",
+};
+
 const preview = ([path]: readonly Plain[], directory: string): Plain =>
   previewOpaqueFile(String(path), directory);
 
@@ -28,6 +35,17 @@ export const decryptionFunctions = [
     preview: ([path]: readonly Plain[], directory: string) => previewSopsFile(String(path), directory),
   },
   {
+    name: "sops_base64",
+    description:
+      "Decrypts a sops file in the binary format and returns its content in base64. Use it for data that is not UTF-8 text, such as a keytab or a key store. It finds its keys like the `sops` function.",
+    example: `locals {
+  keytab = sensitive(provider::conn3x::sops_base64("krb5.keytab.enc"))
+}`,
+    params: [pathParameter("The path of a sops file in the binary format.")],
+    call: ([path]: readonly Plain[], directory: string) => decryptSopsFile(String(path), directory, "base64"),
+    preview,
+  },
+  {
     name: "age",
     description:
       "Decrypts an age file and returns its content as a string. The keys are read from the same places as for the `sops` function. SSH keys, passphrases and age plug-ins are not supported.",
@@ -36,6 +54,17 @@ export const decryptionFunctions = [
 }`,
     params: [pathParameter("The path of a binary or armored age file that contains UTF-8 text.")],
     call: ([path]: readonly Plain[], directory: string) => decryptAgeFile(String(path), directory),
+    preview,
+  },
+  {
+    name: "age_base64",
+    description:
+      "Decrypts an age file and returns its content in base64. Use it for data that is not UTF-8 text. It finds its keys like the `age` function.",
+    example: `locals {
+  keytab = sensitive(provider::conn3x::age_base64("krb5.keytab.age"))
+}`,
+    params: [pathParameter("The path of a binary or armored age file.")],
+    call: ([path]: readonly Plain[], directory: string) => decryptAgeFile(String(path), directory, "base64"),
     preview,
   },
   {
@@ -52,17 +81,28 @@ export const decryptionFunctions = [
 locals {
   vault = yamldecode(sensitive(provider::conn3x::ansible_vault("vars/vault.yml", var.vault_password)))
 }`,
-    params: [
-      pathParameter("The path of the file, which must contain UTF-8 text."),
-      {
-        name: "password",
-        type: stringType,
-        neverQuoted: [[]],
-        description: "The vault password. As in Ansible, leading and trailing whitespace is ignored.",
-      },
-    ],
+    params: [pathParameter("The path of the file, which must contain UTF-8 text."), passwordParameter],
     call: ([path, password]: readonly Plain[], directory: string) =>
       decryptAnsibleVaultFile(String(path), directory, String(password)),
+    preview,
+  },
+  {
+    name: "ansible_vault_base64",
+    description:
+      "Decrypts the output of `ansible-vault encrypt` and returns its content in base64. Use it for data that is not UTF-8 text.",
+    example: `variable "vault_password" {
+  type      = string
+  default   = null
+  sensitive = true
+  ephemeral = true
+}
+
+locals {
+  keytab = sensitive(provider::conn3x::ansible_vault_base64("files/krb5.keytab", var.vault_password))
+}`,
+    params: [pathParameter("The path of a file that is encrypted as a whole."), passwordParameter],
+    call: ([path, password]: readonly Plain[], directory: string) =>
+      decryptAnsibleVaultFile(String(path), directory, String(password), "base64"),
     preview,
   },
 ];
@@ -74,4 +114,4 @@ export const isDecryptionFunction = (name: string): boolean => qualifiedNames.in
 
 /** Checks whether source code may call a function that decrypts. A comment can cause a false positive. */
 export const mentionsDecryptionFunction = (source: string): boolean =>
-  /\bconn3x\s*::\s*(?:sops|age|ansible_vault)\b/.test(source);
+  /\bconn3x\s*::\s*(?:sops|age|ansible_vault)(?:_base64)?\b/.test(source);

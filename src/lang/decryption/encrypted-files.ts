@@ -18,7 +18,8 @@ import { Unknown } from "../../values/value.ts";
 import { decryptAge, describeMissingIdentity } from "./age/decrypt-age.ts";
 import { findAgeIdentities } from "./age/identities.ts";
 import { decryptVaultDocument } from "./ansible-vault.ts";
-import { DecryptionError, decodeText } from "./decryption-error.ts";
+import { type ContentEncoding, encodeContent } from "./content-encoding.ts";
+import { DecryptionError } from "./decryption-error.ts";
 import { decryptSops, previewSops } from "./sops/decrypt-sops.ts";
 import { parseSopsFile } from "./sops/sops-file.ts";
 
@@ -38,15 +39,16 @@ interface Decrypted<T> {
 /**
  * Decrypts a sops file and verifies its MAC.
  *
+ * @param encoding `base64` requires a binary file
  * @returns an object for a YAML, JSON or dotenv file, and a string for a binary file
  */
-export const decryptSopsFile = (path: string, directory: string): Plain =>
-  decryptSopsContent(readFile(path, directory));
+export const decryptSopsFile = (path: string, directory: string, encoding: ContentEncoding = "text"): Plain =>
+  decryptSopsContent(readFile(path, directory), encoding);
 
 /** Like {@link decryptSopsFile}, for a file that has already been read. */
-export const decryptSopsContent = (file: EncryptedFile): Plain =>
-  decryptFile(file, "sops", () =>
-    decryptSops(parseSopsFile(file.content.toString(), file.path), file.absolutePath),
+export const decryptSopsContent = (file: EncryptedFile, encoding: ContentEncoding = "text"): Plain =>
+  decryptFile(file, `sops ${encoding}`, () =>
+    decryptSops(parseSopsFile(file.content.toString(), file.path), file.absolutePath, encoding),
   );
 
 /** Returns the structure of a sops file, in which each encrypted value is unknown. This needs no key. */
@@ -60,26 +62,31 @@ export const previewSopsContent = (file: EncryptedFile): Plain =>
     secrets: [],
   }));
 
-/** Checks that an age or Ansible Vault file can be read, and returns an unknown value. This needs no key. */
+/** Checks that a file can be read, and returns an unknown value. This needs no key. */
 export function previewOpaqueFile(path: string, directory: string): Plain {
   readFile(path, directory);
   return new Unknown();
 }
 
-/** Decrypts a binary or armored age file that contains UTF-8 text. */
-export const decryptAgeFile = (path: string, directory: string): string =>
-  decryptFile(readFile(path, directory), "age", (content) => {
+/** Decrypts a binary or armored age file. */
+export const decryptAgeFile = (path: string, directory: string, encoding: ContentEncoding = "text"): string =>
+  decryptFile(readFile(path, directory), `age ${encoding}`, (content) => {
     const identities = findAgeIdentities();
     const data = decryptAge(content, identities);
     if (data === undefined) throw new DecryptionError(describeMissingIdentity(identities));
-    const value = decodeText(data);
+    const value = encodeContent(data, encoding);
     return { value, secrets: [value.trim()] };
   });
 
-/** Returns the text of a file that Ansible Vault encrypted, or of a YAML file with its `!vault` values decrypted. */
-export const decryptAnsibleVaultFile = (path: string, directory: string, password: string): string =>
-  decryptFile(readFile(path, directory), `ansible-vault ${password}`, (content) =>
-    decryptVaultDocument(content.toString(), password),
+/** Returns the content of a file that Ansible Vault encrypted, or of a YAML file with its `!vault` values decrypted. */
+export const decryptAnsibleVaultFile = (
+  path: string,
+  directory: string,
+  password: string,
+  encoding: ContentEncoding = "text",
+): string =>
+  decryptFile(readFile(path, directory), `ansible-vault ${encoding} ${password}`, (content) =>
+    decryptVaultDocument(content.toString(), password, encoding),
   );
 
 /**

@@ -1,5 +1,6 @@
 /** @module The public interface of the code that decrypts sops, age and Ansible Vault files. */
 export { decryptVault, isVaulted } from "./ansible-vault.ts";
+export type { ContentEncoding } from "./content-encoding.ts";
 export { DecryptionError } from "./decryption-error.ts";
 export {
   decryptionFunctions,

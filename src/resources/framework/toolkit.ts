@@ -97,6 +97,7 @@ export {
   describeNonFile,
   type FetchedContent,
   type FileFacts,
+  getSecretContent,
   hasDesiredHash,
   computeSha256,
   isFile,

@@ -50,6 +50,10 @@ describeLab("diagnostic codes of files", () => {
   });
 
   triggers("file", "missing-argument", { settings: 'path = "/srv/a"', detail: "A file requires one of" });
+  triggers("file", "invalid-value", {
+    settings: 'path = "/srv/a"; secret_content = "not encoded"; secret_encoding = "base64"',
+    detail: "secret_content must be base64",
+  });
   triggers("file", "local-file-read-failed", {
     settings: 'path = "/srv/a"; source = "missing.txt"',
     detail: "missing.txt on the controller",

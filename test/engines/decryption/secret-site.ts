@@ -65,9 +65,9 @@ export async function openSecretSite(engine: string, files: Readonly<Record<stri
       return { status, output: (stdout + stderr).replace(/[\s│]+/g, " ") };
     },
     /** Returns the names of the files that contain a secret, and `output` if any command has printed one. */
-    findLeaks: (): readonly string[] => [
-      ...(printed.includes("HUSH") ? ["output"] : []),
-      ...listFilesBelow(directory).filter((name) => readDecoded(join(directory, name)).includes("HUSH")),
+    findLeaks: (secret = "HUSH"): readonly string[] => [
+      ...(printed.includes(secret) ? ["output"] : []),
+      ...listFilesBelow(directory).filter((name) => readDecoded(join(directory, name)).includes(secret)),
     ],
   };
 }

@@ -47,11 +47,20 @@ const secret = (text: string): string => `secret_content = "${text}"`;
 const content = (text: string): string => `content = "${text}"`;
 const base64 = (text: string): string => `content_base64 = "${Buffer.from(text).toString("base64")}"`;
 
+const encodedSecret = (text: string): string =>
+  `secret_content = "${Buffer.from(text).toString("base64")}\\n"\nsecret_encoding = "base64"`;
+
 test.each<[string, string, string, boolean]>([
   ["content to an identical secret", content("x"), secret("x"), false],
   ["base64 to an identical secret", base64("x"), secret("x"), false],
   ["a secret to identical content", secret("x"), content("x"), false],
   ["a secret to identical base64", secret("x"), base64("x"), false],
+  ["an encoded secret to the same one", encodedSecret("x"), encodedSecret("x"), false],
+  ["an encoded secret to a different one", encodedSecret("x"), encodedSecret("y"), true],
+  ["base64 to an identical encoded secret", base64("x"), encodedSecret("x"), false],
+  ["an encoded secret to identical base64", encodedSecret("x"), base64("x"), false],
+  ["a secret to an identical encoded secret", secret("x"), encodedSecret("x"), false],
+  ["an encoded secret to an identical secret", encodedSecret("x"), secret("x"), false],
   ["content to a different secret", content("x"), secret("y"), true],
   ["a secret to different content", secret("x"), content("y"), true],
   ["a secret to a different secret", secret("x"), secret("y"), true],
@@ -78,3 +87,17 @@ test.each([
     expect(readFileSync(path("file"), "utf8")).toBe("x");
   },
 );
+
+const asBase64 = `${secret("eA==")}\nsecret_encoding = "base64"`;
+
+test.each([
+  ["a secret that becomes encoded", secret("eA=="), asBase64, "x"],
+  ["content that becomes an encoded secret", content("eA=="), asBase64, "x"],
+  ["a secret that is no longer encoded", asBase64, secret("eA=="), "eA=="],
+  ["an encoded secret that becomes content", asBase64, content("eA=="), "eA=="],
+])("rewrites the file if only the meaning of the text changes: %s", async (_, before, after, expected) => {
+  await apply(before);
+  expect(await apply(after)).toBe(true);
+  expect(readFileSync(path("file"), "utf8")).toBe(expected);
+  expect(await apply(after)).toBe(false);
+});

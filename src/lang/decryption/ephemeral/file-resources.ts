@@ -1,5 +1,6 @@
 /** @module Declares the ephemeral resources that decrypt a file on the controller. */
-import { dynamic, string } from "../../../values/schema/schema.ts";
+import { dynamic, oneOf, string } from "../../../values/schema/schema.ts";
+import { contentEncodings } from "../content-encoding.ts";
 import type { EphemeralResourceType } from "./ephemeral-resource-type.ts";
 
 const path = string({
@@ -8,7 +9,17 @@ const path = string({
     "The path of the encrypted file. A relative path starts in the root module's directory, so use `path.module` in a child module.",
 });
 
-const content = string({ computed: true, sensitive: true, description: "The decrypted text of the file." });
+const encoding = oneOf(contentEncodings, {
+  optional: true,
+  description:
+    "How the decrypted content is returned. `text`, the default, requires UTF-8. Use `base64` for a binary file.",
+});
+
+const content = string({
+  computed: true,
+  sensitive: true,
+  description: "The decrypted content of the file.",
+});
 
 export const sopsResource: EphemeralResourceType = {
   type: "conn3x_sops",
@@ -31,6 +42,7 @@ resource "conn3x_file" "password" {
       "The decrypted values of a sops file. The file's MAC is verified, and the keys are found in the same way as for `provider::conn3x::sops`.",
     attributes: {
       path,
+      encoding,
       data: dynamic({
         computed: true,
         sensitive: true,
@@ -60,8 +72,8 @@ resource "conn3x_file" "tls_key" {
   schema: {
     version: 0,
     description:
-      "The decrypted text of a file that is encrypted with age. The keys are found in the same way as for `provider::conn3x::age`.",
-    attributes: { path, content },
+      "The decrypted content of a file that is encrypted with age. The keys are found in the same way as for `provider::conn3x::age`.",
+    attributes: { path, encoding, content },
     blocks: {},
   },
 };
@@ -88,10 +100,11 @@ resource "conn3x_file" "password" {
 }`,
   schema: {
     version: 0,
-    description: "The decrypted text of a file that is encrypted with `ansible-vault`.",
+    description: "The decrypted content of a file that is encrypted with `ansible-vault`.",
     attributes: {
       path,
       password: string({ required: true, sensitive: true, description: "The vault password." }),
+      encoding,
       content,
     },
     blocks: {},

@@ -4,6 +4,7 @@ import { isPlainObject, type Plain } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
 import { decryptAge, describeMissingIdentity } from "../age/decrypt-age.ts";
 import { findAgeIdentities } from "../age/identities.ts";
+import type { ContentEncoding } from "../content-encoding.ts";
 import { DecryptionError } from "../decryption-error.ts";
 import { decryptValues, isEncryptedValue } from "./decrypt-values.ts";
 import { getEntries, getField, type SopsFile } from "./sops-file.ts";
@@ -20,8 +21,13 @@ import { isList, isMapping, type SopsNode } from "./sops-tree.ts";
 export function decryptSops(
   file: SopsFile,
   path: string,
+  encoding: ContentEncoding,
 ): { readonly value: Plain; readonly secrets: readonly string[] } {
-  const tree = decryptTree(file, path);
+  if (encoding === "base64" && file.format !== "binary")
+    throw new DecryptionError(
+      `the file has the format ${file.format}, but only the format binary can be read as base64. Read the file as text, or encrypt it with "--input-type binary --output-type binary"`,
+    );
+  const tree = decryptTree(file, path, encoding);
   const content = file.format === "binary" && isMapping(tree) ? (tree.get("data") ?? "") : tree;
   const unencrypted = new Set<string>(listStrings(file.data).filter((text) => !isEncryptedValue(text)));
   return {
@@ -43,10 +49,15 @@ export function previewSops({ format, data }: SopsFile): Plain {
   return format === "binary" ? new Unknown() : hide(toPlainData(data, format === "yaml"));
 }
 
-function decryptTree(file: SopsFile, path: string): SopsNode {
+function decryptTree(file: SopsFile, path: string, encoding: ContentEncoding): SopsNode {
   const groups = getEntries(file.metadata, "key_groups");
   if (groups.length > 1)
-    return decryptWithProgram(path, file.format, "the file has several key groups, which requires sops.");
+    return decryptWithProgram(
+      path,
+      file.format,
+      encoding,
+      "the file has several key groups, which requires sops.",
+    );
   const group = groups[0] ?? file.metadata;
   const found = findAgeIdentities();
   const ageKeys = getEntries(group, "age");
@@ -59,7 +70,7 @@ function decryptTree(file: SopsFile, path: string): SopsNode {
       // The entry of another recipient may still be intact.
       failure ??= error;
     }
-    if (dataKey !== undefined) return decryptValues(file, dataKey);
+    if (dataKey !== undefined) return decryptValues(file, dataKey, encoding);
   }
   if (failure !== undefined) throw failure;
   const recipients = ageKeys.map((key) => getField(key, "recipient"));
@@ -72,7 +83,7 @@ function decryptTree(file: SopsFile, path: string): SopsNode {
     throw new DecryptionError(ageKeys.length > 0 ? missing : "the file's metadata lists no keys");
   const types = `${otherTypes.join(" and ")} keys require the sops program.`;
   const reason = ageKeys.length > 0 ? `${missing}. The ${types}` : `the file's ${types}`;
-  return decryptWithProgram(path, file.format, reason);
+  return decryptWithProgram(path, file.format, encoding, reason);
 }
 
 /** Shortens a post-quantum or SSH recipient, which can have 2,000 characters. */

@@ -6,7 +6,8 @@
 import { createDecipheriv, createHash } from "node:crypto";
 import { BigFloat } from "../../../values/big-float.ts";
 import { compileGoRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
-import { DecryptionError, decodeText } from "../decryption-error.ts";
+import { type ContentEncoding, encodeContent } from "../content-encoding.ts";
+import { DecryptionError } from "../decryption-error.ts";
 import { getField, type SopsFile } from "./sops-file.ts";
 import { isList, isMapping, type SopsMapping, type SopsNode, type SopsScalar } from "./sops-tree.ts";
 
@@ -78,9 +79,14 @@ function readEncryptionRule(metadata: SopsMapping): (path: readonly string[], va
 /**
  * Returns the decrypted data of a file, without comments.
  *
+ * @param encoding the encoding of all strings in the result
  * @throws DecryptionError if a value or the MAC does not verify
  */
-export function decryptValues({ data, metadata }: SopsFile, dataKey: Uint8Array): SopsNode {
+export function decryptValues(
+  { data, metadata }: SopsFile,
+  dataKey: Uint8Array,
+  encoding: ContentEncoding,
+): SopsNode {
   const mustBeEncrypted = readEncryptionRule(metadata);
   const macOnlyEncrypted = getField(metadata, "mac_only_encrypted") === "true";
   const hash = createHash("sha512");
@@ -96,13 +102,16 @@ export function decryptValues({ data, metadata }: SopsFile, dataKey: Uint8Array)
     // sops does not encrypt an empty string.
     if (node === "" || !mustBeEncrypted(path, node)) {
       if (!macOnlyEncrypted) hash.update(formatScalar(node));
-      return node;
+      return typeof node === "string" && encoding === "base64"
+        ? encodeContent(Buffer.from(node), encoding)
+        : node;
     }
     const opened = openValue(node, dataKey, `${path.join(":")}:`);
     if (opened?.type === "comment") return undefined;
-    const value = opened && parseScalar(decodeText(opened.bytes), opened.type);
-    if (value === undefined) throw modifiedError(`the value of ${path.join(".")} cannot be decrypted`);
-    hash.update(formatScalar(value));
+    const value = opened && parseScalar(encodeContent(opened.bytes, encoding), opened.type);
+    if (opened === undefined || value === undefined)
+      throw modifiedError(`the value of ${path.join(".")} cannot be decrypted`);
+    hash.update(typeof value === "string" ? opened.bytes : formatScalar(value));
     return value;
   };
   const decrypted = decrypt(data, []) ?? null;

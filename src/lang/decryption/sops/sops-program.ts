@@ -2,7 +2,8 @@
 import { devNull } from "node:os";
 import { systemErrorText } from "../../../diagnostics/system-error.ts";
 import { isProgramMissing, mayStartPrograms, runProgramSync } from "../../../platform/process/start.ts";
-import { DecryptionError, decodeText } from "../decryption-error.ts";
+import { type ContentEncoding, encodeContent } from "../content-encoding.ts";
+import { DecryptionError } from "../decryption-error.ts";
 import type { SopsFormat } from "./sops-file.ts";
 import { parseJsonTree, type SopsNode } from "./sops-tree.ts";
 
@@ -16,10 +17,16 @@ const exitCodes = { noKey: 128, modified: [24, 25, 51, 52] };
  * Runs `sops --decrypt`, which also verifies the MAC. The clear text is passed through a pipe.
  *
  * @param path an absolute path
+ * @param encoding the encoding for the content of a binary file
  * @param reason a sentence that explains why the program is needed
  * @throws DecryptionError if the program is not allowed, is not installed or fails
  */
-export function decryptWithProgram(path: string, format: SopsFormat, reason: string): SopsNode {
+export function decryptWithProgram(
+  path: string,
+  format: SopsFormat,
+  encoding: ContentEncoding,
+  reason: string,
+): SopsNode {
   if (!mayStartPrograms())
     throw new DecryptionError(
       `${reason} Conn3x cannot start sops, because -no-exec is set or because this command does not start programs. Add an age key to the file, or use a command such as "conn3x plan" without -no-exec`,
@@ -40,7 +47,9 @@ export function decryptWithProgram(path: string, format: SopsFormat, reason: str
     );
   }
   if (status === 0)
-    return format === "binary" ? new Map([["data", decodeText(stdout)]]) : parseJsonTree(stdout.toString());
+    return format === "binary"
+      ? new Map([["data", encodeContent(stdout, encoding)]])
+      : parseJsonTree(stdout.toString());
   // The output is shown only if sops had no data key, because other messages can quote decrypted values.
   if (status === exitCodes.noKey) {
     const output = String(stderr).replace(/AGE-(SECRET-KEY|PLUGIN)-\S+(\s*\n\s*\| [A-Z\d]+\b)*/g, "(key)");

@@ -9,6 +9,7 @@ import {
   definiteValue,
   type FileFacts,
   formatContentPlaceholder,
+  getSecretContent,
   hasDesiredHash,
   isPrivateFile,
   type LocalContent,
@@ -47,6 +48,7 @@ export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): voi
       content: diff.get("content"),
       content_base64: diff.get("content_base64"),
       secret_content: null,
+      secret_encoding: null,
     });
     if (bytes !== undefined) diff.setNew("sha256", computeSha256(bytes));
     return;
@@ -87,12 +89,12 @@ export function getDesiredContent(
  * Returns the bytes of `content`, `content_base64` or `secret_content`, or undefined if none of them is set and known.
  */
 function getInlineContent(
-  settings: Pick<Planned<FileSettings>, (typeof inlineSettings)[number]>,
+  settings: Pick<Planned<FileSettings>, (typeof inlineSettings)[number] | "secret_encoding">,
 ): Buffer | undefined {
   const base64 = definiteValue(settings.content_base64);
   if (base64 !== undefined) return Buffer.from(base64, "base64");
-  const text = definiteValue(settings.content) ?? definiteValue(settings.secret_content);
-  return text === undefined ? undefined : Buffer.from(text, "utf8");
+  const text = definiteValue(settings.content);
+  return text === undefined ? getSecretContent(settings) : Buffer.from(text, "utf8");
 }
 
 interface FileContentInputs {
@@ -127,12 +129,14 @@ export function listFileRequirements({
  * if the content is unknown until apply.
  */
 function measureContent(
-  { content, content_base64: base64, source, secret_content: secret }: Planned<FileSettings>,
+  planned: Planned<FileSettings>,
   localFiles: LocalFiles,
 ): readonly [attribute: keyof FileSettings, bytes: number] | undefined {
+  const { content, content_base64: base64, source } = planned;
   if (typeof content === "string") return ["content", Buffer.byteLength(content)];
   if (typeof base64 === "string") return ["content_base64", Buffer.byteLength(base64, "base64")];
-  if (typeof secret === "string") return ["secret_content", Buffer.byteLength(secret)];
+  const secret = getSecretContent(planned);
+  if (secret !== undefined) return ["secret_content", secret.length];
   const file = typeof source === "string" ? localFiles.get(source) : undefined;
   return file?.state === "file" ? ["source", file.size] : undefined;
 }

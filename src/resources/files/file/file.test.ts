@@ -314,6 +314,16 @@ describe("check", () => {
   });
 
   test.each([
+    [{ secret_content: "AP8A\r\n/w==\n" }, []],
+    [{ secret_content: "not base64" }, [{ summary: "Invalid value" }]],
+    [{ secret_content: "AP8" }, [{ summary: "Invalid value" }]],
+    [{ content: "AP8A" }, [{ summary: "Missing secret content" }]],
+  ])("validates %j with the encoding base64", (settings, expected) => {
+    const config = { ...desired, content: null, secret_encoding: "base64", ...settings };
+    expect(fileKind.check?.(config)).toMatchObject(expected);
+  });
+
+  test.each([
     ["path", "etc/app"],
     ["path", "/"],
     ["path", "/etc/./app"],

@@ -46,7 +46,7 @@ import {
 } from "../../framework/index.ts";
 import { compareContents, getDesiredContent, listFileRequirements, planHash } from "./content.ts";
 import { contentFollowUp, readValues } from "./facts.ts";
-import { contentSettings, type FileSettings, fileSettings } from "./schema.ts";
+import { contentSettings, type FileSettings, fileSettings, isBase64 } from "./schema.ts";
 
 export const fileKind = defineStep({
   name: "file",
@@ -61,7 +61,7 @@ export const fileKind = defineStep({
   }
 }`,
   settings: fileSettings,
-  validate: checkContentIsSet,
+  validate: (request) => checkContentIsSet(request) ?? checkSecretEncoding(request),
   occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     ...wholeFileRead(refuseWrite),
@@ -108,6 +108,20 @@ function checkContentIsSet({ isSet }: ValidateRequest<FileSettings>): Problems {
   const detail =
     'A file requires one of "content", "content_base64", "source" and "secret_content". To set only the mode or owner of a file, use a permissions step.';
   return [errorAt("content", "missing-argument", "Missing content", detail)];
+}
+
+function checkSecretEncoding({ config, isSet }: ValidateRequest<FileSettings>): Problems {
+  if (config.secret_encoding !== "base64") return undefined;
+  if (!isSet("secret_content")) {
+    const detail =
+      '"secret_encoding" applies only to "secret_content". For binary content that is not secret, use "content_base64".';
+    return [errorAt("secret_encoding", "missing-argument", "Missing secret content", detail)];
+  }
+  const secret = definiteValue(config.secret_content);
+  if (secret === undefined || isBase64(secret.replace(/[\r\n]/g, ""))) return undefined;
+  const detail =
+    'secret_content must be base64 with padding (RFC 4648), because secret_encoding is "base64".';
+  return [errorAt("secret_content", "invalid-value", "Invalid value", detail)];
 }
 
 function listSideEffects(planned: Planned<FileSettings>, facts: FileFacts): readonly string[] {

@@ -12,6 +12,7 @@ import {
   isPlainObject,
   laterEdits,
   type Occupant,
+  oneOf,
   onRemove,
   owner,
   type SettingReader,
@@ -94,6 +95,11 @@ export const fileSettings = {
     description:
       "The content of the file as a write-only string. It is never stored in a plan or in the state, and `sha256` is null. The value can be ephemeral. Conn3x detects changes using a salted scrypt hash. With an external engine, this setting requires OpenTofu or Terraform 1.11 or later.",
   }),
+  secret_encoding: oneOf(["text", "base64"], {
+    optional: true,
+    description:
+      "The encoding of `secret_content`. With `base64`, Conn3x writes the decoded bytes, so the file can contain binary data. Line breaks in the encoded value are ignored. Defaults to `text`.",
+  }),
   mode: fileMode("0644"),
   owner,
   group,
@@ -121,4 +127,6 @@ export const fileSettings = {
   on_remove: onRemove,
 };
 
-const isBase64 = (text: string): boolean => text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text);
+/** Checks whether a text is base64 with padding and without whitespace (RFC 4648). */
+export const isBase64 = (text: string): boolean =>
+  text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text);

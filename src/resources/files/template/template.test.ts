@@ -16,7 +16,7 @@ test.each(["path", "mode", "owner", "group", "follow", "validate", "backup", "on
   },
 );
 
-test.each(["content", "content_base64", "secret_content"])("has no setting %s", (name) => {
+test.each(["content", "content_base64", "secret_content", "secret_encoding"])("has no setting %s", (name) => {
   expect(attributes).not.toHaveProperty(name);
 });
 

@@ -11,7 +11,8 @@
 import { bool, dynamic, type KindReference, string } from "../../framework/index.ts";
 import { fileKind } from "../file/file.ts";
 
-const { path, content, content_base64, secret_content, source, ...shared } = fileKind.schema.attributes;
+const { path, content, content_base64, secret_content, secret_encoding, source, ...shared } =
+  fileKind.schema.attributes;
 
 export const templateStep: KindReference = {
   role: "step",

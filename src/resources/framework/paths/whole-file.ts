@@ -14,7 +14,6 @@ import { useSharedQuery } from "../fact-query.ts";
 import { describeKeptFiles, describeLostEdits } from "../modified-content.ts";
 import { type Operation, type Refusal, reportKept } from "../operation.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
-import { definiteValue } from "../typed-settings.ts";
 import { checkInPlaceWrite, warnAboutHardLinks } from "./file-write-settings.ts";
 import { pathConflictWarning } from "./path-conflict.ts";
 import { buildPathsScript, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "./path-facts.ts";
@@ -37,16 +36,26 @@ type WholeFileSettings = {
   readonly unsafe_write?: MaybeUnknown<boolean | null>;
   readonly sha256: MaybeUnknown<string | null>;
   readonly secret_content?: MaybeUnknown<string | null>;
+  readonly secret_encoding?: MaybeUnknown<"text" | "base64" | null>;
   readonly secret_intact?: MaybeUnknown<boolean | null>;
 };
+
+/** Returns the bytes of `secret_content`, or undefined if it is unset or if it or its encoding is unknown. */
+export function getSecretContent({
+  secret_content: secret,
+  secret_encoding: encoding,
+}: Pick<WholeFileSettings, "secret_content" | "secret_encoding">): Buffer | undefined {
+  if (typeof secret !== "string" || encoding instanceof Unknown) return undefined;
+  return Buffer.from(secret, encoding === "base64" ? "base64" : "utf8");
+}
 
 /** Returns whether a file with this SHA-256 is known to have the desired content. */
 export function hasDesiredHash(
   sha256: string | undefined,
-  settings: Pick<WholeFileSettings, "sha256" | "secret_content">,
+  settings: Pick<WholeFileSettings, "sha256" | "secret_content" | "secret_encoding">,
 ): boolean {
-  const secret = definiteValue(settings.secret_content);
-  return sha256 === (secret === undefined ? settings.sha256 : computeSha256(Buffer.from(secret, "utf8")));
+  const secret = getSecretContent(settings);
+  return sha256 === (secret === undefined ? settings.sha256 : computeSha256(secret));
 }
 
 /** Returns the SHA-256 of the bytes in lower-case hexadecimal. */
