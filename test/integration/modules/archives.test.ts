@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { resolveEntries } from "../../../src/cli/modules/package-files.ts";
 import { readArchive } from "../../../src/cli/modules/read-archive.ts";
 import { withHeader } from "../../../src/compiler/outputs/generated-file-header.ts";
@@ -84,6 +84,21 @@ describe("downloads", () => {
   });
 
   test("downloads through the proxy in HTTPS_PROXY", rare, async () => {
+    pack("lib.zip", "one");
+    const request = "req -x509 -newkey rsa:2048 -nodes -keyout - -subj /CN=modules.test".split(" ");
+    const pem = execFileSync("openssl", request, { encoding: "utf8", stdio: "pipe" });
+    const server = await startModuleServer(project.served, { certificatePem: pem, privateKeyPem: pem });
+    const proxy = await startProxyServer();
+    onTestFinished(() => proxy.close().finally(server.close));
+    // Only the proxy can resolve this name.
+    const host = server.host.replace("localhost", "modules.test");
+    project.call(`https://${host}/lib.zip//*`);
+    await project.run(0, "init", { env: { ...server.env, HTTPS_PROXY: proxy.url } });
+    expect(proxy.requests).toEqual([`CONNECT ${host}`]);
+    expect(await project.run(0, "plan")).toContain('version = "one"');
+  });
+
+  test("verifies the server's certificate through a proxy", rare, async () => {
     const proxy = await startProxyServer();
     // Conn3x never uses a proxy for localhost, and the certificate has no other name.
     const env = { HTTPS_PROXY: proxy.url };

@@ -51,13 +51,19 @@ export interface ModuleServer {
   close(): void;
 }
 
-const { certificatePem: cert, privateKeyPem: key } = selfSignedCertificate();
+const localhostCertificate = selfSignedCertificate();
 
 /** The login that the paths below `/private` require. */
 export const privateLogin = "reader:s3cret/Pw";
 
-/** Serves the files and Git repositories below a directory. */
-export async function startModuleServer(root: string): Promise<ModuleServer> {
+/** Serves the files and Git repositories below a directory. By default, the certificate is for `localhost`. */
+export async function startModuleServer(
+  root: string,
+  {
+    certificatePem: cert,
+    privateKeyPem: key,
+  }: { readonly certificatePem: string; readonly privateKeyPem: string } = localhostCertificate,
+): Promise<ModuleServer> {
   const requests: ModuleServer["requests"] = [];
   const routes: ModuleServer["routes"] = new Map();
   const server = createServer({ cert, key }, (request, response) => {
