@@ -147,8 +147,8 @@ export const appendDetail = (diagnostic: Diagnostic, sentences: string): Diagnos
 export function appendAffectedHosts(detail: string, others: readonly string[]): string {
   const named = others.slice(0, maxListedHosts).join(", ");
   const more = others.length > maxListedHosts ? ` and ${others.length - maxListedHosts} more` : "";
-  const count = others.length === 1 ? "1 more host" : `${others.length} more hosts`;
-  return `${detail}\n\nThis also affects ${count}: ${named}${more}.`.trimStart();
+  const hosts = others.length === 1 ? `host "${named}"` : `${others.length} other hosts: ${named}${more}`;
+  return `${detail}\n\nThe same problem occurs on ${hosts}.`.trimStart();
 }
 
 /**

@@ -300,7 +300,7 @@ describe("failure handling", () => {
     hosts.files.set("h1:/a", "by hand");
     const before = readFileSync(engine.statePath);
     expect(await problems(circuit().replace('"/b"', '"b"'))).toEqual([
-      "Path is not absolute: It must start with a slash.\n\nThis also affects 1 more host: h2.",
+      'Path is not absolute: It must start with a slash.\n\nThe same problem occurs on host "h2".',
     ]);
     expect(readFileSync(engine.statePath).equals(before)).toBe(true);
     expect(existsSync(lockPath(engine.statePath))).toBe(false);

@@ -44,7 +44,7 @@ describe("createReporter", () => {
       errorDiagnostic("test-problem", "E", "x", { range }),
     ]);
     expect(shown).toEqual([
-      { ...unreachableWarning("a"), detail: "This also affects 1 more host: b." },
+      { ...unreachableWarning("a"), detail: 'The same problem occurs on host "b".' },
       errorDiagnostic("test-problem", "E", "x", { range }),
     ]);
   });
@@ -68,7 +68,7 @@ describe("foldWarnings", () => {
         `192.0.2.1: the key /k cannot be read.
 More about it.
 
-This also affects 2 more hosts: b, d.
+The same problem occurs on 2 other hosts: b, d.
 
 On other hosts:
     c: 192.0.2.3: ./ssh_config line 3: no such keyword.
@@ -86,7 +86,7 @@ On other hosts:
         unreachableWarning("c"),
       ]),
     ).toEqual([
-      { ...unreachableWarning("a"), detail: "a refused.\n\nThis also affects 2 more hosts: b, c." },
+      { ...unreachableWarning("a"), detail: "a refused.\n\nThe same problem occurs on 2 other hosts: b, c." },
       warningDiagnostic("test-problem", "Other", ""),
     ]);
   });
@@ -94,7 +94,7 @@ On other hosts:
   it("truncates a long list of hosts and counts the remainder", () => {
     const [folded] = foldWarnings(Array.from({ length: 24 }, (_, i) => unreachableWarning(`h${i + 10}`)));
     expect(folded?.detail).toMatch(
-      /^h10 refused\.\n\nThis also affects 23 more hosts: h11, .*, h30 and 3 more\.$/,
+      /^h10 refused\.\n\nThe same problem occurs on 23 other hosts: h11, .*, h30 and 3 more\.$/,
     );
   });
 
@@ -105,7 +105,7 @@ On other hosts:
       range: { file, start, end: start + 1 },
     });
     expect(foldWarnings([warningAt("c", 0), warningAt("a", 6), warningAt("b", 0)])).toEqual([
-      { ...warningAt("a", 6), detail: "a refused.\n\nThis also affects 2 more hosts: b, c." },
+      { ...warningAt("a", 6), detail: "a refused.\n\nThe same problem occurs on 2 other hosts: b, c." },
     ]);
   });
 
@@ -117,7 +117,7 @@ On other hosts:
     const warnings = [unread("a", "/x"), unread("b", "/y")];
     expect(foldWarnings(warnings)).toEqual(warnings);
     expect(foldWarnings([unread("a", "/x"), unread("b", "/x")])).toEqual([
-      { ...unread("a", "/x"), detail: "/x is below a file.\n\nThis also affects 1 more host: b." },
+      { ...unread("a", "/x"), detail: '/x is below a file.\n\nThe same problem occurs on host "b".' },
     ]);
   });
 

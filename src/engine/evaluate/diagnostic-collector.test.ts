@@ -20,7 +20,7 @@ test("reports a problem that affects many hosts once and lists the hosts", () =>
   expect(problems.all).toHaveLength(1);
   expect(problems.all[0]).toMatchObject({
     host: "h1",
-    detail: "It is not there.\n\nThis also affects 4 more hosts: h2, h3, h4, h5.",
+    detail: "It is not there.\n\nThe same problem occurs on 4 other hosts: h2, h3, h4, h5.",
   });
 });
 
@@ -35,7 +35,7 @@ test("lists hosts in alphabetical order, regardless of which responded first", (
     warningDiagnostic(
       "test-problem",
       "No such package",
-      "It is not there.\n\nThis also affects 3 more hosts: h2, h3, h4.",
+      "It is not there.\n\nThe same problem occurs on 3 other hosts: h2, h3, h4.",
       {
         range,
         host: "h1",
@@ -82,8 +82,8 @@ test("reports the same error separately for two source locations", () => {
     }
   }
   expect(problems.all.map(({ detail }) => detail)).toEqual([
-    "Not absolute.\n\nThis also affects 1 more host: h2.",
-    "Not absolute.\n\nThis also affects 1 more host: h2.",
+    'Not absolute.\n\nThe same problem occurs on host "h2".',
+    'Not absolute.\n\nThe same problem occurs on host "h2".',
   ]);
 });
 

@@ -119,7 +119,7 @@ describe("invalid host values", () => {
       'Invalid value | address must not include a port. Use the port setting instead: port = 22 and address = "h". | d | "h:22"',
       `Invalid value | address ${ofShells} | e | "a$(id)"`,
       `Invalid value | user ${ofShells} | f | "a;id"`,
-      "Invalid value | ssh.keepalive must be a non-negative number of seconds.\n\nThis also affects 5 more hosts: b, c, d, e, f. | a | -1",
+      "Invalid value | ssh.keepalive must be a non-negative number of seconds.\n\nThe same problem occurs on 5 other hosts: b, c, d, e, f. | a | -1",
     ]);
   });
 

@@ -15,7 +15,7 @@ const invalidValueError = (host: string, detail = "Not octal.") =>
 test("reports an error that affects several hosts once and lists the hosts", () => {
   expect(
     mergeErrorsAcrossHosts([invalidValueError("h3"), invalidValueError("h2"), invalidValueError("h4")]),
-  ).toEqual([invalidValueError("h2", "Not octal.\n\nThis also affects 2 more hosts: h3, h4.")]);
+  ).toEqual([invalidValueError("h2", "Not octal.\n\nThe same problem occurs on 2 other hosts: h3, h4.")]);
 });
 
 test("does not merge errors that differ or that are not about a setting", () => {
