@@ -160,6 +160,31 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
     );
   });
 
+  test.skipIf(type === "local")("does not let an external engine overwrite a migrated state", async () => {
+    const init = `init -engine=${engine!.program}`;
+    const blue = { TF_WORKSPACE: "blue" };
+    useLocation("outdated");
+    await conn3x("init");
+    await conn3x("apply -auto-approve", blue);
+    useLocation("current");
+    expect((await attempt(`${init} -migrate-state`)).stderr).toContain("Previous backend is not initialised");
+    useLocation("outdated");
+    await conn3x(init);
+    useLocation("current");
+    await conn3x("init -migrate-state");
+    writeFileSync(join(directory, "later.tf"), 'output "later" {\n  value = "kept"\n}\n');
+    await conn3x("apply -auto-approve", blue);
+    expect((await attempt(`${init} -migrate-state`)).stderr).toContain(
+      "Both backends already contain a state",
+    );
+    await conn3x(`${init} -reconfigure`);
+    expect(await tofu("output -raw later", blue)).toBe("kept");
+    // The first backend still contains an earlier version of the same state.
+    useLocation("outdated");
+    await conn3x(`${init} -migrate-state`);
+    expect(await tofu("output -raw later", blue)).toBe("kept");
+  });
+
   test.skipIf(type === "local")("migrates every workspace", async () => {
     for (const name of ["default", "blue"]) await conn3x("apply -auto-approve", { TF_WORKSPACE: name });
     useLocation("migrated");

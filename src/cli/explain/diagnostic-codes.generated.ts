@@ -606,6 +606,7 @@ export const diagnosticCodes: readonly string[] = [
   "state-locked",
   "state-migration-conflict",
   "state-migration-required",
+  "state-migration-source-unknown",
   "state-not-locked",
   "state-read-failed",
   "state-requires-external-engine",

@@ -237,6 +237,11 @@ async function init(program: string, request: InitRequest): Promise<InitResult> 
   if (problems.length > 0) return { diagnostics: problems };
   const { mergePreviousJournals } = await import("./state/journal-recovery.ts");
   const inputs = { configuration, variables: request.loadVariables };
+  const { checkMigration } = await import("./state/migration-check.ts");
+  const conflict = request.migrateState
+    ? await checkMigration(inputs, request.backendConfig, program)
+    : undefined;
+  if (conflict !== undefined) return { diagnostics: [conflict] };
   const merged = request.migrateState ? await mergePreviousJournals(inputs, lockTimeout ?? 0) : [];
   if (hasErrors(merged)) return { diagnostics: merged };
   const result = await delegate(request.connect, (connections) =>

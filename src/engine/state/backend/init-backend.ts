@@ -114,7 +114,7 @@ export async function initBackend(options: InitBackendOptions): Promise<InitBack
  * Parses the `-backend-config` options. If none were passed, reuses the values from the previous `init`, unless the
  * backend type has changed.
  */
-async function parseBackendConfigOptions(
+export async function parseBackendConfigOptions(
   given: readonly string[],
   { type }: BackendDeclaration,
   record: SavedBackendConfig | undefined,
@@ -277,9 +277,18 @@ const migrationRequiredError = (before: StateBackend, state: StateFile, usable: 
     `${before.name} contains a state with ${countInstances(state)} instances, but the configuration now stores its state at ${usable.name}. Run "conn3x init -migrate-state" to copy the state, or "conn3x init -reconfigure" to use the new location without copying.`,
   );
 
-const migrationConflictError = (before: StateBackend, usable: StateBackend): Diagnostic =>
+/**
+ * Creates the error for a migration that would overwrite a state.
+ *
+ * @param init the `init` command to recommend
+ */
+export const migrationConflictError = (
+  before: StateBackend,
+  usable: StateBackend,
+  init = "conn3x init",
+): Diagnostic =>
   errorDiagnostic(
     "state-migration-conflict",
     "Both backends already contain a state",
-    `${before.name} and ${usable.name} contain different states, so nothing was copied. Run "conn3x init -reconfigure" to use the state at ${usable.name}. To overwrite that state, run "conn3x state push -force FILE" afterwards.`,
+    `${before.name} and ${usable.name} contain different states, so nothing was copied. Run "${init} -reconfigure" to use the state at ${usable.name}. To overwrite that state, run "conn3x state push -force FILE" afterwards.`,
   );
