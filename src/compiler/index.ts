@@ -86,6 +86,7 @@ export {
   collectEphemeralExpressions,
   collectResourceExpressions,
 } from "./lower/expressions.ts";
+export { tryCredentialFunction } from "./lower/credentials/step-credentials.ts";
 export { rewriteBody, rewriteExpression, visitExpression } from "./lower/rewrite-expression.ts";
 export { runOnceInstancesRoot, instancesOnHostRoot } from "./lower/step-instances.ts";
 export {

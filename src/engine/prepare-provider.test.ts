@@ -1,5 +1,5 @@
 /** A run that selects part of the configuration must need only the secrets of that part. */
-import { copyFileSync, existsSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { loadConfiguration } from "../compiler/index.ts";
@@ -178,14 +178,10 @@ test.each([
   expect(project.opened).toEqual(opened);
 });
 
-test.each(unreadable)(
-  "needs the credential $secret only for its step or a deletion",
-  async ({ secret, error }) => {
-    const project = createProject(true);
-    const custom = (name: string, token: string) => `step "${name}" {
+const customStep = (directory: string, name: string, token: string) => `step "${name}" {
   custom {
     name   = "${name}"
-    cwd    = "${project.directory}"
+    cwd    = "${directory}"
     want   = "on"
     read   = "cat ${name}"
     update = "cat >${name}"
@@ -194,19 +190,56 @@ test.each(unreadable)(
   }
 }
 `;
-    const local = (steps: string) =>
-      `circuit "c" {\nhosts = { h = "h" }\nssh {\ntransport = "local"\n}\n${steps}}\n`;
+const local = (steps: string) =>
+  `circuit "c" {\nhosts = { h = "h" }\nssh {\ntransport = "local"\n}\n${steps}}\n`;
+const sops = 'provider::conn3x::sops("secrets.yaml").db.password';
+const directCalls = [
+  { secret: sops, error: "no age key" },
+  { secret: `"\${host.name}\${${sops}}"`, error: "no age key" },
+  { secret: 'provider::conn3x::age("absent.age")', error: "absent.age" },
+];
+
+test.each([...unreadable, ...directCalls, { secret: `"\${host.name}\${${locked}}"`, error: "Locked" }])(
+  "needs the credential $secret only for its step or a deletion",
+  async ({ secret, error }) => {
+    const project = createProject(true);
+    const custom = (name: string, token: string) => customStep(project.directory, name, token);
     const other = custom("other", '"another"');
-    expect(await project.apply(local(custom("x", readable) + custom("removed", readable) + other))).toEqual(
-      [],
-    );
+    const first = secret.includes("host.name") ? '"${host.name}password"' : readable;
+    expect(await project.apply(local(custom("x", first) + custom("removed", first) + other))).toEqual([]);
     const text = local(custom("x", secret) + other);
     const failure = [expect.stringContaining(error)];
     expect(await project.drift(text, { step: ["other"] })).toEqual([]);
     expect(await project.apply(text, { step: ["other"] })).toEqual([]);
+    expect(await project.drift(text, {})).toEqual(failure);
+    expect(await project.apply(text)).toEqual(failure);
     expect(await project.drift(text, { step: ["x"] })).toEqual(failure);
     expect(await project.apply(text, { step: ["x"] })).toEqual(failure);
     expect(await project.apply(text, { step: ["removed"] })).toEqual(failure);
     expect(existsSync(join(project.directory, "removed"))).toBe(true);
   },
 );
+
+test("reports a failed decryption in a module's argument only for the step that uses it", async () => {
+  const project = createProject(true);
+  const { directory } = project;
+  const steps = customStep(directory, "x", "var.x") + customStep(directory, "y", "var.y");
+  mkdirSync(join(directory, "m"));
+  writeFileSync(
+    join(directory, "m/m.circuit.hcl"),
+    `variable "x" {}\nvariable "y" {}\ncircuit "m" {\n${steps}}\n`,
+  );
+  const call = (x: string) => local(`module "m" {\nsource = "./m"\nx = ${x}\ny = "another"\n}\n`);
+  expect(await project.apply(call('"password"'))).toEqual([]);
+  expect(await project.drift(call(sops), { step: ["m/y"] })).toEqual([]);
+  expect((await detectDrift(await project.load(call(sops)))).diagnostics).toMatchObject([
+    { severity: "error", detail: expect.stringContaining("no age key") },
+  ]);
+});
+
+test("uses the fallback of the configuration's own try for a credential", async () => {
+  const project = createProject(true);
+  const text = local(customStep(project.directory, "x", `try(${sops}, "fallback")`));
+  expect(await project.apply(text)).toEqual([]);
+  expect((await detectDrift(await project.load(text))).diagnostics).toEqual([]);
+});

@@ -29,9 +29,9 @@ export function indexCredentials(...maps: readonly (Value | undefined)[]): Provi
       maps.flatMap((map) => readSetting(getEntries(map).get(entry), setting, type))[0],
     hasUnknown: (setting, entry) =>
       maps.some((map) => {
+        if (map !== undefined && isUnknown(map)) return true;
         if (entry !== undefined) return isUnknownSetting(getEntries(map).get(entry), setting);
-        const entries = [...getEntries(map).values()];
-        return (map !== undefined && isUnknown(map)) || entries.some((one) => isUnknownSetting(one, setting));
+        return [...getEntries(map).values()].some((one) => isUnknownSetting(one, setting));
       }),
     list(setting, type) {
       if (!lists.has(setting)) {

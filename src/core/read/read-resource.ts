@@ -68,7 +68,8 @@ export async function readResource(
   const instance = { prior: request.current, private: request.private, ...(config && { config }) };
   const restored = await restoreCredentials(context, kind, instance, "refresh");
   if (restored.isIncomplete)
-    return request.isFinal
+    // The error in `cause` has already been reported, and it has better advice than the warning.
+    return request.isFinal && restored.cause === undefined
       ? unreadResponse(request, unrefreshedWarning(kind, restored))
       : unchangedResponse(request);
   const response = await readFromHost(context, kind, { ...request, current: restored.object }, why);

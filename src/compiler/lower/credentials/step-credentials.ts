@@ -28,6 +28,21 @@ const argumentsName = "conn3x_arguments";
 const pathArgument = "conn3x_path";
 const directoryArgument = "conn3x_directory";
 
+/**
+ * The function that the embedded engine calls in place of the generated `try` calls, so that it can report a failed
+ * decryption. The name is not an identifier, so a configuration cannot call it.
+ */
+export const tryCredentialFunction = "try credential";
+
+/** Builds a call of `try` that yields `fallback` after an error. An external engine reports the error in the step. */
+function buildTry(value: Expression, fallback: Expression): Expression {
+  const build = buildAt(value);
+  return build.dualForm(
+    build.call(tryCredentialFunction, value, fallback),
+    build.call("try", value, fallback),
+  );
+}
+
 /** Returns the arguments of a resource that a refresh or a deletion needs. */
 function listCredentialArguments({ type, body, origin }: Resource, kinds: KindRegistry) {
   const schema = kinds.get(type)?.schema;
@@ -81,10 +96,9 @@ const listMaps = ({ resources, modules }: Declarations, kinds: KindRegistry): re
 function buildMap(resource: Resource, kinds: KindRegistry): readonly Expression[] {
   const key = findAttribute(resource.body, credentialsKeyName)!.expression;
   const build = buildAt(key);
-  // The step itself reports an error in a value.
   const values = listCredentialArguments(resource, kinds).map(({ name, expression }) => [
     name,
-    build.call("try", expression, build.nullValue()),
+    buildTry(expression, build.nullValue()),
   ]);
   const item = { key, value: build.object(Object.fromEntries(values)) };
   return [repeatForEach({ ...build.object({}), items: [item] }, resource.forEach)];
@@ -114,7 +128,7 @@ function repeatForEach(map: Expression, forEach: Expression | undefined): Expres
       : undefined,
   );
   const merged = build.spread("merge", build.forTuple({ valueName: eachName, collection: elements, value }));
-  return build.call("try", merged, build.object({}));
+  return buildTry(merged, build.object({}));
 }
 
 /**
@@ -128,7 +142,8 @@ function moveToCaller(map: Expression, call: ModuleCall): Expression | undefined
   let isMovable = true;
   const useArgument = (name: string, value: Expression | undefined): Expression => {
     if (value === undefined) isMovable = false;
-    else used[name] = value;
+    // An argument that cannot be decrypted must not affect the entries that do not use it.
+    else used[name] = build.dualForm(build.call(tryCredentialFunction, value, build.nullValue()), value);
     return build.path(argumentsName, name);
   };
   const move = (expression: Expression): Expression =>
@@ -154,7 +169,7 @@ function moveToCaller(map: Expression, call: ModuleCall): Expression | undefined
     collection: build.tuple([build.object(used)]),
     value,
   });
-  return repeatForEach(build.call("try", build.spread("merge", once), build.object({})), call.forEach);
+  return repeatForEach(buildTry(build.spread("merge", once), build.object({})), call.forEach);
 }
 
 function findCallPath({ inputs }: ModuleCall): Expression | undefined {

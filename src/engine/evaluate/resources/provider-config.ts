@@ -3,7 +3,7 @@
 import { type Configuration, collectBodyExpressions } from "../../../compiler/index.ts";
 import type { Provider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Block } from "../../../lang/hcl/syntax-tree.ts";
+import { type Block, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getPath, setPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
@@ -18,6 +18,7 @@ import { withoutSecrets } from "../redact-diagnostics.ts";
 import { createBodyDecoder } from "./body-decoder.ts";
 import { unknownResources } from "./resource-values.ts";
 import { settingRange } from "./setting-source-range.ts";
+import { toTryCredentialCalls, withTryCredential } from "./try-credential.ts";
 
 /** The meta-arguments of a provider block, which the engine does not pass to the provider. */
 const metaArguments = new Set(["alias", "version"]);
@@ -27,7 +28,7 @@ export const circuitSecretSettings: readonly string[] = ["circuit_logins", "circ
 
 /**
  * Evaluates and validates the provider block, then configures the provider. Values that depend on resources are passed
- * as unknown.
+ * as unknown. So is a step's credential that cannot be decrypted, whose error is reported when the provider needs it.
  *
  * @param deferred receives the errors in {@link circuitSecretSettings}, whose affected entries are unknown. The errors
  *   are copied to `problems` when the provider needs such an entry.
@@ -44,14 +45,19 @@ export function configureProvider(
   if (block?.body.items.some((item) => item.kind === "attribute" && item.name === "alias")) {
     problems.report(multipleProvidersError(block));
   }
+  const undecrypted: Diagnostic[] = [];
+  const functions =
+    block && findAttribute(block.body, "circuit_credentials")
+      ? withTryCredential(evalContext.functions, (error) => undecrypted.push(error))
+      : evalContext.functions;
   const { value: config, paths: marks } =
     block === undefined
       ? { value: nullValue(schemaType(provider.schema.provider)), paths: [] }
-      : evaluateProviderBlock(block, evalContext, provider, problems, deferred);
+      : evaluateProviderBlock(block, { ...evalContext, functions }, provider, problems, deferred);
   if (problems.failed) return;
   const report = (found: readonly Diagnostic[]): boolean =>
     problems.reportAll(addSettingRanges(withoutSecrets(found, config, marks), block));
-  const errors = deferred?.all.filter(({ severity }) => severity === "error") ?? [];
+  const errors = [...(deferred?.all ?? []), ...undecrypted].filter(({ severity }) => severity === "error");
   const onMissingSecret = (): Diagnostic => {
     problems.reportAll(errors);
     return errors[0]!;
@@ -94,7 +100,13 @@ function evaluateProviderBlock(
   problems: DiagnosticCollector,
   deferred: DiagnosticCollector | undefined,
 ): ReturnType<typeof unmarkDeep> {
-  const items = block.body.items.filter((item) => item.kind === "block" || !metaArguments.has(item.name));
+  const items = block.body.items
+    .filter((item) => item.kind === "block" || !metaArguments.has(item.name))
+    .map((item) =>
+      item.kind === "attribute" && item.name === "circuit_credentials"
+        ? { ...item, expression: toTryCredentialCalls(item.expression) }
+        : item,
+    );
   const secrets = items.filter(
     (item) => item.kind === "attribute" && circuitSecretSettings.includes(item.name),
   );
