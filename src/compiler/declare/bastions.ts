@@ -53,15 +53,9 @@ function jumpHostsFromDynamicBlock(block: Block, report: DiagnosticCallback): Ex
   if (dynamic === undefined) return buildAt(block.header).broken();
   const { forEach, iterator, content } = dynamic;
   const build = buildAt(forEach);
-  const elements = build.forTuple({
-    keyName: "key",
-    valueName: "value",
-    collection: forEach,
-    value: build.object({ key: build.path("key"), value: build.path("value") }),
-  });
   return build.forTuple({
     valueName: iterator,
-    collection: elements,
+    collection: build.keysAndValues(forEach),
     value: jumpHostFromBlock(content, report),
   });
 }

@@ -47,6 +47,8 @@ export interface SyntaxNodeBuilder {
   parentheses(inner: Expression): Expression;
   forObject(parts: ForExpressionParts & { readonly key: Expression }): Expression;
   forTuple(parts: ForExpressionParts): Expression;
+  /** Builds a list with one object `{ key, value }` for each element of a collection, as `each` represents it. */
+  keysAndValues(collection: Expression): Expression;
   /**
    * Builds an expression with two equivalent forms. The embedded engine evaluates `meaning`, and `written` is printed
    * in the generated OpenTofu files.
@@ -74,9 +76,10 @@ export function buildAt(origin: SourceRange): SyntaxNodeBuilder {
   const template = (...parts: readonly (string | Expression)[]): TemplateExpression =>
     quotedTemplate(at, parts);
   const body = (items: readonly (Attribute | Block)[]): HclBody => ({ items, ...at });
+  const path = (root: string, ...attributes: readonly string[]): Expression =>
+    attributes.reduce<Expression>(attributeOf, { kind: "variable", name: root, ...at });
   return {
-    path: (root, ...attributes) =>
-      attributes.reduce<Expression>(attributeOf, { kind: "variable", name: root, ...at }),
+    path,
     attributeOf,
     index: (collection, key) => ({ kind: "index", collection, key, legacy: false, ...at }),
     string: (text) => (text === "" ? template() : template(text)),
@@ -101,6 +104,10 @@ export function buildAt(origin: SourceRange): SyntaxNodeBuilder {
     parentheses: (inner) => ({ kind: "parentheses", inner, ...at }),
     forObject: (parts) => forExpression(at, parts, parts.key),
     forTuple: (parts) => forExpression(at, parts, undefined),
+    keysAndValues(collection) {
+      const value = objectExpression(at, { key: path("key"), value: path("value") });
+      return forExpression(at, { keyName: "key", valueName: "value", collection, value }, undefined);
+    },
     dualForm: (meaning, written) => ({ kind: "meant", meaning, written, ...at }),
     attribute: (name, expression) => ({ kind: "attribute", name, nameRange: at, expression, ...at }),
     block: (type, items) => unlabelledBlock(at, type, body(items)),

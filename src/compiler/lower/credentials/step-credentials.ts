@@ -116,12 +116,7 @@ function usesEach(expression: Expression): boolean {
 function repeatForEach(map: Expression, forEach: Expression | undefined): Expression {
   if (forEach === undefined || !usesEach(map)) return map;
   const build = buildAt(map);
-  const elements = build.forTuple({
-    keyName: "key",
-    valueName: "value",
-    collection: forEach,
-    value: build.object({ key: build.path("key"), value: build.path("value") }),
-  });
+  const elements = build.keysAndValues(forEach);
   const value = rewriteExpression(map, (node, bound) =>
     node.kind === "variable" && node.name === "each" && !bound.has("each")
       ? { ...node, name: eachName }
