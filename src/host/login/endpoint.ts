@@ -6,6 +6,7 @@
  */
 
 import { BigFloat } from "../../values/big-float.ts";
+import { memoize } from "../../values/memoize.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { maskIfSecret } from "../../values/secrets/secret-registry.ts";
@@ -16,13 +17,15 @@ import type { Session } from "../ssh/index.ts";
 export type SshEndpoint = string;
 
 /** Returns the endpoint of an `ssh` block, or undefined if the address is not set or the endpoint is not known yet. */
-export function getEndpoint(ssh: Value | undefined): SshEndpoint | undefined {
-  if (ssh === undefined) return undefined;
+export const getEndpoint = (ssh: Value | undefined): SshEndpoint | undefined => ssh && readEndpoint(ssh);
+
+/** The result is memoized because all instances on a host share their `ssh` block. */
+const readEndpoint = memoize((ssh: Value): SshEndpoint | undefined => {
   const [address, port] = ["address", "port"].map((name) => getPath(ssh, at(name))?.data ?? null);
   if (typeof address !== "string") return undefined;
   if (port === null) return `${address}:22`;
   return port instanceof BigFloat ? `${address}:${port.toNumber()}` : undefined;
-}
+});
 
 /** Formats an endpoint for messages. The default port is omitted, and a sensitive address is masked. */
 export const formatEndpoint = (endpoint: SshEndpoint): string => maskIfSecret(endpoint.replace(/:22$/, ""));
@@ -56,10 +59,12 @@ function isUnknownAt(ssh: Value, name: string): boolean {
  * Returns an identifier for the machine that a session connects to. It ignores the SSH user but includes the bastions,
  * because two private networks can use the same address.
  */
-export function getHostIdentity({
-  login: { address, port, bastions = [], proxyJump },
-}: Pick<Session, "login">): string {
-  const jumpHosts = bastions.map((jumpHost) => `${jumpHost.address}:${jumpHost.port ?? 22}`);
-  const jump = proxyJump === undefined || proxyJump.toLowerCase() === "none" ? [] : [proxyJump];
-  return [`${address}:${port}`, ...(jumpHosts.length > 0 ? jumpHosts : jump)].join(" through ");
-}
+export const getHostIdentity = ({ login }: Pick<Session, "login">): string => formatHostIdentity(login);
+
+const formatHostIdentity = memoize(
+  ({ address, port, bastions = [], proxyJump }: Session["login"]): string => {
+    const jumpHosts = bastions.map((jumpHost) => `${jumpHost.address}:${jumpHost.port ?? 22}`);
+    const jump = proxyJump === undefined || proxyJump.toLowerCase() === "none" ? [] : [proxyJump];
+    return [`${address}:${port}`, ...(jumpHosts.length > 0 ? jumpHosts : jump)].join(" through ");
+  },
+);
