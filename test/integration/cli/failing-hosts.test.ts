@@ -34,7 +34,9 @@ const expectWarned = (output: string): void => {
   const normalized = output.replace(/\s+/g, " ");
   for (const [name, { summary }] of Object.entries(site.troubles)) {
     expect(normalized).toContain(`Warning: ${summary}`);
-    expect(normalized, name).toMatch(new RegExp(`on host ${name} |: (?:\\w+, )*${name}[,.]| ${name}: `));
+    expect(normalized, name).toMatch(
+      new RegExp(`on host ${name} |on host "${name}"|: (?:\\w+, )*${name}[,.]| ${name}: `),
+    );
   }
 };
 
