@@ -16,6 +16,7 @@ export const contract: KindContract = {
     [{ path: "/" }, "path"],
     [{ path: "/a/../b" }, "path"],
     [{ content: null, content_base64: "***" }, "content_base64"],
+    [{ secret_encoding: "hex" }, "secret_encoding"],
     [{ content: null, source: "" }, "source"],
     [{ content_base64: "eA==" }, "content_base64"],
     [{ content: null }, "content"],

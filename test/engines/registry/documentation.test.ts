@@ -105,6 +105,9 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
         "secrets.yaml": tools.sops("secrets.yaml", "db: { password: a }\n", "--age", recipient),
         "tls.key.age": tools.age("a", "--armor", "--recipient", recipient).toString(),
         "vars/vault.yml": tools.ansibleVault("a", "encrypt", "--output=-", tools.write("vault", "a: b\n")),
+        "krb5.keytab.enc": tools.sops("keytab", "a", "--age", recipient),
+        "krb5.keytab.age": tools.age("a", "--armor", "--recipient", recipient).toString(),
+        "files/krb5.keytab": tools.ansibleVault("a", "encrypt", "--output=-", tools.write("keytab", "a")),
       };
       const workspace = open(engine, { ...files, ...inputs }, { SOPS_AGE_KEY: identity });
       for (const args of [["fmt", "-check", "-diff", "-recursive"], ["get"], ["validate"]]) {
