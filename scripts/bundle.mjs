@@ -150,9 +150,10 @@ const programOptions = (entry, version) => ({
   entryPoints: [entry],
   // Converts `import()` to `require`, because `import()` first scans the whole file for its exports.
   supported: { "dynamic-import": false },
-  // Removing whitespace speeds up the start, and removing comments keeps the file ASCII. Names are kept for stack
-  // traces.
+  // Shorter code speeds up a start without the code cache, and removing comments keeps the file ASCII. Names are kept
+  // for stack traces.
   minifyWhitespace: true,
+  minifySyntax: true,
   lineLimit: 1000,
 });
 
