@@ -2,10 +2,11 @@
 
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Block, Expression } from "../../../lang/hcl/syntax-tree.ts";
+import type { Block } from "../../../lang/hcl/syntax-tree.ts";
 import { parseAddress } from "../../address.ts";
 import type { ImportBlock, MovedBlock, RemovedBlock, ResourceOrModuleAddress } from "../../model.ts";
 import { type BlockBodyContent, readBody, readSingleBlock } from "../body-reader.ts";
+import { requireArgument } from "../conditions.ts";
 import { checkNoLabels } from "../labels.ts";
 
 export function declareMoved(block: Block, report: DiagnosticCallback): MovedBlock | undefined {
@@ -88,26 +89,4 @@ function readAddressArgument(
     );
   }
   return address;
-}
-
-function requireArgument(
-  content: BlockBodyContent,
-  name: string,
-  block: Block,
-  report: DiagnosticCallback,
-): Expression | undefined {
-  const found = content.attributes.get(name)?.expression;
-  if (found === undefined) {
-    report(
-      errorDiagnostic(
-        "missing-argument",
-        `Missing required argument "${name}" in "${block.type}"`,
-        `Add ${name} = … to the block.`,
-        {
-          range: block.header,
-        },
-      ),
-    );
-  }
-  return found;
 }
