@@ -2,6 +2,7 @@
  * @module Times one run of the embedded engine on simulated hosts. It runs in a separate process so that its memory can
  * be measured.
  */
+import { isIPv4 } from "node:net";
 import { join } from "node:path";
 import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
@@ -28,24 +29,21 @@ export interface EngineRun {
  */
 export const stateBudget = 2150;
 
-/** Returns the desired content of the file that a step of {@link simulatedCircuit} manages on a host. */
-const desiredContent = (host: string, step: string): string => `${step} on ${host}\n`;
-
 /**
- * Runs the engine once and returns the measurements.
- *
- * @param work `first` applies to empty hosts, and `plan` plans against hosts that are up to date
+ * The work of one run. `first` applies to empty hosts, `plan` plans against hosts that are up to date, and `limit` does
+ * the same with `-limit` set to one host.
  */
-export async function runEngine(directory: string, work: "first" | "plan"): Promise<EngineRun> {
+export type EngineWork = "first" | "plan" | "limit";
+
+/** Whether the content of each file in {@link simulatedCircuit} contains its host's name or is equal on all hosts. */
+export type Workload = "host-dependent" | "uniform";
+
+/** Runs the engine once on a directory that contains {@link simulatedCircuit}, and returns the measurements. */
+export async function runEngine(directory: string, work: EngineWork): Promise<EngineRun> {
   keepHeapSmall();
   const started = performance.now();
   const before = process.cpuUsage();
-  const hosts = simulatedHosts(
-    work === "first"
-      ? undefined
-      : (address, path) =>
-          desiredContent(hostNameFromAddress(address), path.slice(path.lastIndexOf("/") + 1)),
-  );
+  const hosts = simulatedHosts(work === "first" ? undefined : desiredContent);
   const configuration = await loadConfiguration(directory, { kinds });
   const provider = createProvider({ sessions: hosts.sessions });
   const run = await startRun({
@@ -58,6 +56,7 @@ export async function runEngine(directory: string, work: "first" | "plan"): Prom
     lockTimeout: 0,
     events: () => undefined,
     parallelism: 64,
+    limit: work === "limit" ? [hostName(0)] : [],
   });
   const { plan } = run;
   if (plan === undefined) throw new Error(run.diagnostics.map(({ detail }) => detail).join("\n"));
@@ -80,22 +79,39 @@ export async function runEngine(directory: string, work: "first" | "plan"): Prom
 }
 
 const hostName = (index: number): string => `host${index}`;
-const formatHostAddress = (index: number): string => `10.${index >> 16}.${(index >> 8) & 255}.${index & 255}`;
 
-function hostNameFromAddress(address: string): string {
-  const [, high, middle, low] = address.split(".").map(Number);
-  return hostName((high! << 16) | (middle! << 8) | low!);
+/**
+ * Returns the address of a simulated host. The hosts of the uniform workload have DNS names, so that the address alone
+ * determines the content of a host's files.
+ */
+const formatHostAddress = (index: number, workload: Workload): string =>
+  workload === "uniform"
+    ? `${hostName(index)}.bench.test`
+    : `10.${index >> 16}.${(index >> 8) & 255}.${index & 255}`;
+
+/** Returns the content that {@link simulatedCircuit} declares for a file on the host with the given address. */
+function desiredContent(address: string, path: string): string {
+  const [, high = 0, middle = 0, low = 0] = isIPv4(address) ? address.split(".").map(Number) : [];
+  return `${path.slice(path.lastIndexOf("/") + 1)} on ${hostName((high << 16) | (middle << 8) | low)}\n`;
 }
 
 /** Returns the source of a circuit with the given numbers of simulated hosts and file steps. */
-export function simulatedCircuit(hosts: number, steps: number): string {
-  const entries = Array.from({ length: hosts }, (_, i) => `    ${hostName(i)} = "${formatHostAddress(i)}"\n`);
+export function simulatedCircuit(
+  hosts: number,
+  steps: number,
+  workload: Workload = "host-dependent",
+): string {
+  const entries = Array.from(
+    { length: hosts },
+    (_, i) => `    ${hostName(i)} = "${formatHostAddress(i, workload)}"\n`,
+  );
+  const name = workload === "uniform" ? hostName(0) : `\${host.name}`;
   const blocks = Array.from(
     { length: steps },
     (_, i) => `  step "s${i}" {
     file {
       path    = "/srv/bench/s${i}"
-      content = "s${i} on \${host.name}\\n"
+      content = "s${i} on ${name}\\n"
     }
   }
 `,

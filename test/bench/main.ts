@@ -3,7 +3,7 @@
  * runs the start-up and scale benchmarks, which need no lab.
  */
 import { join } from "node:path";
-import { runEngine } from "./engine.ts";
+import { type EngineWork, runEngine } from "./engine.ts";
 import { hostileServersBench } from "./hostile-servers.ts";
 import { type Candidate, formatTimingTable, measure } from "./measure.ts";
 import { budgetBench, peersBench } from "./peers/peers-bench.ts";
@@ -30,7 +30,7 @@ async function main([name, ...args]: string[]): Promise<void> {
       return hostileServersBench();
     // The benchmarks above start the following commands as child processes.
     case "engine":
-      return console.log(JSON.stringify(await runEngine(args[0]!, args[1] as "first" | "plan")));
+      return console.log(JSON.stringify(await runEngine(args[0]!, args[1] as EngineWork)));
     case "ssh-host":
       return runSshBenchHost();
     default:
