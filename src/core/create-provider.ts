@@ -190,7 +190,7 @@ export function createProvider({
     const onOutput = (tail: string): void => {
       const mask = secrets.createOutputMask(requestSecrets, tail);
       const line = mask && extractProgressLine(tail, mask);
-      if (line !== undefined) onProgress?.(line);
+      if (line !== undefined) onProgress?.({ output: line });
     };
     return { prepared: onProgress ? { ...request, onOutput } : request, finish };
   };

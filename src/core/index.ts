@@ -22,6 +22,7 @@ export type {
   ReadResponse,
   StepBatchProviderMethods,
   StepBatchListener,
+  StepProgress,
 } from "./provider.ts";
 export { version } from "./version.ts";
 

@@ -6,6 +6,7 @@
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { UploadProgress } from "../host/ssh/index.ts";
 import type { ClaimKey, SharedParts } from "../resources/framework/claim.ts";
 import type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
@@ -16,6 +17,9 @@ import type { PlainObject } from "../values/plain-data.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import type { EphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
+
+/** The progress of a running step: its uploaded bytes, or its latest output line, which is masked, shortened and safe to print. */
+export type StepProgress = UploadProgress | { readonly output: string };
 
 export interface ProviderSchema {
   readonly provider: BlockSchema;
@@ -287,10 +291,10 @@ export interface ApplyRequest {
    */
   readonly onWatching?: () => void;
   /**
-   * Called at most once per second with the latest output line of a running command or package manager. The line is
-   * masked, shortened and safe to print. It is never called if the output is sensitive.
+   * Called about once per second while a command or package manager prints output, or while an upload runs. It is never
+   * called for a sensitive step.
    */
-  readonly onProgress?: (line: string) => void;
+  readonly onProgress?: (progress: StepProgress) => void;
   /** Receives the unmasked end of the output. The provider sets it for its own use if {@link onProgress} is set. */
   readonly onOutput?: (tail: string) => void;
   /**

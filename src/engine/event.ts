@@ -2,6 +2,7 @@
  * @module Defines the progress events that are emitted during plan and apply. All progress output is rendered from
  * them.
  */
+import type { StepProgress } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { InstancePlanAction } from "../revision/plan-decision.ts";
 
@@ -79,14 +80,11 @@ export type Event =
       readonly at: number;
       readonly elapsed: number;
     }
-  /**
-   * Reports the latest output line of a running command or package manager, at most once per second. The line is
-   * masked, shortened and safe to print.
-   */
+  /** Reports the latest output line or the uploaded bytes of a running step, about once per second. */
   | {
-      readonly kind: "apply_output";
+      readonly kind: "apply_progress";
       readonly subject: EventSubject;
-      readonly line: string;
+      readonly progress: StepProgress;
       readonly at: number;
     }
   /**
@@ -115,8 +113,8 @@ export const withoutReads =
     if (event.kind !== "refresh_start" && event.kind !== "refresh_complete") events(event);
   };
 
-/** Returns a function that reports an output line of an instance as an `apply_output` event. */
-export const createOutputReporter =
+/** Returns a function that reports the progress of an instance as an `apply_progress` event. */
+export const createProgressReporter =
   (events: EventSink, subject: EventSubject) =>
-  (line: string): void =>
-    events({ kind: "apply_output", subject, line, at: now() });
+  (progress: StepProgress): void =>
+    events({ kind: "apply_progress", subject, progress, at: now() });

@@ -1,16 +1,17 @@
 /** @module Formats refresh and apply events as lines of OpenTofu's machine-readable UI. */
-import type { Event, EventSubject } from "../../engine/index.ts";
+import type { Event, EventSubject, StepProgress } from "../../engine/index.ts";
 import { plainJson, type reasonData } from "../../engine/json/index.ts";
 import type { UrnResolver } from "../../values/urn.ts";
+import { formatStepProgress } from "../render/progress.ts";
 import { getResourceFields, type JsonLineFormatter } from "./ui-line.ts";
 
 export type ApplyAction = Extract<Event, { kind: "apply_start" }>["action"];
 
 export interface JsonEventFormatter {
-  /** Formats an event as a JSON line. Returns undefined for diagnostics and output lines, which are formatted separately. */
+  /** Formats an event as a JSON line. Returns undefined for diagnostics and progress, which are formatted separately. */
   event(event: Event): string | undefined;
-  /** Formats the progress line of a running operation. `elapsed` is in milliseconds, and `output` is its latest output line. */
-  progress(subject: EventSubject, action: ApplyAction, elapsed: number, output?: string): string;
+  /** Formats the progress line of a running operation. `elapsed` is in milliseconds. */
+  progress(subject: EventSubject, action: ApplyAction, elapsed: number, latest?: StepProgress): string;
 }
 
 /**
@@ -69,24 +70,29 @@ export function createEventLines(
         }
         case "apply_skipped":
           return hook(event, `: Not done: ${event.because}`, { reason: event.because }, "warn");
-        case "apply_output":
+        case "apply_progress":
         case "diagnostic":
           return undefined;
       }
     },
-    progress(subject, action, elapsed, output) {
+    progress(subject, action, elapsed, latest) {
       const elapsed_seconds = getElapsedSeconds({ elapsed });
-      const message = `${subject.address}: Still ${actionVerbs[action].toLowerCase()}... [${elapsed_seconds}s elapsed]${output === undefined ? "" : ` ${output}`}`;
+      const message = `${subject.address}: Still ${actionVerbs[action].toLowerCase()}... [${elapsed_seconds}s elapsed]${latest === undefined ? "" : ` ${formatStepProgress(latest)}`}`;
       const hook = plainJson({
         resource: getResourceFields(subject, urnOf),
         action,
         elapsed_seconds,
-        ...(output !== undefined && { output }),
+        ...(latest && getProgressFields(latest)),
       });
       return line("info", message, "apply_progress", { hook });
     },
   };
 }
+
+const getProgressFields = (progress: StepProgress) =>
+  "output" in progress
+    ? { output: progress.output }
+    : { sent_bytes: progress.sentBytes, total_bytes: progress.totalBytes };
 
 const getElapsedSeconds = ({ elapsed }: { readonly elapsed: number }): number => Math.round(elapsed / 1000);
 

@@ -4,6 +4,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
 import { sanitizeLine, shortenLongWords } from "../../diagnostics/terminal-text.ts";
 import type { HostFolder, UncopiedEntry } from "../fetch/host-folder.ts";
+import { formatBytes } from "./format-bytes.ts";
 
 /** The result of fetching from one host. */
 export interface FetchResult {
@@ -41,12 +42,6 @@ function listEntries(label: string, entries: readonly UncopiedEntry[]): readonly
     .map(({ path, reason }) => `  ${label} ${shortenLongWords(sanitizeLine(`${path}: ${reason}`), 200)}\n`);
   const rest = entries.length - shown.length;
   return rest === 0 ? shown : [...shown, `  ${label} ${rest} more (-json lists all entries)\n`];
-}
-
-function formatBytes(bytes: number): string {
-  const units = ["KiB", "MiB", "GiB", "TiB"];
-  const unit = units.findLastIndex((_, i) => bytes >= 1024 ** (i + 1));
-  return unit === -1 ? `${bytes} B` : `${(bytes / 1024 ** (unit + 1)).toFixed(1)} ${units[unit]}`;
 }
 
 export const fetchResultJson = (

@@ -126,3 +126,15 @@ describe("RunStatusRenderer", () => {
     expect(lines.at(-1)).toBe("  and 3 more");
   });
 });
+
+test("shows the uploaded bytes without the delay that applies to output lines", () => {
+  const model = applyingStatus("a", "b");
+  for (const host of ["a", "b"]) model.event(startEvent(host, 0));
+  const upload = { sentBytes: 1.5 * 2 ** 20, totalBytes: 6 * 2 ** 20 };
+  model.event({ kind: "apply_progress", subject: subject("a"), progress: upload, at: 1000 });
+  model.event({ kind: "apply_progress", subject: subject("b"), progress: { output: "Working" }, at: 1000 });
+  expect(model.lines(1000, 100, colors).slice(1)).toEqual([
+    "  web / config on a (1.0s): Uploaded 1.5 MiB of 6.0 MiB (25%)",
+    "  web / config on b (1.0s)",
+  ]);
+});

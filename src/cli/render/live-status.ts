@@ -5,21 +5,21 @@
 import type { Colors } from "picocolors/types";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, graphemes, sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { Event, EventSubject, Plan } from "../../engine/index.ts";
+import type { Event, EventSubject, Plan, StepProgress } from "../../engine/index.ts";
 import { displayName } from "../../values/step-name.ts";
-import { formatElapsed } from "./progress.ts";
+import { formatElapsed, formatStepProgress } from "./progress.ts";
 
 /** The maximum number of running steps that are listed. */
 const maxRunningLines = 8;
 /** The delay in milliseconds before the status shows the estimated remaining time and the names of slow hosts. */
 const detailDelayMs = 3000;
-/** The time in milliseconds after which a running step shows its latest output line. */
+/** The time in milliseconds after which a running step shows its latest output line. Uploads are shown at once. */
 const outputDelayMs = 10_000;
 
 interface RunningStep {
   readonly subject: EventSubject;
   readonly at: number;
-  output?: string;
+  progress?: StepProgress;
 }
 
 /** Tracks the events of a run and renders its current status. Durations are based on the event timestamps. */
@@ -62,9 +62,9 @@ export class RunStatusRenderer {
         if (this.#running.size === 0 && this.#done === 0) this.#begun = event.at;
         this.#running.set(event.subject.address, { subject: event.subject, at: event.at });
         return;
-      case "apply_output": {
+      case "apply_progress": {
         const step = this.#running.get(event.subject.address);
-        if (step !== undefined) step.output = event.line;
+        if (step !== undefined) step.progress = event.progress;
         return;
       }
       case "apply_complete":
@@ -145,10 +145,11 @@ export class RunStatusRenderer {
   }
 }
 
-const runningText = ({ subject, output }: RunningStep, elapsed: number): string =>
-  sanitizeText(
-    `  ${displayName(subject)} (${formatElapsed(elapsed)})${output === undefined || elapsed < outputDelayMs ? "" : `: ${output}`}`,
-  );
+function runningText({ subject, progress }: RunningStep, elapsed: number): string {
+  const isShown = progress !== undefined && (elapsed >= outputDelayMs || "sentBytes" in progress);
+  const detail = isShown ? `: ${formatStepProgress(progress)}` : "";
+  return sanitizeText(`  ${displayName(subject)} (${formatElapsed(elapsed)})${detail}`);
+}
 
 function truncateToWidth(text: string, width: number): string {
   if (displayWidth(text) <= width) return text;

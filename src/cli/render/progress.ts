@@ -2,10 +2,11 @@
 
 import type { Colors } from "picocolors/types";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { Event, EventSubject } from "../../engine/index.ts";
+import type { Event, EventSubject, StepProgress } from "../../engine/index.ts";
 import type { ChangeEffect } from "../../engine/json/index.ts";
 import { parseAddress } from "../../values/address.ts";
 import { displayName } from "../../values/step-name.ts";
+import { formatBytes } from "./format-bytes.ts";
 
 export interface ProgressOptions {
   readonly colors: Colors;
@@ -49,19 +50,26 @@ const completionLabels: Record<ApplyAction, string> = {
 /**
  * Returns the "Still ..." line for an operation that has been running for `elapsed` milliseconds, or undefined if the
  * operation is not shown.
- *
- * @param output the latest line of the operation's output
  */
 export function stillRunningLine(
   event: Extract<Event, { kind: "apply_start" }>,
   elapsed: number,
   options: ProgressOptions,
-  output?: string,
+  progress?: StepProgress,
 ): string | undefined {
   const { live, effects } = options;
   if (live || isHidden(event, effects)) return undefined;
   const doing = describeStart(event, effects).replace("...", "").toLowerCase();
-  return `${subjectText(event, options)} Still ${doing} after ${formatElapsed(elapsed)}${output === undefined ? "" : `: ${output}`}\n`;
+  return `${subjectText(event, options)} Still ${doing} after ${formatElapsed(elapsed)}${progress === undefined ? "" : `: ${formatStepProgress(progress)}`}\n`;
+}
+
+/** Returns a running step's output line, or a text such as `Uploaded 1.5 MiB of 6.0 MiB (25%)`. */
+export function formatStepProgress(progress: StepProgress): string {
+  if ("output" in progress) return progress.output;
+  const { sentBytes, totalBytes } = progress;
+  const sent = `Uploaded ${formatBytes(sentBytes)}`;
+  if (totalBytes < sentBytes) return sent;
+  return `${sent} of ${formatBytes(totalBytes)} (${Math.floor((100 * sentBytes) / (totalBytes || 1))}%)`;
 }
 
 /** Returns the progress line for an event, including the newline, or undefined if the event is not shown. */
@@ -70,7 +78,7 @@ export function progressLine(event: Event, options: ProgressOptions): string | u
   switch (event.kind) {
     case "refresh_start":
     case "refresh_complete":
-    case "apply_output":
+    case "apply_progress":
     case "diagnostic":
       return undefined;
     case "apply_start":

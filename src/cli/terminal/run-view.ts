@@ -76,8 +76,8 @@ function openTextView(
     terminal.out(followsDiagnostic ? `\n${shown}` : shown);
     followsDiagnostic = false;
   };
-  const still = reportStillRunning((event, elapsed, output) =>
-    print(stillRunningLine(event, elapsed, progress, output)),
+  const still = reportStillRunning((event, elapsed, latest) =>
+    print(stillRunningLine(event, elapsed, progress, latest)),
   );
   return {
     report,
@@ -146,8 +146,8 @@ const getPlanFormat = (options: ParsedOptions<RunSessionOption>): "circuits" | "
 
 function openJsonView({ terminal, engine }: RunViewContext): RunOutputView {
   const lines = createUiLines(createUrnResolver(engine.workspace()));
-  const still = reportStillRunning(({ subject, action }, elapsed, output) =>
-    terminal.json(lines.progress(subject, action, elapsed, output)),
+  const still = reportStillRunning(({ subject, action }, elapsed, latest) =>
+    terminal.json(lines.progress(subject, action, elapsed, latest)),
   );
   const write: DeduplicatingDiagnosticReporter = (diagnostics) => {
     for (const diagnostic of diagnostics) terminal.json(lines.diagnostic(diagnostic));

@@ -2,7 +2,7 @@
  * @module Periodically reports the instances that are still being applied. This shows progress in output that has no
  * live display, such as a CI log.
  */
-import type { Event, EventSink } from "../../engine/index.ts";
+import type { Event, EventSink, StepProgress } from "../../engine/index.ts";
 
 export type ApplyStartEvent = Extract<Event, { kind: "apply_start" }>;
 
@@ -16,17 +16,17 @@ const reportIntervalMs = 10_000;
 
 /**
  * Creates an event sink that calls `report` every ten seconds for each running operation, with the elapsed time in
- * milliseconds and the latest line of its output.
+ * milliseconds and its latest progress.
  */
 export function reportStillRunning(
-  report: (start: ApplyStartEvent, elapsed: number, output: string | undefined) => void,
+  report: (start: ApplyStartEvent, elapsed: number, progress: StepProgress | undefined) => void,
 ): StillRunningReporter {
   const timers = new Map<string, NodeJS.Timeout>();
-  const outputs = new Map<string, string>();
+  const latest = new Map<string, StepProgress>();
   const end = (address: string): void => {
     clearInterval(timers.get(address));
     timers.delete(address);
-    outputs.delete(address);
+    latest.delete(address);
   };
   return {
     events(event) {
@@ -36,11 +36,11 @@ export function reportStillRunning(
         end(address);
         const timer = setInterval(() => {
           elapsed += reportIntervalMs;
-          report(event, elapsed, outputs.get(address));
+          report(event, elapsed, latest.get(address));
         }, reportIntervalMs);
         timers.set(address, timer.unref());
-      } else if (event.kind === "apply_output") {
-        outputs.set(event.subject.address, event.line);
+      } else if (event.kind === "apply_progress") {
+        latest.set(event.subject.address, event.progress);
       } else if (event.kind === "apply_complete" || event.kind === "apply_errored") {
         end(event.subject.address);
       }

@@ -104,6 +104,7 @@ export function createStepApply(
     instance: request.instance,
     logChange: createChangeLogger(context, request),
     onOutput: request.onOutput,
+    onUpload: request.onProgress,
     note: (warning: Diagnostic) => warnings.push(warning),
   };
   const session = getSession(context, getSshBlock(request.planned));

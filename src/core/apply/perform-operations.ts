@@ -9,6 +9,7 @@ import {
   type RequestPipeline,
   type RunCommandRequest,
   type Session,
+  type UploadListener,
 } from "../../host/ssh/index.ts";
 import type {
   CommandOperation,
@@ -37,6 +38,7 @@ import { inlineSmallFiles } from "../step-batch/pipeline-operations.ts";
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
 import { type OperationPipelineOptions, putFile, putNewFiles } from "./put-file.ts";
 import { withOutputSampling } from "./sample-output.ts";
+import { createUploadTracker } from "./upload-progress.ts";
 import { waitFor } from "./wait-for.ts";
 
 /** The options and progress counters for running the operations of one step. */
@@ -53,6 +55,8 @@ export interface OperationRunState extends OperationProgress {
   readonly logChange?: (session: Session) => void;
   /** See `ApplyRequest.onOutput`. */
   readonly onOutput?: ((tail: string) => void) | undefined;
+  /** Receives the progress of the step's uploads, at most once per second. */
+  readonly onUpload?: UploadListener | undefined;
 }
 
 /** The text that replaces sensitive output in messages. */
@@ -108,6 +112,8 @@ export function queueOperations(
   const all = jobs.flatMap(({ operations, progress }) =>
     operations.map((operation) => ({ operation, progress })),
   );
+  // Steps are only queued together if their content is embedded in scripts, so all uploads belong to one step.
+  const trackUpload = createUploadTracker(jobs[0]?.progress ?? {});
   const unsent = [...all];
   const sent = groupIntoRequests(all).flatMap((request): readonly Promise<CommandResponse | undefined>[] => {
     for (const { operation, progress } of unsent.splice(0, "files" in request ? request.files.length : 1))
@@ -115,7 +121,13 @@ export function queueOperations(
     const link = pipeline?.();
     return "files" in request
       ? putNewFiles(session, request.files, link)
-      : [performOne(session, request.operation, request.progress, { onQueued, link })];
+      : [
+          performOne(session, request.operation, request.progress, {
+            onQueued,
+            link,
+            onUpload: trackUpload(),
+          }),
+        ];
   });
   return jobs.map(({ operations, progress }) =>
     collectResponses(sent.splice(0, operations.length), progress),
@@ -208,7 +220,7 @@ async function runScript(
   session: Session,
   operation: ScriptOperation,
   isQuiet: boolean,
-  { onQueued, link }: OperationPipelineOptions,
+  { onQueued, link, onUpload }: OperationPipelineOptions,
   onOutput?: RunCommandRequest["onOutput"],
 ): Promise<CommandResponse> {
   const { script, purpose, advice, endsConnection } = operation;
@@ -218,7 +230,7 @@ async function runScript(
     const work =
       request === undefined
         ? session.mutate(script, written, link)
-        : session.run({ ...request, written, ...(onOutput && { onOutput }) });
+        : session.run({ ...request, written, onUpload, ...(onOutput && { onOutput }) });
     if (request === undefined) onQueued?.();
     const response = await work;
     if (response.status !== 0) {

@@ -7,14 +7,16 @@ import {
   PipelineAbortedError,
   type RequestPipelinePosition,
   type Session,
+  type UploadListener,
 } from "../../host/ssh/index.ts";
 import type { PutOperation } from "../../resources/framework/operation.ts";
 import { loadLocalContent } from "./load-upload-files.ts";
 
-/** Options for pipelining an operation with other requests in the host's persistent shell. */
+/** Options for pipelining an operation with other requests in the host's persistent shell, and for tracking its upload. */
 export interface OperationPipelineOptions {
   readonly onQueued?: (() => void) | undefined;
   readonly link?: RequestPipelinePosition | undefined;
+  readonly onUpload?: UploadListener | undefined;
 }
 
 /**
@@ -25,12 +27,12 @@ export async function putFile(
   session: Session,
   { content, ...request }: PutOperation,
   isQuiet: boolean,
-  { onQueued, link }: OperationPipelineOptions,
+  { onQueued, link, onUpload }: OperationPipelineOptions,
 ): Promise<void> {
   const written = isQuiet ? { written: hiddenFromLog } : {};
   try {
     const bytes = Buffer.isBuffer(content) ? content : await loadLocalContent(content);
-    await session.put({ ...request, ...written, ...(link && { link }), content: bytes }, onQueued);
+    await session.put({ ...request, ...written, ...(link && { link }), content: bytes, onUpload }, onQueued);
   } catch (error) {
     if (isQuiet && error instanceof HostError && error.code === "invalid")
       throw hideValidationOutput(error, request.path);

@@ -13,7 +13,7 @@ import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { expandResource, getInstanceBindings } from "../evaluate/resources/instance-expansion.ts";
-import { createOutputReporter } from "../event.ts";
+import { createProgressReporter } from "../event.ts";
 import { failedPostconditions, failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { markedObject, objectName, type PlannedInstance } from "../plan/planned-instance.ts";
 import {
@@ -264,7 +264,7 @@ export function buildApplyRequest(
     ...(updates && { update: { changes: edits, dependencies: decision.dependencies ?? [], sensitivePaths } }),
     onBegin: (seen) => journalCreate(context, instance, { ...plan, plannedPrivate: seen }),
     ...(store.hasRemoteJournal && { confirmBegin: () => store.durable().then(() => store.problem) }),
-    onProgress: createOutputReporter(context.events, subject),
+    onProgress: createProgressReporter(context.events, subject),
     checked: true,
     ...(plansAdoption(decision) && { adopts: true }),
     ...(decision.runs && { runs: true }),

@@ -8,7 +8,7 @@ import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
-import { createOutputReporter } from "../event.ts";
+import { createProgressReporter } from "../event.ts";
 import { drainsRemovedHost } from "../maintenance/actions.ts";
 import { objectName, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import { goneHostAdvice, isOnGoneHost } from "../plan/stored/plan-deletions.ts";
@@ -113,7 +113,7 @@ const requestDelete = (
     ...(existing!.login === undefined ? {} : { login: existing!.login }),
     sensitive: hasUndeclaredSecrets(type, existing!.marks),
     sensitivePaths: existing!.marks.map(({ path }) => path),
-    onProgress: createOutputReporter(events, subject),
+    onProgress: createProgressReporter(events, subject),
     checked: true,
     shared,
     ...((decision.keeps === "host_replaced" || (subject.role === "handler" && decision.isIdle)) && {

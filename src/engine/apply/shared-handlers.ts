@@ -12,7 +12,7 @@ import { stepPath } from "../../values/step-name.ts";
 import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../values/value.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
-import { createOutputReporter, now } from "../event.ts";
+import { createProgressReporter, now } from "../event.ts";
 import { getRevision, getSeenRevisions } from "../plan/idle-revisions.ts";
 import { evaluateInstanceConfig } from "../plan/plan-instance.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
@@ -150,7 +150,7 @@ async function runWithoutRecording(context: ApplyContext, instance: PlannedInsta
         ...request,
         instance: subject.address,
         stepPath: stepPath(subject),
-        onProgress: createOutputReporter(context.events, subject),
+        onProgress: createProgressReporter(context.events, subject),
         planned: plan.planned,
         plannedPrivate: plan.private,
         sensitive: hasUndeclaredSecrets(type, marks),

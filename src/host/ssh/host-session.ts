@@ -240,7 +240,9 @@ export function createHostSession(
       const ownChannel =
         job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
       const work = collectReports(job.script, (script) =>
-        ownChannel ? runOnOwnChannel({ ...job, script }, "facts") : sendChange(script, request.link),
+        ownChannel
+          ? runOnOwnChannel({ ...job, script, onUpload: request.onUpload }, "facts")
+          : sendChange(script, request.link),
       );
       if (!ownChannel) onQueued?.();
       const result = await work;

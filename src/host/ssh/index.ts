@@ -23,6 +23,8 @@ export type {
   SessionPool,
   StreamedContent,
   RequestLogOptions,
+  UploadListener,
+  UploadProgress,
 } from "./session.ts";
 export { createSessionPool, type SessionPoolOptions } from "./session-pool.ts";
 export type {

@@ -39,6 +39,15 @@ export interface RequestLogOptions {
   readonly output?: (output: string) => string;
 }
 
+/** The progress of an upload. The sent bytes include the few megabytes that the host may not have received yet. */
+export interface UploadProgress {
+  readonly sentBytes: number;
+  readonly totalBytes: number;
+}
+
+/** Receives the progress of an upload when it starts and after each chunk. */
+export type UploadListener = (progress: UploadProgress) => void;
+
 /** A request to run a user's command, or a long-running built-in script, on a separate channel. */
 export interface RunCommandRequest {
   /** The script for `/bin/sh`. It is sent over standard input and never appears in a process argument. */
@@ -47,6 +56,8 @@ export interface RunCommandRequest {
   readonly stdin?: Buffer | AsyncIterable<Buffer>;
   /** The size in bytes of a streamed {@link stdin}. */
   readonly stdinSize?: number;
+  /** Receives the progress of sending {@link stdin}. A streamed input needs {@link stdinSize} for a correct total. */
+  readonly onUpload?: UploadListener | undefined;
   /**
    * Receives the standard output as it arrives, instead of {@link CommandResult.stdout}. The output then has no size
    * limit and is not logged. If the function throws, the request fails with that error and the channel is closed.
@@ -110,6 +121,8 @@ export interface FileUploadRequest extends PutFileRequest {
   readonly link?: RequestPipelinePosition;
   /** The log options for the validation command. File content is never logged. */
   readonly written?: RequestLogOptions;
+  /** Receives the progress of the upload. It is not called for content that is embedded in the script. */
+  readonly onUpload?: UploadListener | undefined;
 }
 
 /**

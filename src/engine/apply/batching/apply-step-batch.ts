@@ -5,7 +5,7 @@
 
 import type { StepBatchListener } from "../../../core/index.ts";
 import { internalErrorDiagnostic } from "../../../diagnostics/internal-error.ts";
-import { createOutputReporter } from "../../event.ts";
+import { createProgressReporter } from "../../event.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import {
   type ApplyContext,
@@ -121,7 +121,7 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
   };
   try {
     // Only the first instance is shown as running, so it also reports the output of a merged transaction.
-    const onProgress = createOutputReporter(context.events, instances[0]!.subject);
+    const onProgress = createProgressReporter(context.events, instances[0]!.subject);
     const requests = instances.map((one, i) => ({
       ...buildApplyRequest(context, one, plans[i]!),
       onProgress,

@@ -1,17 +1,17 @@
 /**
- * @module Converts the output lines that the provider reports into events. Requests to the provider do not include the
+ * @module Converts the progress that the provider reports into events. Requests to the provider do not include the
  * resource address, so a request is matched with the running instances by its attribute values.
  */
 import type { ApplyRequest } from "../../../core/index.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
-import { createOutputReporter, type EventSink, type EventSubject } from "../../event.ts";
+import { createProgressReporter, type EventSink, type EventSubject } from "../../event.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { canBecome } from "./sensitive-instances.ts";
 
 /**
- * Sends the provider's output lines to `events`. A line is dropped if several running instances match its request.
+ * Sends the provider's progress reports to `events`. A report is dropped if several running instances match its request.
  *
  * @param changes the planned changes by address
  * @returns a listener that must receive all events of the apply, from which it tracks the running instances
@@ -27,11 +27,11 @@ export function forwardProgress(
     const found = [...running.values()].filter(({ address }) => isRequestFor(request, changes.get(address)));
     return found.length === 1 ? found[0] : undefined;
   };
-  log.onProgress((request, line) => {
+  log.onProgress((request, progress) => {
     const subject = subjects.get(request) ?? findSubject(request);
     if (subject === undefined) return;
     subjects.set(request, subject);
-    createOutputReporter(events, subject)(line);
+    createProgressReporter(events, subject)(progress);
   });
   return (event) => {
     if (event.kind === "apply_start") running.set(event.subject.address, event.subject);

@@ -17,6 +17,7 @@ import {
   type ReadResponse,
   type RealNames,
   type SharedParts,
+  type StepProgress,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Decision, KeepOnHostReason } from "../../../revision/plan-decision.ts";
@@ -116,8 +117,8 @@ export interface ProviderSideChannel {
   hideOutput(type: string, prior: Value, planned: Value): void;
   /** Records the changes that are about to be applied, so that the system logs of the hosts can name their steps. */
   nameSteps(changes: readonly PlannedChange[]): void;
-  /** Sets the function that receives the progress lines of the running applies. See `ApplyRequest.onProgress`. */
-  onProgress(listener: (request: ApplyRequest, line: string) => void): void;
+  /** Sets the function that receives the progress of the running applies. See `ApplyRequest.onProgress`. */
+  onProgress(listener: (request: ApplyRequest, progress: StepProgress) => void): void;
   /**
    * Returns the settings and names used to detect whether two resources manage the same object. Returns undefined if
    * the resource was not planned.
@@ -190,7 +191,7 @@ export function createProviderLog(
   const differences = new Map(saved.differences);
   let hasUnknown = false;
   let findStepPath: StepPathLookup | undefined;
-  let reportProgress: ((request: ApplyRequest, line: string) => void) | undefined;
+  let reportProgress: ((request: ApplyRequest, progress: StepProgress) => void) | undefined;
   let planner: Provider | undefined;
   const diffed: DiffedChange[] = [];
   const listRealNames = () => [...realNames.values(), ...[...wants.values()].map((one) => one.realNames)];
@@ -294,7 +295,9 @@ export function createProviderLog(
           ...(toKeep.has(key) && { keepsObject: true }),
           shared: keptParts.get(key),
           stepPath: findStepPath?.(request.type, request.prior, request.planned),
-          ...(reportProgress && { onProgress: (line: string) => reportProgress?.(request, line) }),
+          ...(reportProgress && {
+            onProgress: (progress: StepProgress) => reportProgress?.(request, progress),
+          }),
         });
         if (response.kept === true) kept.add(key);
         if (response.idle) idle.add(objectKey(request.type, request.planned));

@@ -22,15 +22,14 @@ const stallTimeoutSeconds = 120;
 export function feedStdin(
   shell: Shell,
   login: SshLoginSettings,
-  { stdin, afterInput }: Pick<RunCommandRequest, "stdin" | "afterInput">,
+  request: Pick<RunCommandRequest, "stdin" | "stdinSize" | "afterInput" | "onUpload">,
   fail: (error: unknown) => void,
 ): () => void {
+  const { stdin, afterInput, onUpload } = request;
   let isOver = false;
-  let stop = (): void => {};
+  /** Ends the current wait for the host. A promise that is shared by all waits would retain memory for each chunk. */
+  let wake = (): void => {};
   let timer: NodeJS.Timeout | undefined;
-  const stopped = new Promise<void>((resolve) => {
-    stop = resolve;
-  });
   const watch = (seconds: number, error: (seconds: number) => HostError): void => {
     clearTimeout(timer);
     if (afterInput === undefined || isOver) return;
@@ -38,11 +37,20 @@ export function feedStdin(
     timer = setTimeout(() => fail(error(limit)), toTimerDelay(limit));
   };
   const write = async (): Promise<void> => {
+    const totalBytes = getInputSize(request);
+    let sentBytes = 0;
+    if (stdin !== undefined) onUpload?.({ sentBytes, totalBytes });
     for await (const chunk of Buffer.isBuffer(stdin) ? splitIntoChunks(stdin) : (stdin ?? [])) {
+      if (isOver) return;
       watch(stallTimeoutSeconds, (limit) => uploadStalledError(login, limit));
       shell.write(chunk);
-      await Promise.race([shell.drained(), stopped]);
+      await new Promise<void>((resolve, reject) => {
+        wake = resolve;
+        shell.drained().then(resolve, reject);
+      });
       if (isOver) return;
+      sentBytes += chunk.length;
+      onUpload?.({ sentBytes, totalBytes });
     }
     shell.end();
     watch(afterInput ?? 0, (limit) => writeTimeoutError(login, limit));
@@ -51,9 +59,13 @@ export function feedStdin(
   return () => {
     isOver = true;
     clearTimeout(timer);
-    stop();
+    wake();
   };
 }
+
+/** Returns the size of a request's input in bytes, or 0 if it is unknown. */
+export const getInputSize = ({ stdin, stdinSize }: Pick<RunCommandRequest, "stdin" | "stdinSize">): number =>
+  Buffer.isBuffer(stdin) ? stdin.length : (stdinSize ?? 0);
 
 /**
  * Splits a buffer into chunks, so that the upload can pause between writes even if the SSH server advertises a large

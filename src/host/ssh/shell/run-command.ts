@@ -10,7 +10,7 @@ import { deferred, toTimerDelay } from "../concurrency.ts";
 import { excessOutputError, HostError, UnresponsiveHostError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { type CommandResult, maxResponseBytes, type RunCommandRequest } from "../session.ts";
-import { feedStdin } from "./feed-stdin.ts";
+import { feedStdin, getInputSize } from "./feed-stdin.ts";
 import { createResultCollector } from "./result-collector.ts";
 import type { ChannelOpener, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
@@ -131,7 +131,7 @@ export async function runCommand(
   shell.up.catch((error: unknown) => outcome.reject(error));
 
   const script = buildCommandLine(request.script, input, { limit, mark, environment: options.environment });
-  const body = terminal && request.stdin ? withInputLength(inputSize(request), script) : script;
+  const body = terminal && request.stdin ? withInputLength(getInputSize(request), script) : script;
   const text = requestLine(shell.token, 1, prelude + body, "; exit");
   timer = setTimeout(
     () => outcome.reject(notStartedError(login)),
@@ -167,9 +167,6 @@ function buildCommandLine(
     ? inSubshell(script, input)
     : inOwnShell(script, input, mark);
 }
-
-const inputSize = ({ stdin, stdinSize }: RunCommandRequest): number =>
-  Buffer.isBuffer(stdin) ? stdin.length : (stdinSize ?? 0);
 
 function outputLimitError({ host }: SshLoginSettings, isBuiltIn: boolean): HostError {
   const limitText = `${maxResponseBytes / 2 ** 20} MiB`;
