@@ -36,3 +36,13 @@ export function memoizeByString<V extends object>(
     return result;
   };
 }
+
+/** Returns a function that computes its result on the first call, and returns the same result afterwards. */
+export function once<V>(compute: () => V): () => V {
+  let getResult = (): V => {
+    const result = compute();
+    getResult = () => result;
+    return result;
+  };
+  return () => getResult();
+}

@@ -11,7 +11,7 @@ import { createFileJournalStorage } from "./journal/file-journal-storage.ts";
 import { forceUnlockLocalState, lockLocalState } from "./local-state-lock.ts";
 import type { LockedStateFile } from "./locked-state-file.ts";
 import type { StateBackend, StateLocation } from "./state-backend.ts";
-import { hashFileIfExists, readStateFileText, readTextIfExists } from "./state-file-text.ts";
+import { hashFileIfExists, readBytesIfExists, readStateFileText } from "./state-file-text.ts";
 
 /** How long to collect changes in the journal file before rewriting the state file, in milliseconds. */
 export const foldInterval = 2000;
@@ -41,8 +41,8 @@ export function fileBackend(path: string): StateBackend {
     encode: encodeText,
     readCurrentHash: async () => (await hashFileIfExists(path)) ?? "none",
     async backUp(content) {
-      const old = content?.bytes ?? (await readTextIfExists(path));
-      if (old !== undefined && old !== "") await backUp(path, old);
+      const old = content?.bytes ?? [(await readBytesIfExists(path)) ?? new Uint8Array()];
+      if (old.some((chunk) => chunk.length > 0)) await backUp(path, old);
     },
     write: ({ bytes }) => locked?.write(bytes) ?? replaceFile(path, bytes, { newFileMode: 0o600 }),
     close: async () => undefined,
@@ -53,7 +53,7 @@ export const toBackend = (location: StateLocation): StateBackend =>
   typeof location === "string" ? fileBackend(location) : location;
 
 /** Writes the `.backup` file with the same permissions as the state file. */
-const backUp = (path: string, content: string | Iterable<Uint8Array>): Promise<void> =>
+const backUp = (path: string, content: Iterable<Uint8Array>): Promise<void> =>
   replaceFile(`${path}.backup`, content, { like: path, newFileMode: 0o600 });
 
 /** The default path of a state, as in OpenTofu's local backend. */

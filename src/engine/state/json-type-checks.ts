@@ -45,63 +45,46 @@ export function expectKey(scanner: JsonScanner, address: string): InstanceKey {
   throw corruptStateError(`An instance of ${address} has a key that is neither a string nor a whole number.`);
 }
 
-/**
- * A cache of parsed values, keyed by their JSON text. The instances of a resource share their dependencies and usually
- * their private data and sensitive paths. Without the cache, these copies would take up much of a large state's memory.
- */
-export interface ParsedJsonCache {
-  readonly lists: Map<string, readonly string[]>;
-  readonly bytes: Map<string, Uint8Array>;
-  readonly texts: Map<string, string>;
-}
-
-export const createInternCache = (): ParsedJsonCache => ({
-  lists: new Map(),
-  bytes: new Map(),
-  texts: new Map(),
-});
-
 /** Copies a string. A V8 substring is a view of its parent string, which would keep the whole state file in memory. */
 export const detachString = (text: string): string => Buffer.from(text).toString();
 
-/** Copies JSON text onto a single line. Unlike a substring, the copy does not keep the whole state file in memory. */
-export const compactText = (json: string): string =>
-  json.includes("\n") ? toSingleLine(json) : detachString(json);
-
-export function expectBytes(scanner: JsonScanner, cache: ParsedJsonCache): Uint8Array {
-  expect(scanner, "string", "private");
-  const text = scanner.string();
-  const found = cache.bytes.get(text);
-  if (found !== undefined) return found;
-  const bytes = fromBase64(text);
-  cache.bytes.set(detachString(text), bytes);
-  return bytes;
+/** Reads the fields that the instances of a resource usually have in common. Equal fields share one result. */
+export interface SharedFieldReaders {
+  sensitivePaths(scanner: JsonScanner): string;
+  private(scanner: JsonScanner): Uint8Array;
+  dependencies(scanner: JsonScanner): readonly string[];
 }
 
-/** Reads the next value as single-line JSON text. Equal values share one string. */
-export function readInternedJson(scanner: JsonScanner, cache: ParsedJsonCache): string {
-  const text = scanner.raw();
-  const found = cache.texts.get(text);
-  if (found !== undefined) return found;
-  const compact = compactText(text);
-  cache.texts.set(detachString(text), compact);
-  return compact;
-}
-
-export function expectStrings(
-  scanner: JsonScanner,
-  address: string,
-  cache: ParsedJsonCache,
-): readonly string[] {
-  const text = scanner.raw();
-  const found = cache.lists.get(text);
-  if (found !== undefined) return found;
-  const list = new JsonScanner(text).plain();
-  if (!Array.isArray(list) || !list.every((item): item is string => typeof item === "string")) {
+/** Creates the readers for the instances of one resource. `address` is used in error messages. */
+export const createSharedFieldReaders = (address: string): SharedFieldReaders => ({
+  sensitivePaths: createSharingReader(({ text }) =>
+    text === "null" ? "[]" : detachString(toSingleLine(text)),
+  ),
+  private: createSharingReader((scanner) => {
+    expect(scanner, "string", "private");
+    return new Uint8Array(Buffer.from(scanner.string(), "base64"));
+  }),
+  dependencies: createSharingReader((scanner) => {
+    const list = scanner.plain();
+    if (Array.isArray(list) && list.every((item): item is string => typeof item === "string")) return list;
     throw corruptStateError(`An instance of ${address} has dependencies that are not a list of addresses.`);
-  }
-  cache.lists.set(detachString(text), list);
-  return list;
-}
+  }),
+});
 
-const fromBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));
+/**
+ * Returns a function that reads the next value, but calls `read` only once for each distinct source text. A value that
+ * repeats the previous one is not even scanned. Such values make up more than half of a large state.
+ */
+function createSharingReader<T>(read: (scanner: JsonScanner) => T): (scanner: JsonScanner) => T {
+  const results = new Map<string, T>();
+  let previous: { readonly source: string; readonly result: T } | undefined;
+  return (scanner) => {
+    if (previous !== undefined && scanner.skipIfEqual(previous.source)) return previous.result;
+    const hasDelimiters = ["array", "string"].includes(scanner.kind());
+    const source = scanner.validated();
+    const result = results.get(source) ?? read(new JsonScanner(source));
+    results.set(source, result);
+    if (hasDelimiters) previous = { source, result };
+    return result;
+  };
+}

@@ -1,6 +1,7 @@
 /** @module Opens a state for reading and writing. */
 import { qualifyProviderSource } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { once } from "../../values/memoize.ts";
 import { checkObsoleteErroredState } from "./errored-state.ts";
 import { toBackend } from "./file-backend.ts";
 import {
@@ -52,15 +53,16 @@ async function open(
   if (emptied !== undefined) return { problem: emptied };
   const { state: file, problem } = readState(content ?? "", backend.name);
   if (problem !== undefined) return { problem };
-  const hash = backend.computeHash(content);
+  // A plan normally does not need the hash, which takes a quarter of the time to open a large state.
+  const getHash = once(() => backend.computeHash(content));
   const state = new MutableState(
     declaredSource === undefined ? file : withProviderSource(file, declaredSource),
   );
   const journal = await backend.journal.read();
   const createWriter = (begun: UnfinishedChanges) =>
-    Object.assign(new StateStoreWriter(backend, file, state, hash, begun), { needsReencryption });
+    Object.assign(new StateStoreWriter(backend, file, state, getHash, begun), { needsReencryption });
   if (journal === undefined) return { store: createWriter(new UnfinishedChanges()), warnings: [] };
-  const read = readJournal(journal, hash);
+  const read = readJournal(journal, getHash());
   if (read.kind === "damaged") return { problem: corruptJournalError(backend, read) };
   if (read.kind === "misfit") return { problem: journalMismatchError(backend, file, read.base) };
   applyEntries(state, read.entries);

@@ -7,18 +7,14 @@ import { type InstanceKey, inModule, instanceAddress, parseModule } from "../../
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import {
-  compactText,
   corruptStateError,
-  createInternCache,
+  createSharedFieldReaders,
   detachString,
   expect,
-  expectBytes,
   expectCount,
   expectKey,
   expectString,
-  expectStrings,
-  type ParsedJsonCache,
-  readInternedJson,
+  type SharedFieldReaders,
   StateError,
 } from "./json-type-checks.ts";
 import {
@@ -29,6 +25,7 @@ import {
   type StateResource,
   type UnmanagedStateResource,
 } from "./state.ts";
+import { toSingleLine } from "./write-state.ts";
 
 export type ReadStateResult =
   | { readonly state: StateFile; readonly problem?: undefined }
@@ -254,10 +251,10 @@ const formatResourceAddress = ({ module, mode, type, name }: StateResourceHeader
 function readInstances(scanner: JsonScanner, address: string): StateResourceInstances {
   const current = new Map<InstanceKey, StateInstance>();
   const deposed = new Map<string, StateInstance>();
-  const cache = createInternCache();
+  const shared = createSharedFieldReaders(address);
   expect(scanner, "array", `the instances of ${address}`);
   scanner.array(() => {
-    const instance = readInstance(scanner, address, cache);
+    const instance = readInstance(scanner, address, shared);
     const isDuplicate =
       instance.deposed === undefined ? current.has(instance.key) : deposed.has(instance.deposed);
     if (isDuplicate)
@@ -268,18 +265,24 @@ function readInstances(scanner: JsonScanner, address: string): StateResourceInst
   return { current, deposed };
 }
 
-/** Reads one resource instance. `address` is used in error messages. */
+const noPrivateData: Uint8Array = new Uint8Array();
+
+/**
+ * Reads one resource instance. The syntax of its attributes is checked, but they are not decoded or copied.
+ *
+ * @param address the address of the resource, for error messages
+ */
 export function readInstance(
   scanner: JsonScanner,
   address: string,
-  cache: ParsedJsonCache = createInternCache(),
+  shared: SharedFieldReaders = createSharedFieldReaders(address),
 ): StateInstance {
   let key: InstanceKey;
   let status: unknown;
   let schemaVersion = 0;
   let attributes: string | undefined;
   let sensitivePaths = "[]";
-  let secret: Uint8Array = new Uint8Array();
+  let secret = noPrivateData;
   let dependencies: readonly string[] = [];
   let createBeforeDestroy = false;
   let deposed = "";
@@ -290,10 +293,10 @@ export function readInstance(
     else if (name === "schema_version") schemaVersion = expectCount(scanner, "schema_version");
     else if (name === "attributes") {
       expect(scanner, "object", `the attributes of ${address}`);
-      attributes = compactText(scanner.raw());
-    } else if (name === "sensitive_attributes") sensitivePaths = readInternedJson(scanner, cache);
-    else if (name === "private") secret = expectBytes(scanner, cache);
-    else if (name === "dependencies") dependencies = expectStrings(scanner, address, cache);
+      attributes = toSingleLine(scanner.validated());
+    } else if (name === "sensitive_attributes") sensitivePaths = shared.sensitivePaths(scanner);
+    else if (name === "private") secret = shared.private(scanner);
+    else if (name === "dependencies") dependencies = shared.dependencies(scanner);
     else if (name === "create_before_destroy") createBeforeDestroy = scanner.plain() === true;
     else if (name === "deposed") deposed = expectString(scanner, "deposed");
     else scanner.skip();
@@ -306,7 +309,7 @@ export function readInstance(
     tainted: status === "tainted",
     schemaVersion,
     attributes,
-    sensitivePaths: sensitivePaths === "null" ? "[]" : sensitivePaths,
+    sensitivePaths,
     private: secret,
     dependencies,
     createBeforeDestroy,

@@ -2,6 +2,7 @@
  * @module Reads a local state file. An empty file normally means that no state exists yet, because OpenTofu creates the
  * file when it takes the lock. If a backup contains a state, however, the empty file indicates data loss.
  */
+import { isAscii } from "node:buffer";
 import { createHash } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -61,8 +62,15 @@ export async function hashFileIfExists(path: string): Promise<string | undefined
 
 /** Reads a file as UTF-8, or returns undefined if it does not exist. */
 export async function readTextIfExists(path: string): Promise<string | undefined> {
+  const bytes = await readBytesIfExists(path);
+  // For ASCII, both encodings give the same text, but Node.js keeps a large Latin-1 string outside the JavaScript heap.
+  return bytes?.toString(isAscii(bytes) ? "latin1" : "utf8");
+}
+
+/** Reads a file, or returns undefined if it does not exist. */
+export async function readBytesIfExists(path: string): Promise<Buffer | undefined> {
   try {
-    return (await readRegular(path)).toString("utf8");
+    return await readRegular(path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
     throw error;

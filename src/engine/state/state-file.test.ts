@@ -135,6 +135,11 @@ describe("invalid state files", () => {
       "State file is corrupt",
     ],
     [
+      "rejects attributes with balanced brackets that are not valid JSON",
+      withConn3xProvider(fixture("opentofu-1.12.tfstate")).replace('"id": "', '"id" "'),
+      "State file is corrupt",
+    ],
+    [
       "rejects a duplicate instance",
       withConn3xProvider(fixture("opentofu-1.12.tfstate")).replace('"index_key": 1', '"index_key": 0'),
       "State file is corrupt",
@@ -206,6 +211,41 @@ test("round-trips arbitrary instances", () => {
           .map((one) => ({ ...one, attributes: JSON.parse(one.attributes), private: [...one.private] }))
           .sort((a, b) => compareKeys(a.key, b.key));
       expect(plain(back)).toEqual(plain(instances.map((one) => ({ ...one, sensitivePaths: "[]" }))));
+    }),
+  );
+});
+
+test("reads each instance as JSON.parse does, if neighbours have equal or similar fields", () => {
+  const fields = fc.record(
+    {
+      sensitive_attributes: fc.constantFrom(null, [], [[]], [[], []]),
+      private: fc.constantFrom("", "YWJj", "YWJjZA=="),
+      dependencies: fc.constantFrom([], ["a.b"], ["a.b", "a.c"], ["a.bc"]),
+    },
+    { requiredKeys: [] },
+  );
+  fc.assert(
+    fc.property(fc.array(fields, { minLength: 1 }), fc.constantFrom(undefined, 2), (all, indent) => {
+      const instances = all.map((one, i) => ({ index_key: i, attributes: { i }, ...one }));
+      const provider = 'provider["registry.opentofu.org/conn3x/conn3x"]';
+      const resources = [{ mode: "managed", type: "conn3x_file", name: "a", provider, instances }];
+      const file = { version: 4, terraform_version: "1.12.0", serial: 1, lineage: "l", resources };
+      const found = read(JSON.stringify(file, null, indent)).resources.get("conn3x_file.a")!.instances;
+      expect(
+        [...found.values()].map((one) => [
+          JSON.parse(one.attributes),
+          JSON.parse(one.sensitivePaths),
+          Buffer.from(one.private).toString("base64"),
+          one.dependencies,
+        ]),
+      ).toEqual(
+        instances.map((one) => [
+          one.attributes,
+          one.sensitive_attributes ?? [],
+          one.private ?? "",
+          one.dependencies ?? [],
+        ]),
+      );
     }),
   );
 });

@@ -44,8 +44,8 @@ export class StateStoreWriter implements StateStore {
   readonly #backend: StateBackend;
   #lineage: string;
   #serial: number;
-  /** The hash of the state when this run last read or wrote it. It is used to detect writes by other programs. */
-  #hash: string;
+  /** Returns the hash of the state when this run last read or wrote it. It is used to detect writes by other programs. */
+  #getHash: () => string;
   /** Whether this run has appended to the journal since it was last compacted. */
   #isJournalUsed = false;
   /** Whether the journal's header line has been written. */
@@ -62,7 +62,7 @@ export class StateStoreWriter implements StateStore {
     backend: StateBackend,
     file: StateFile,
     state: MutableState,
-    hash: string,
+    getHash: () => string,
     begun: UnfinishedChanges,
   ) {
     this.begun = begun;
@@ -71,14 +71,14 @@ export class StateStoreWriter implements StateStore {
     this.state = state;
     this.#lineage = file.lineage === "" ? randomUUID() : file.lineage;
     this.#serial = file.serial;
-    this.#hash = hash;
+    this.#getHash = getHash;
   }
 
   get identity(): StateVersionIdentity {
     return {
-      lineage: this.#hash === "none" ? "" : this.#lineage,
+      lineage: this.#getHash() === "none" ? "" : this.#lineage,
       serial: this.#serial,
-      hash: this.#hash,
+      hash: this.#getHash(),
     };
   }
 
@@ -224,7 +224,7 @@ export class StateStoreWriter implements StateStore {
   }
 
   #header(): string {
-    return headerLine({ lineage: this.#lineage, serial: this.#serial, hash: this.#hash });
+    return headerLine({ lineage: this.#lineage, serial: this.#serial, hash: this.#getHash() });
   }
 
   #foldSoon(): void {
@@ -253,7 +253,8 @@ export class StateStoreWriter implements StateStore {
       await this.#backend.write(content);
       this.#serial = serial;
       this.needsReencryption = false;
-      this.#hash = content.hash;
+      const { hash } = content;
+      this.#getHash = () => hash;
       this.#unrecorded.clear();
     } catch (error) {
       this.#changed = true;
@@ -266,7 +267,7 @@ export class StateStoreWriter implements StateStore {
   }
 
   async #checkUntouched(): Promise<void> {
-    if ((await this.#backend.readCurrentHash()) !== this.#hash)
+    if ((await this.#backend.readCurrentHash()) !== this.#getHash())
       throw new DisplayableError("another program modified the state during this run");
   }
 

@@ -7,7 +7,7 @@ import { providerSource } from "../../compiler/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { memoize } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
-import { joinTextParts, type LazyTextChunk } from "./encode-text.ts";
+import { joinTextParts } from "./encode-text.ts";
 import { escapeLikeGo, indentJson, jsonString } from "./json-layout.ts";
 import type {
   StateFile,
@@ -25,10 +25,7 @@ export const formatState = (state: StateFile): string =>
  * Serialises a state as a sequence of text chunks. By default, each instance is written on one line, because
  * indentation would double the file size.
  */
-export function* serializeState(
-  state: StateFile,
-  instanceText = serializeInstance,
-): Generator<LazyTextChunk> {
+export function* serializeState(state: StateFile, instanceText = serializeInstance): Generator<string> {
   yield `{\n  "version": 4,\n  "terraform_version": ${jsonString(state.toolVersion)},\n`;
   yield `  "serial": ${state.serial},\n  "lineage": ${jsonString(state.lineage)},\n`;
   yield `  "outputs": ${serializeOutputs(state.outputs)},\n  "resources": `;
@@ -52,9 +49,8 @@ const outputMembers = ({ value, type, sensitive }: StateOutput): string[] => [
   ...(sensitive ? ['"sensitive": true'] : []),
 ];
 
-function* resourcesParts(state: StateFile, instanceText: typeof serializeInstance): Generator<LazyTextChunk> {
-  const found: { readonly sortKey: ResourceAddressFields; readonly parts: () => Iterable<LazyTextChunk> }[] =
-    [];
+function* resourcesParts(state: StateFile, instanceText: typeof serializeInstance): Generator<string> {
+  const found: { readonly sortKey: ResourceAddressFields; readonly parts: () => Iterable<string> }[] = [];
   const provider = `provider["${state.providerSource ?? providerSource}"]`;
   for (const resource of state.resources.values()) {
     const sortKey = { ...resource, mode: "managed" };
@@ -87,7 +83,7 @@ function* resourceParts(
   { module, type, name, instances, deposed }: StateResource,
   provider: string,
   instanceText: typeof serializeInstance,
-): Generator<LazyTextChunk> {
+): Generator<string> {
   const all = deposed === undefined ? instances.values() : [...instances.values(), ...deposed.values()];
   const sorted = [...all].sort(
     (a, b) => compareKeys(a.key, b.key) || compareText(a.deposed ?? "", b.deposed ?? ""),
@@ -102,7 +98,7 @@ function* resourceParts(
   ];
   yield `{\n      ${head.join(",\n      ")}\n`;
   for (const [index, instance] of sorted.entries())
-    yield () => `${index === 0 ? "" : ",\n"}        ${instanceText(instance)}`;
+    yield `${index === 0 ? "" : ",\n"}        ${instanceText(instance)}`;
   yield "\n      ]\n    }";
 }
 
@@ -121,24 +117,26 @@ const keyRank = (key: InstanceKey): number => (key === undefined ? 0 : typeof ke
 /** Serialises a dependency list with a cache, because all instances of a resource share the same list. */
 const dependenciesText = memoize((addresses: readonly string[]) => escapeLikeGo(JSON.stringify(addresses)));
 
+/** Encodes private data with a cache, because the instances that were read from one resource usually share it. */
+const privateText = memoize((bytes: Uint8Array) =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("base64"),
+);
+
 /** Serialises an instance as a single line of JSON. */
 export function serializeInstance(instance: StateInstance): string {
   const { key, dependencies } = instance;
-  const parts: string[] = [];
-  if (key !== undefined) parts.push(`"index_key":${typeof key === "number" ? key : jsonString(key)}`);
-  if (instance.tainted) parts.push('"status":"tainted"');
-  if (instance.deposed !== undefined) parts.push(`"deposed":${jsonString(instance.deposed)}`);
-  parts.push(`"schema_version":${instance.schemaVersion}`);
+  let text = key === undefined ? "{" : `{"index_key":${typeof key === "number" ? key : jsonString(key)},`;
+  if (instance.tainted) text += '"status":"tainted",';
+  if (instance.deposed !== undefined) text += `"deposed":${jsonString(instance.deposed)},`;
+  text += `"schema_version":${instance.schemaVersion},`;
   // Run the regular expressions on a temporary string to save memory. Running them directly on `instance.attributes`
   // would make V8 flatten it, giving each instance its own copy of the shared `ssh` JSON (see `serializeValue`).
-  parts.push(escapeLikeGo(toSingleLine(`"attributes":${instance.attributes}`)));
-  parts.push(`"sensitive_attributes":${toSingleLine(instance.sensitivePaths)}`);
-  if (instance.private.length > 0) {
-    parts.push(`"private":"${Buffer.from(instance.private).toString("base64")}"`);
-  }
-  if (dependencies.length > 0) parts.push(`"dependencies":${dependenciesText(dependencies)}`);
-  if (instance.createBeforeDestroy) parts.push('"create_before_destroy":true');
-  return `{${parts.join(",")}}`;
+  text += escapeLikeGo(toSingleLine(`"attributes":${instance.attributes}`));
+  text += `,"sensitive_attributes":${toSingleLine(instance.sensitivePaths)}`;
+  if (instance.private.length > 0) text += `,"private":"${privateText(instance.private)}"`;
+  if (dependencies.length > 0) text += `,"dependencies":${dependenciesText(dependencies)}`;
+  if (instance.createBeforeDestroy) text += ',"create_before_destroy":true';
+  return `${text}}`;
 }
 
 /**

@@ -63,6 +63,38 @@ test("rejects exactly the input that JSON.parse rejects", () => {
   );
 });
 
+test("validates exactly the edited documents that JSON.parse accepts", () => {
+  const member = fc.oneof(
+    fc.constantFrom(null, true, 'a"\\\n\u0001'),
+    fc.string(),
+    fc.jsonValue({ maxDepth: 2 }),
+  );
+  const inserted = fc.constantFrom("", ...'{}[]:,"\\ u0x\n\t');
+  const edit = fc.record({ at: fc.nat(), removed: fc.nat(1), inserted });
+  fc.assert(
+    fc.property(fc.dictionary(fc.string(), member), anyIndent, edit, (object, indent, change) => {
+      const whole = JSON.stringify(object, null, indent);
+      const at = change.at % whole.length;
+      const text = whole.slice(0, at) + change.inserted + whole.slice(at + change.removed);
+      const validate = () => {
+        const scanner = new JsonScanner(text);
+        const source = scanner.validated();
+        scanner.finish();
+        return source;
+      };
+      if (tryNativeParse(text) === undefined) expect(validate).toThrow(JsonSyntaxError);
+      else expect(validate()).toBe(text.trim());
+    }),
+    { numRuns: 3000 },
+  );
+});
+
+test("validates an object with many members and a string with many escape sequences", () => {
+  const members = Array.from({ length: 1000 }, (_, i) => [`k${i}`, i === 1 ? "\n".repeat(500_000) : null]);
+  const text = JSON.stringify(Object.fromEntries(members));
+  expect(new JsonScanner(text).validated().length).toBe(text.length);
+});
+
 test("stops at the end of a value when skipping it", () => {
   fc.assert(
     fc.property(fc.jsonValue(), anyIndent, (value, indent) => {

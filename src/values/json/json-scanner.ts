@@ -22,6 +22,17 @@ const numberToken = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const wordToken = /(?:true|false|null)(?![\w$])/y;
 const escapeToken = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
 
+const plainCharacters = String.raw`[^"\\\0-\x1f]*`;
+const stringPattern = `"${plainCharacters}(?:${escapeToken.source}${plainCharacters}){0,200}"`;
+/**
+ * Matches consecutive object members whose values are strings or literals, each with its comma. The repetitions are
+ * bounded, because each one uses stack space in the regular expression engine.
+ */
+const simpleMembers = new RegExp(
+  String.raw`(?:"${plainCharacters}": ?(?:null|${stringPattern}|true|false),[ \n]*){0,200}`,
+  "y",
+);
+
 /**
  * Scans a JSON document one value at a time. The reading methods consume the next value and throw a JsonSyntaxError if
  * it is invalid. {@link raw} and {@link skip} check only that brackets and quotes are balanced.
@@ -145,6 +156,30 @@ export class JsonScanner {
     return this.text.slice(start, this.#end);
   }
 
+  /** Consumes the next value and returns its source text. Unlike {@link raw}, it checks the complete syntax. */
+  validated(): string {
+    const [start, depth] = [this.#at, this.#depth];
+    // The nesting limit applies to the value alone, as it does when the text is parsed later.
+    this.#depth = 0;
+    this.#validate();
+    this.#depth = depth;
+    return this.text.slice(start, this.#end);
+  }
+
+  /**
+   * Consumes the next value if it has the given source text, which is much faster than scanning it again.
+   *
+   * @param source the source text of a complete object, array or string
+   * @returns whether the value was consumed
+   */
+  skipIfEqual(source: string): boolean {
+    const end = this.#at + source.length;
+    // V8 compares equal-length strings in blocks, whereas `startsWith` compares one character at a time.
+    if (this.text.slice(this.#at, end) !== source) return false;
+    this.#pass(end);
+    return true;
+  }
+
   /** Skips the next value. */
   skip(): void {
     const first = this.text.charCodeAt(this.#at);
@@ -165,6 +200,26 @@ export class JsonScanner {
   /** Throws a JsonSyntaxError unless the whole input has been consumed. */
   finish(): void {
     if (this.#at < this.text.length) this.#fail("end");
+  }
+
+  #validate(): void {
+    const kind = this.kind();
+    if (kind === "object") this.#items(openBrace, closeBrace, () => this.#validateMembers());
+    else if (kind === "array") this.array(() => this.#validate());
+    else if (kind === "string") this.string();
+    else if (kind === "number") this.number();
+    else this.word();
+  }
+
+  /** Consumes any number of simple members, and then one member of any type. */
+  #validateMembers(): void {
+    simpleMembers.lastIndex = this.#at;
+    simpleMembers.test(this.text);
+    this.#pass(simpleMembers.lastIndex);
+    if (this.text.charCodeAt(this.#at) !== quote) this.#fail("key");
+    this.string();
+    this.#expect(colon, "colon");
+    this.#validate();
   }
 
   #items(open: number, close: number, item: () => void): void {
