@@ -1,8 +1,8 @@
 /** @module Prepares a lab host for a theme, and restores it between stories. */
 import { writeFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { attachDevice } from "../e2e/system/loop-devices.ts";
 import type { LabHost } from "../support/lab/host.ts";
+import { attachDevice } from "../support/lab/loop-devices.ts";
 import { run } from "../support/lab/run.ts";
 import { type Inspector, startInspector } from "./oracle/inspector.ts";
 import { type Snapshot, takeSnapshot } from "./oracle/snapshot.ts";

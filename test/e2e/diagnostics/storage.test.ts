@@ -1,8 +1,8 @@
 /** Triggers the diagnostic codes of the storage kinds on loop devices. Logical volumes are not activated. */
 import { afterAll, beforeAll, beforeEach, describe } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { attachDevice } from "../../support/lab/loop-devices.ts";
 import { installScript } from "../software/software-fixture.ts";
-import { attachDevice } from "../system/loop-devices.ts";
 import { defineDiagnosticCases, step } from "./diagnostic-cases.ts";
 
 describeLab("diagnostic codes of storage", () => {

@@ -5,8 +5,8 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
+import { attachDevice } from "../../support/lab/loop-devices.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
-import { attachDevice } from "./loop-devices.ts";
 import { setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("fstab entries at boot", () => {

@@ -10,10 +10,10 @@ import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
+import { attachDevice } from "../../support/lab/loop-devices.ts";
 import { bundledProgram } from "../bundled.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
-import { attachDevice } from "./loop-devices.ts";
 import { setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("device identity", () => {

@@ -6,10 +6,10 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { AppliedInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
+import { attachDevice } from "../../support/lab/loop-devices.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { storageCases } from "../removal/cases.ts";
 import { defineRemovalTests } from "../removal/removal-suite.ts";
-import { attachDevice } from "./loop-devices.ts";
 import { setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("storage kinds", () => {

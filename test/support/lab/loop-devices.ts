@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import type { LabHost } from "../../support/lab/host.ts";
+import type { LabHost } from "./host.ts";
 
 /**
  * Attaches a blank, sparse device to the host as `/dev/lab/NAME`. The kernel frees the device once it is released and
