@@ -1,12 +1,14 @@
 /**
  * @module The entry point of `npm run bench -- NAME`. docs/benchmarks.md describes each benchmark. Without a name, it
- * runs the start-up and scale benchmarks, which need no lab.
+ * runs all benchmarks that have budgets.
  */
 import { join } from "node:path";
+import { benchmarks } from "./benchmarks.ts";
 import { type EngineWork, runEngine } from "./engine.ts";
 import { hostileServersBench } from "./hostile-servers.ts";
 import { type Candidate, formatTimingTable, measure } from "./measure.ts";
 import { budgetBench, peersBench } from "./peers/peers-bench.ts";
+import { runBenchmarks } from "./run-benchmarks.ts";
 import { scaleBench } from "./scale.ts";
 import { runSshBenchHost, sshBench } from "./ssh-bench.ts";
 
@@ -15,10 +17,15 @@ const startUp: readonly Candidate[] = [
   { name: "conn3x version", command: [process.execPath, join(__dirname, "conn3x.cjs"), "version"] },
 ];
 
-async function main([name, ...args]: string[]): Promise<void> {
+async function main(argv: string[]): Promise<void> {
+  const [name, ...args] = argv[0]?.startsWith("-") ? [undefined, ...argv] : argv;
+  if (name !== undefined && Object.hasOwn(benchmarks, name)) return runBenchmarks([name], args);
   switch (name) {
     case undefined:
-      console.log(`Start-up:\n${formatTimingTable(await measure(startUp, 10))}`);
+      return runBenchmarks(Object.keys(benchmarks), args);
+    case "start":
+      return console.log(formatTimingTable(await measure(startUp, 10)));
+    case "scale":
       return scaleBench();
     case "peers":
       return peersBench(args);
@@ -34,7 +41,9 @@ async function main([name, ...args]: string[]): Promise<void> {
     case "ssh-host":
       return runSshBenchHost();
     default:
-      throw new Error(`Unknown benchmark "${name}". Valid names are peers, budget, ssh and hostile.`);
+      throw new Error(
+        `Unknown benchmark "${name}". Valid names are ${Object.keys(benchmarks).join(", ")}, start, peers, ssh and hostile.`,
+      );
   }
 }
 

@@ -1,0 +1,74 @@
+/** @module Evaluates figures against their budgets, and formats them for the terminal and docs/benchmarks.md. */
+import type { Figure } from "./figure.ts";
+import { median } from "./measure.ts";
+
+/** The saved result of one benchmark, in `test/bench/results/NAME.json`. */
+export interface SavedFigures {
+  /** The date of the measurement, as `YYYY-MM-DD`. */
+  readonly date: string;
+  readonly figures: readonly Figure[];
+}
+
+/** Returns the median of the ratios of each pair, which a change in the machine's speed between rounds does not affect. */
+const medianRatio = (values: readonly number[], references: readonly number[]): number =>
+  median(values.map((value, round) => value / references[round]!));
+
+/** Returns whether the median ratio to the reference, or the median value without one, exceeds the budget. */
+export function exceedsBudget({ values, reference, budget }: Figure): boolean {
+  if (budget === undefined) return false;
+  const result = reference === undefined ? median(values) : medianRatio(values, reference.values);
+  // A missing measurement results in NaN, which must not pass.
+  return !(result <= budget);
+}
+
+const formatNumber = (value: number): string =>
+  value.toLocaleString(
+    "en",
+    Math.abs(value) < 1000 ? { maximumSignificantDigits: 3 } : { maximumFractionDigits: 0 },
+  );
+
+const formatMedian = (values: readonly number[], unit: string): string =>
+  `${formatNumber(median(values))} ${unit}`.trimEnd();
+
+function formatBudget(figure: Figure): string | undefined {
+  if (figure.budget === undefined) return undefined;
+  const limit = figure.reference ? formatNumber(figure.budget) : formatMedian([figure.budget], figure.unit);
+  return exceedsBudget(figure) ? `${limit} (**missed**)` : limit;
+}
+
+const columns: readonly (readonly [heading: string, cell: (figure: Figure) => string | undefined])[] = [
+  ["Measurement", ({ name }) => name],
+  ["Earlier build", ({ previous, unit }) => previous && formatMedian(previous, unit)],
+  ["Conn3x", ({ values, unit }) => formatMedian(values, unit)],
+  [
+    "Reference",
+    ({ reference, unit }) => reference && `${reference.name}: ${formatMedian(reference.values, unit)}`,
+  ],
+  ["Ratio", ({ values, reference }) => reference && medianRatio(values, reference.values).toFixed(2)],
+  ["Budget", formatBudget],
+];
+
+/** Formats figures as a Markdown table. Columns without any value are omitted. */
+export function formatFigureTable(figures: readonly Figure[]): string {
+  const used = columns.filter(([, cell]) => figures.some((figure) => cell(figure) !== undefined));
+  const rows = [
+    used.map(([heading]) => heading),
+    used.map((_, index) => (index === 0 ? "---" : "--:")),
+    ...figures.map((figure) => used.map(([, cell]) => cell(figure) ?? "")),
+  ];
+  return rows.map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+}
+
+/**
+ * Returns the text of docs/benchmarks.md with the table of one benchmark regenerated.
+ * @throws Error if the page lacks the two comments that enclose the table
+ */
+export function withFigureTable(page: string, name: string, { date, figures }: SavedFigures): string {
+  const [opening, closing] = [`<!-- generated: ${name} -->\n`, "<!-- end of generated table -->\n"];
+  const start = page.indexOf(opening);
+  const end = page.indexOf(closing, start);
+  if (start < 0 || end < 0) throw new Error(`docs/benchmarks.md has no table for the benchmark "${name}".`);
+  const rounds = Math.max(...figures.map(({ values }) => values.length));
+  const table = `\n${formatFigureTable(figures)}\n\nThese figures are the medians of ${rounds} rounds on ${date}.\n\n`;
+  return page.slice(0, start + opening.length) + table + page.slice(end);
+}

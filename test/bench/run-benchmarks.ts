@@ -1,0 +1,52 @@
+/** @module Runs benchmarks that have budgets, prints their figures, and optionally updates docs/benchmarks.md. */
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { checkoutDirectory } from "../support/lab/names.ts";
+import { benchmarks } from "./benchmarks.ts";
+import type { BenchOptions } from "./figure.ts";
+import { exceedsBudget, formatFigureTable, type SavedFigures, withFigureTable } from "./figure-table.ts";
+
+const commandLineOptions = {
+  rounds: { type: "string", default: "5" },
+  previous: { type: "string" },
+  only: { type: "string" },
+  write: { type: "boolean" },
+} as const;
+
+/**
+ * Runs the named benchmarks, and sets a failing exit status if a figure exceeds its budget.
+ * @param args the command-line options, which docs/benchmarks.md describes
+ * @throws Error if an option is invalid, if no case is selected, or if a run fails
+ */
+export async function runBenchmarks(names: readonly string[], args: string[]): Promise<void> {
+  const { values } = parseArgs({ args, options: commandLineOptions });
+  if (!/^[1-9]\d*$/.test(values.rounds)) throw new Error("--rounds must be a positive whole number.");
+  if (values.write && values.only !== undefined)
+    throw new Error("--write cannot be combined with --only, because it replaces the whole table.");
+  const options: BenchOptions = {
+    rounds: Number(values.rounds),
+    dist: join(checkoutDirectory(), "dist"),
+    ...(values.previous !== undefined && { previous: resolve(values.previous) }),
+    ...(values.only !== undefined && { only: new RegExp(values.only) }),
+  };
+  let figureCount = 0;
+  for (const name of names) {
+    const figures = await benchmarks[name]!(options);
+    figureCount += figures.length;
+    if (figures.length === 0) continue;
+    console.log(`\n${name}:\n\n${formatFigureTable(figures)}`);
+    if (figures.some(exceedsBudget)) process.exitCode = 1;
+    if (values.write) save(name, { date: new Date().toISOString().slice(0, 10), figures });
+  }
+  if (figureCount === 0) throw new Error("No case of the selected benchmarks matches --only.");
+}
+
+function save(name: string, result: SavedFigures): void {
+  const directory = join(checkoutDirectory(), "test/bench/results");
+  mkdirSync(directory, { recursive: true });
+  const lines = result.figures.map((figure) => JSON.stringify(figure)).join(",\n");
+  writeFileSync(join(directory, `${name}.json`), `{"date":"${result.date}","figures":[\n${lines}\n]}\n`);
+  const page = join(checkoutDirectory(), "docs/benchmarks.md");
+  writeFileSync(page, withFigureTable(readFileSync(page, "utf8"), name, result));
+}
