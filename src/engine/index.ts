@@ -31,6 +31,7 @@ export {
 export type { StepProgress } from "../core/index.ts";
 export type { Event, EventSink, EventSubject } from "./event.ts";
 export {
+  listLeftOut,
   type OutputChange,
   type Plan,
   type PlannedChange,

@@ -18,8 +18,13 @@ export interface Plan {
   readonly isPartial?: boolean;
   /** How many steps and hosts are selected when options such as `-limit` or `-step` restrict the plan. */
   readonly coverage?: SelectedStepAndHostCounts;
-  /** The instances in the state that options such as `-limit` or `-target` exclude. They are not changed. */
+  /**
+   * The instances in the state that options such as `-limit` or `-target` exclude. They are not changed. Use
+   * {@link listLeftOut} to include the instances that the planner has bypassed.
+   */
   readonly leftOut?: readonly PlannedChange[];
+  /** Decodes the excluded instances that are absent from {@link leftOut} because they cannot affect the plan. */
+  readonly listBypassed?: (() => readonly PlannedChange[]) | undefined;
   /**
    * All selected instances, including unchanged ones. Deletions come first in reverse dependency order, followed by the
    * rest in dependency order.
@@ -169,6 +174,16 @@ export const planHasChanges = (plan: Plan): boolean =>
       decision.action !== "none" || movedFrom !== undefined || importing !== undefined,
   ) ||
   plan.outputs.some((output) => output.before !== output.after);
+
+/**
+ * Returns all instances in the state that a plan excludes, in no particular order. This is slow for a large state.
+ *
+ * @throws DisplayableError if a stored object is invalid
+ */
+export const listLeftOut = ({ leftOut = [], listBypassed }: Plan): readonly PlannedChange[] => [
+  ...leftOut,
+  ...(listBypassed?.() ?? []),
+];
 
 /**
  * Marks a plan as partial after filtering with options such as `-limit`. Unchanged instances that do not match the

@@ -46,6 +46,8 @@ export interface RunOptions extends RunFilterOptions {
   readonly saved?: SavedPlan;
   /** Whether to record provider responses during planning, so that the plan can be saved to a file. */
   readonly saves?: boolean;
+  /** Whether `-limit` loads the instances of all hosts. It is slower, and tests use it as the reference. */
+  readonly loadsAllHosts?: boolean;
   /** Encrypts the plan when it is saved. */
   readonly planEncryption?: PlanEncryption;
   /**

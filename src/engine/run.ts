@@ -11,6 +11,7 @@ import { createFunctions } from "./evaluate/names/functions.ts";
 import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
 import { checkMaintenance } from "./maintenance-warnings.ts";
 import { buildPlan } from "./plan/build-plan.ts";
+import { type BypassedKeys, findBypassedKeys } from "./plan/bypass/find-bypassed-keys.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import type { PlanningOptions } from "./plan/planning-state.ts";
 import { collectFileDiffs, restoreFileDiffs } from "./plan/sequenced-file-diffs.ts";
@@ -194,16 +195,27 @@ async function prepareState(
   loaded: LoadedConfiguration,
   store: StateStore,
   problems: DiagnosticCollector,
-): Promise<StateAfterMoves & StateWithImports & Pick<PlanningOptions, "validated">> {
+): Promise<StateAfterMoves & StateWithImports & Pick<PlanningOptions, "validated" | "bypassedKeys">> {
   const { mode, provider } = options;
   const moved = applyMoves(options, loaded, store, problems);
   const isSelected = createInstanceFilter(options, loaded, moved.state);
   const targets = mode === "normal" ? evaluateImportTargets(loaded, problems) : [];
-  const validated = mode === "normal" ? validateSample(loaded, provider, isSelected, problems) : new Map();
-  if (problems.failed) return { ...moved, validated, imports: new Map() };
+  // A move or a `-replace` can name an instance on any host.
+  const mayBypass =
+    mode === "normal" &&
+    !options.loadsAllHosts &&
+    moved.moves.size === 0 &&
+    (options.replace ?? []).length === 0;
+  const bypassedKeys: BypassedKeys = mayBypass
+    ? findBypassedKeys(options, loaded, moved.state, isSelected)
+    : new Map();
+  const isValidated: InstanceFilter = (resource, key, expansion) =>
+    !bypassedKeys.get(resource)?.has(key) && isSelected(resource, key, expansion);
+  const validated = mode === "normal" ? validateSample(loaded, provider, isValidated, problems) : new Map();
+  if (problems.failed) return { ...moved, validated, bypassedKeys, imports: new Map() };
   const chosen = targets.filter(({ resource, key }) => isSelected(resource, key));
   const imported = await importIntoState(moved.state, chosen, loaded, provider, problems);
-  return { ...moved, ...imported, validated };
+  return { ...moved, ...imported, validated, bypassedKeys };
 }
 
 /**

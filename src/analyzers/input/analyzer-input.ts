@@ -9,6 +9,7 @@ import { maskExcerpt } from "../../diagnostics/source-masking.ts";
 import { createStringMasker, type StringMasker } from "../../diagnostics/string-masker.ts";
 import {
   createRootEvaluator,
+  listLeftOut,
   type Plan,
   type PlannedChange,
   planHasChanges,
@@ -117,7 +118,7 @@ export class AnalyzerInputBuilder {
   }
 
   buildDeployment(plan: Plan): AnalyzablePlan {
-    const [changes, leftOut] = [this.convertChanges(plan.changes), this.convertChanges(plan.leftOut ?? [])];
+    const [changes, leftOut] = [this.convertChanges(plan.changes), this.convertChanges(listLeftOut(plan))];
     const all = [...changes, ...leftOut];
     const named = this.#redactor.redactVariablesAndOutputs(plan);
     const snapshot = {
@@ -142,9 +143,15 @@ export class AnalyzerInputBuilder {
   }
 
   #documentOf(plan: Plan, named: ReturnType<SecretRedactor["redactVariablesAndOutputs"]>): object {
-    const masked = (changes: readonly PlannedChange[] = []) =>
+    const masked = (changes: readonly PlannedChange[]) =>
       changes.map((one) => this.#redactor.redactChange(one));
-    const shown = { ...plan, ...named, changes: masked(plan.changes), leftOut: masked(plan.leftOut) };
+    const shown = {
+      ...plan,
+      ...named,
+      changes: masked(plan.changes),
+      leftOut: masked(listLeftOut(plan)),
+      listBypassed: undefined,
+    };
     const document = JSON.parse(planJson(shown, this.#configuration, this.#context.naming.urnOf));
     return {
       ...document,

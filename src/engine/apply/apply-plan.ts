@@ -116,7 +116,9 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
   const values = new ResourceValueStore();
   for (const [address, expansion] of decided.expansions) {
     const { type, decoder } = loaded.resources.get(address)!;
-    values.declare(address, expansion, type.objectType, decoder.usesSshSettings);
+    // An invalid stored object stays unknown, which fails the instances that refer to it.
+    const load = decided.bypassed.createValueLoader(address, new DiagnosticCollector());
+    values.declare(address, expansion, type.objectType, decoder.usesSshSettings, load);
   }
   for (const { resource, key, type, decision, planned, marks } of decided.others) {
     if (decision.action === "none") values.set(resource, key, markedObject(type, planned, marks));
@@ -230,9 +232,11 @@ function storeRefreshed({ decided, loaded, store, counter }: ApplyContext): void
   }
   for (const { resource, key, object, stored } of decided.deposed)
     if (isNull(object)) store.remove(resource, key, stored.deposed);
-  for (const [address, instances] of decided.refreshed) {
-    for (const refreshed of instances.values()) {
-      const { key, type, object, changed, importing } = refreshed;
+  // An invalid object of an unselected host is left as it is. A run that includes the host reports it.
+  const outdated = decided.bypassed.loadOutdated(new DiagnosticCollector());
+  for (const instances of [...[...decided.refreshed.values()].map((byKey) => byKey.values()), outdated]) {
+    for (const refreshed of instances) {
+      const { resource: address, key, type, object, changed, importing } = refreshed;
       if (!changed) continue;
       if (importing !== undefined) counter.count("imported");
       const { module, name } = splitResourceAddress(address);

@@ -12,7 +12,7 @@ import { getPath } from "../../values/nested-values.ts";
 import { at, type Path } from "../../values/path.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
-import { type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
+import { listLeftOut, type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
 import { stateToolVersion } from "../state/state.ts";
 import { getActionReason, getPlanActions, reasonData } from "./action-names.ts";
 import { classifyEffect } from "./change-effect.ts";
@@ -63,7 +63,7 @@ export function planJson(plan: Plan, configuration: Configuration, urnOf: UrnRes
     errored: "false",
     conn3x: objectJson({
       ...toJsonFields(runData(plan, configuration)),
-      left_out: listOf(sortInstances(plan.leftOut ?? [])),
+      left_out: listOf(sortInstances(listLeftOut(plan))),
     }),
   });
 }
@@ -90,7 +90,7 @@ const valueJson = (change: PlannedChange, naming: InstanceNaming): string =>
 
 /** Formats the `prior_state` field, which is the state after the refresh. */
 function priorStateJson(plan: Plan, naming: InstanceNaming): string {
-  const existing = [...plan.changes, ...(plan.leftOut ?? [])]
+  const existing = [...plan.changes, ...listLeftOut(plan)]
     .filter(({ before }) => !isNull(before))
     .map((change) => ({ ...change, address: change.movedFrom ?? change.address }));
   return objectJson({

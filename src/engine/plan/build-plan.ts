@@ -19,6 +19,7 @@ import { resolveReplacements } from "../select/step-reference.ts";
 import { type CheckResult, groupCheckResults } from "../state/check-results.ts";
 import type { StateResource } from "../state/state.ts";
 import { stepAddressExample } from "../step-address.ts";
+import { BypassedInstances } from "./bypass/bypassed-instances.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "./checks/checks.ts";
 import { destroyCheckResults, listCheckables } from "./checks/configured-checks.ts";
 import { evaluateOutputConditions } from "./checks/output-conditions.ts";
@@ -37,7 +38,13 @@ import { createLoginLookup } from "./ssh-settings-lookup.ts";
 import { withConfiguredDrift } from "./stored/classify-drift.ts";
 import { importNotConfiguredError } from "./stored/imports.ts";
 import { checkMissingHosts, planDeletes } from "./stored/plan-deletions.ts";
-import { type RefreshedInstances, type RefreshOptions, refresh, refreshDeposed } from "./stored/refresh.ts";
+import {
+  loadStoredInstance,
+  type RefreshedInstances,
+  type RefreshOptions,
+  refresh,
+  refreshDeposed,
+} from "./stored/refresh.ts";
 import { refreshOnlyPlan } from "./stored/refresh-only.ts";
 import { checkStillConfigured } from "./stored/validate-moved-and-removed.ts";
 import {
@@ -68,12 +75,14 @@ export async function buildPlan(
       results,
       options,
     );
-    return { ...emptyPlanResult, plan, moves, refreshed: found.refreshed, deposed: found.deposed };
+    const { refreshed, deposed, bypassed } = found;
+    return { ...emptyPlanResult, plan, moves, refreshed, deposed, bypassed };
   }
   const planning = createPlanningState(options, found, problems);
   recordUnselected(planning);
   const results = mode === "normal" ? await planConfigured(planning, problems) : destroyCheckResults(loaded);
   if (problems.failed) registerConfiguredInstances(selection, loaded);
+  found.bypassed.register();
   problems.reportAll(selection.unknownNames());
   reportUnknownReplacements(planning, problems);
   if (problems.failed) return undefined;
@@ -150,7 +159,7 @@ const emptyPlanResult = {
  */
 type RefreshResult = Pick<
   PlannerWorkingState,
-  "refreshed" | "interruptedCreates" | "deposed" | "window" | "share"
+  "refreshed" | "bypassed" | "interruptedCreates" | "deposed" | "window" | "share"
 >;
 
 async function readHosts(options: PlanningOptions, problems: DiagnosticCollector): Promise<RefreshResult> {
@@ -171,14 +180,18 @@ async function readHosts(options: PlanningOptions, problems: DiagnosticCollector
     window,
     share,
   });
+  const bypassed = new BypassedInstances(options, ({ resource, type }, stored, found) =>
+    loadStoredInstance(refreshOptions(state.resources), resource.address, type, stored, share, found),
+  );
   // All reads start in the same tick, so that the queries for one host are sent together.
   const [refreshed, interruptedCreates, deposed] = await Promise.all([
-    refresh(refreshOptions(state.resources), problems),
+    refresh(refreshOptions(bypassed.listRemainingResources()), problems),
     refresh(refreshOptions(options.interruptedCreates), problems),
     refreshDeposed(refreshOptions(state.resources), problems),
   ]);
   return {
     refreshed,
+    bypassed,
     interruptedCreates: filterInterruptedObjects(interruptedCreates, refreshed, options.isUnsettled),
     deposed,
     window,

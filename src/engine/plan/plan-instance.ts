@@ -220,7 +220,7 @@ export function planUnselectedInstance({
   key,
   self,
   refreshed,
-}: InstanceToPlan): PlannedInstance | undefined {
+}: Pick<InstanceToPlan, "loaded" | "subject" | "key" | "self" | "refreshed">): PlannedInstance | undefined {
   if (refreshed === undefined) return undefined;
   const { object, marks } = refreshed;
   return {

@@ -186,10 +186,11 @@ function expandInstances(
   problems.reportAll(diagnostics);
   if (expansion === undefined) return undefined;
   planning.expansions.set(address, expansion);
-  planning.values.declare(address, expansion, type.objectType, loaded.decoder.usesSshSettings);
+  const load = planning.bypassed.createValueLoader(address, problems);
+  planning.values.declare(address, expansion, type.objectType, loaded.decoder.usesSshSettings, load);
   const stored = planning.refreshed.get(address);
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
-  return listInstanceKeys(expansion).map((key) => {
+  return planning.bypassed.omit(address, listInstanceKeys(expansion)).map((key) => {
     const [self, refreshed] = [getInstanceBindings(expansion, key), stored?.get(key)];
     return {
       loaded,

@@ -8,6 +8,7 @@ import {
   withKeptParts,
 } from "../../core/index.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { once } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Value } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
@@ -16,6 +17,7 @@ import type { InstanceExpansion } from "../evaluate/resources/instance-expansion
 import { storableVariables } from "../evaluate/variables/ephemeral-values.ts";
 import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
 import { applyForecasts } from "./apply-forecasts.ts";
+import type { BypassedInstances } from "./bypass/bypassed-instances.ts";
 import { findReferencedInstances, indexByResource, withReasons } from "./change-reasons.ts";
 import { findSharedObjects, findSharedParts, toObjectChange } from "./objects/retain-shared-objects.ts";
 import { previousObjectWarning, retainedObjectWarnings } from "./objects/retained-object-warnings.ts";
@@ -38,6 +40,8 @@ import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from
 export interface PlanningResult {
   readonly plan: Plan;
   readonly refreshed: RefreshedInstances;
+  /** The unselected instances that are absent from {@link refreshed} and {@link others}. */
+  readonly bypassed: BypassedInstances;
   readonly moves: MovedInstancesByAddress;
   /** The objects that an interrupted apply had started to create, as they were found on the hosts. */
   readonly interruptedCreates: RefreshedInstances;
@@ -83,6 +87,7 @@ export function assemblePlan(
     selection,
     moves,
     refreshed,
+    bypassed,
     interruptedCreates,
     deposed,
     expansions,
@@ -141,6 +146,7 @@ export function assemblePlan(
     ),
     ...toPlanRollouts(hostSchedules.values()),
     ...(deferredReads.length > 0 && { deferredReads }),
+    ...(!bypassed.isEmpty && { listBypassed: once(() => bypassed.listChanges()) }),
     outputs,
     diagnostics: problems.all,
     stateChanged: hasStateChanged(refreshed),
@@ -152,6 +158,7 @@ export function assemblePlan(
   return {
     plan,
     refreshed,
+    bypassed,
     moves,
     interruptedCreates,
     deposed,

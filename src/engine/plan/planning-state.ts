@@ -11,6 +11,8 @@ import type { EventSink } from "../event.ts";
 import type { Plan, StreamedResourceChanges } from "../plan.ts";
 import type { InstanceSelection } from "../select/selection.ts";
 import type { MutableState, StateResource } from "../state/state.ts";
+import type { BypassedInstances } from "./bypass/bypassed-instances.ts";
+import type { BypassedKeys } from "./bypass/find-bypassed-keys.ts";
 import type { HostConcurrencyLimiter } from "./host-limiter.ts";
 import type { ValueInterner } from "./objects/value-interner.ts";
 import type { EvaluatedInstanceConfig } from "./plan-instance.ts";
@@ -42,6 +44,8 @@ export interface PlanningOptions {
   readonly refresh: boolean;
   /** The instances that are selected for this run. */
   readonly selection: InstanceSelection;
+  /** The unselected instances that do not have to be loaded. */
+  readonly bypassedKeys: BypassedKeys;
   /** The values of `-replace`. Step names are converted to instance addresses before any resource is planned. */
   readonly replace: ReadonlySet<string>;
   /** The hosts that procedures have left in maintenance. A rollout starts with them. */
@@ -53,6 +57,8 @@ export interface PlanningOptions {
 /** The planner's inputs together with the results that have been collected so far. */
 export interface PlannerWorkingState extends Omit<PlanningOptions, "interruptedCreates"> {
   readonly refreshed: RefreshedInstances;
+  /** The unselected instances that are absent from {@link refreshed} and {@link planned}. */
+  readonly bypassed: BypassedInstances;
   /** The objects that an interrupted apply had started to create, as they were found on the hosts. */
   readonly interruptedCreates: RefreshedInstances;
   /** The old objects that have been replaced but not yet deleted. */

@@ -2,7 +2,11 @@
 import type { InstanceKey } from "../../values/address.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
-import { expandResource, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
+import {
+  expandResource,
+  type InstanceExpansion,
+  listInstanceKeys,
+} from "../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
 
@@ -14,14 +18,26 @@ export interface ResourceInstanceIdentity extends InstanceIdentity {
   readonly hasUnknownKeys?: true;
 }
 
-export function listConfiguredInstances(loaded: LoadedConfiguration): readonly ResourceInstanceIdentity[] {
+/** Evaluates the `count` or `for_each` of each resource. An entry is undefined if it is invalid or not known yet. */
+export function expandBeforePlanning(
+  loaded: LoadedConfiguration,
+): ReadonlyMap<string, InstanceExpansion | undefined> {
   const scopes = createScopeFactory(
     { ...loaded.evalContext, fixed: new Map() },
     unknownResources,
     () => undefined,
   );
-  return [...loaded.resources].flatMap(([address, { resource, module }]): ResourceInstanceIdentity[] => {
-    const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
+  return new Map(
+    [...loaded.resources].map(([address, { resource, module }]) => [
+      address,
+      expandResource(resource, scopes.scope({}, undefined, module)).expansion,
+    ]),
+  );
+}
+
+export function listConfiguredInstances(loaded: LoadedConfiguration): readonly ResourceInstanceIdentity[] {
+  return [...expandBeforePlanning(loaded)].flatMap(([address, expansion]): ResourceInstanceIdentity[] => {
+    const { resource } = loaded.resources.get(address)!;
     if (expansion === undefined)
       return [
         { ...getInstanceSubject(resource, address, undefined), resource: address, hasUnknownKeys: true },

@@ -43,7 +43,8 @@ export function buildRelations(
     [...addresses].flatMap((one) => candidates.get(one) ?? []);
   const earlier: RelatedResourcesLookup = ({ address, configured }) => {
     const instances = [...(state.resources.get(address)?.instances.values() ?? [])];
-    const stored = [...new Set(instances.flatMap(({ dependencies }) => dependencies))];
+    // Most instances share one list, so removing the repeated lists first is much faster.
+    const stored = [...new Set([...new Set(instances.map(({ dependencies }) => dependencies))].flat())];
     return all(
       new Set([
         ...(configured?.allPredecessors ?? []),

@@ -4,24 +4,36 @@
  */
 import { collapseSshBlock } from "../../../host/login/index.ts";
 import type { InstanceKey } from "../../../values/address.ts";
+import { groupBy } from "../../../values/group-by.ts";
+import { memoize } from "../../../values/memoize.ts";
 import { type PackedValue, unpack } from "../../../values/packed-value.ts";
 import type { Type } from "../../../values/type.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
-import { getHostKey, type InstanceExpansion, listInstanceKeys } from "../resources/instance-expansion.ts";
+import {
+  getHostKey,
+  hasKey,
+  type InstanceExpansion,
+  listInstanceKeys,
+} from "../resources/instance-expansion.ts";
 import type { ResourceValueReader } from "../resources/resource-values.ts";
+
+/** Returns the value of an instance that is never assigned one, or undefined if it has none. */
+export type ValueLoader = (key: InstanceKey) => Value | undefined;
 
 interface ResourceValueEntry {
   readonly expansion: InstanceExpansion;
-  readonly keys: ReadonlySet<InstanceKey>;
   /** The unknown value that is returned for instances that have not been planned or applied yet. */
   readonly pending: Value;
   readonly instances: Map<InstanceKey, PackedValue>;
   readonly usesSshSettings: boolean;
+  readonly load: ValueLoader | undefined;
+  /** The results of {@link load}. They are kept apart, because loading a value must not change the version. */
+  readonly loaded: Map<InstanceKey, Value>;
   /** The combined value of all instances, which is built on first use. */
   whole: Value | undefined;
-  /** The step's instances, keyed by host name and then by `for_each` key. The index is built on first use. */
-  onHosts: ReadonlyMap<string, Value> | undefined;
+  /** The step's instances, keyed by host name and then by `for_each` key. Each entry is built on first use. */
+  onHosts: Map<string, Value> | undefined;
 }
 
 /** The values of all resource instances in the plan or apply phase. */
@@ -32,14 +44,22 @@ export class ResourceValueStore implements ResourceValueReader {
    * Registers the instances of a resource. Each instance is unknown until {@link set} assigns its value.
    *
    * @param usesSshSettings whether expressions find the login in `ssh_settings`, as they do under external engines
+   * @param load provides the values of further instances when an expression reads them
    */
-  declare(address: string, expansion: InstanceExpansion, objectType: Type, usesSshSettings = false): void {
+  declare(
+    address: string,
+    expansion: InstanceExpansion,
+    objectType: Type,
+    usesSshSettings = false,
+    load?: ValueLoader,
+  ): void {
     this.#resources.set(address, {
       expansion,
-      keys: new Set(listInstanceKeys(expansion)),
       pending: unknownValue(objectType),
       instances: new Map(),
       usesSshSettings,
+      load,
+      loaded: new Map(),
       whole: undefined,
       onHosts: undefined,
     });
@@ -62,7 +82,7 @@ export class ResourceValueStore implements ResourceValueReader {
 
   instance(address: string, key: InstanceKey): Value | undefined {
     const known = this.#resources.get(address);
-    if (known === undefined || !known.keys.has(key)) return undefined;
+    if (known === undefined || !hasKey(known.expansion, key)) return undefined;
     return getInstanceValue(known, key);
   }
 
@@ -76,21 +96,31 @@ export class ResourceValueStore implements ResourceValueReader {
   onHost(address: string, host: string | undefined): Value {
     const known = this.#resources.get(address);
     if (known === undefined || host === undefined) return unknownValue(dynamicType);
-    known.onHosts ??= groupInstancesByHost(known);
-    return known.onHosts.get(host) ?? objectValue({});
+    known.onHosts ??= new Map();
+    const value =
+      known.onHosts.get(host) ?? combineByOwnKey(known, groupKeysByHost(known.expansion).get(host) ?? []);
+    known.onHosts.set(host, value);
+    return value;
   }
 
   byOwnKey(address: string): Value {
     const known = this.#resources.get(address);
     if (known === undefined) return unknownValue(dynamicType);
-    return objectValue(new Map(listKeyedInstances(known).map(({ own, value }) => [own, value])));
+    return combineByOwnKey(known, listOwnKeys(known.expansion));
   }
 }
 
 function getInstanceValue(
-  { instances, pending, usesSshSettings }: ResourceValueEntry,
+  { instances, pending, usesSshSettings, load, loaded }: ResourceValueEntry,
   key: InstanceKey,
 ): Value {
+  if (load !== undefined && !instances.has(key)) {
+    const found = loaded.get(key) ?? load(key);
+    if (found !== undefined) {
+      if (!loaded.has(key)) loaded.set(key, usesSshSettings ? collapseSshBlock(found) : found);
+      return loaded.get(key)!;
+    }
+  }
   const packed = instances.get(key) ?? pending;
   const value = usesSshSettings ? collapseSshBlock(unpack(packed)) : unpack(packed);
   if (value !== packed) instances.set(key, value);
@@ -98,27 +128,29 @@ function getInstanceValue(
 }
 
 function combineInstances(known: ResourceValueEntry): Value {
-  const { expansion, keys } = known;
-  const values = [...keys].map((key) => [key, getInstanceValue(known, key)] as const);
+  const { expansion } = known;
+  const values = listInstanceKeys(expansion).map((key) => [key, getInstanceValue(known, key)] as const);
   if (expansion.kind === "single") return values[0]![1];
   if (expansion.kind === "count") return tupleValue(values.map(([, value]) => value));
   return objectValue(new Map(values.map(([key, value]) => [String(key), value])));
 }
 
-function groupInstancesByHost(known: ResourceValueEntry): ReadonlyMap<string, Value> {
-  const hosts = new Map<string, Map<string, Value>>();
-  for (const { host, own, value } of listKeyedInstances(known)) {
-    const onHost = hosts.get(host) ?? new Map<string, Value>();
-    hosts.set(host, onHost.set(own, value));
-  }
-  return new Map([...hosts].map(([host, onHost]) => [host, objectValue(onHost)]));
+/** The host and the `for_each` key of an instance of a step that sets `for_each`. */
+interface OwnKey {
+  readonly key: InstanceKey;
+  readonly host: string;
+  readonly own: string;
 }
 
-/** Returns the host, `for_each` key and value of each instance of a step that sets `for_each`. */
-const listKeyedInstances = (known: ResourceValueEntry) =>
-  [...known.keys].flatMap((key) => {
-    const { host, own } = getHostKey(known.expansion, key) ?? {};
-    return host === undefined || own === undefined
-      ? []
-      : [{ host, own, value: getInstanceValue(known, key) }];
+const combineByOwnKey = (known: ResourceValueEntry, keys: readonly OwnKey[]): Value =>
+  objectValue(new Map(keys.map(({ key, own }) => [own, getInstanceValue(known, key)])));
+
+const listOwnKeys = (expansion: InstanceExpansion): readonly OwnKey[] =>
+  listInstanceKeys(expansion).flatMap((key) => {
+    const { host, own } = getHostKey(expansion, key) ?? {};
+    return host === undefined || own === undefined ? [] : [{ key, host, own }];
   });
+
+const groupKeysByHost = memoize((expansion: InstanceExpansion) =>
+  groupBy(listOwnKeys(expansion), ({ host }) => host),
+);

@@ -9,6 +9,7 @@ import type { InstanceKey, StepInstanceKeyParts } from "../../../values/address.
 import type { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { friendlyTypeName } from "../../../values/format-type.ts";
+import { memoize } from "../../../values/memoize.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { compareText } from "../../../values/set-order.ts";
@@ -109,7 +110,8 @@ export function listInstanceKeys(expansion: InstanceExpansion): readonly Instanc
 
 export function hasKey(expansion: InstanceExpansion, key: InstanceKey): boolean {
   if (expansion.kind === "single") return key === undefined;
-  if (expansion.kind === "count") return typeof key === "number" && key < expansion.count;
+  if (expansion.kind === "count")
+    return Number.isInteger(key) && (key as number) >= 0 && (key as number) < expansion.count;
   return typeof key === "string" && expansion.entries.has(key);
 }
 
@@ -211,8 +213,8 @@ function expandEach(value: Value, range: Expression): InstanceExpansionResult {
       notKnownYetDetail,
     );
   if (type.kind === "map" || type.kind === "object") {
-    const entries = [...(data as ReadonlyMap<string, Value>)].sort(([a], [b]) => compareText(a, b));
-    return { expansion: { kind: "each", entries: new Map(entries) }, diagnostics: [] };
+    const entries = sortEntries(data as ReadonlyMap<string, Value>);
+    return { expansion: { kind: "each", entries }, diagnostics: [] };
   }
   if (type.kind === "set") return expandSet(data as readonly Value[], range);
   const advice = type.kind === "list" || type.kind === "tuple" ? " Convert it with toset()." : "";
@@ -223,6 +225,12 @@ function expandEach(value: Value, range: Expression): InstanceExpansionResult {
     `The value must be a map or a set of strings, but its type is ${friendlyTypeName(type)}.${advice}`,
   );
 }
+
+/** Sorts a map by key. The result is cached, because all steps of a circuit expand the same map of hosts. */
+const sortEntries = memoize(
+  (entries: ReadonlyMap<string, Value>): ReadonlyMap<string, Value> =>
+    new Map([...entries].sort(([a], [b]) => compareText(a, b))),
+);
 
 function expandSet(elements: readonly Value[], range: Expression): InstanceExpansionResult {
   const entries = new Map<string, Value>();

@@ -30,7 +30,7 @@ export function recordUnselected({ selection, refreshed, provider }: PlannerWork
  * @param ending the instances whose objects the plan removes
  */
 export function findUnselectedObjects(
-  { mode, selection, refreshed, unapplied, planned, scopes }: PlannerWorkingState,
+  { mode, selection, refreshed, unapplied, planned, scopes, bypassed, expansions }: PlannerWorkingState,
   ending: readonly PlannedInstance[],
 ): readonly ManagedObject[] {
   if (!selection.isPartial) return [];
@@ -45,13 +45,21 @@ export function findUnselectedObjects(
     .flat()
     .filter(({ resource, subject }) => !selection.includes(resource, subject))
     .map(({ loaded, self, subject, existing }) => ({ loaded: loaded!, self, subject, refreshed: existing }));
-  return [...unapplied.all(), ...stored].flatMap((instance) => {
-    const { type } = instance.loaded;
-    if (!types.has(type.name)) return [];
-    // Ignore evaluation errors, because this instance is not targeted by the current run.
-    const configured = evaluateInstanceConfig(instance, scopes, [], (diagnostics) => !hasErrors(diagnostics));
-    const object = configured && configuredWithId(type.name, configured.config);
-    const { address, host } = instance.subject;
-    return object === undefined ? [] : [{ type, planned: object, address, host }];
-  });
+  // A bypassed host may be configured with the address of a selected one, for example after it was renamed.
+  return [...unapplied.all(), ...stored, ...bypassed.listConfigured(types, expansions)].flatMap(
+    (instance) => {
+      const { type } = instance.loaded;
+      if (!types.has(type.name)) return [];
+      // Ignore evaluation errors, because this instance is not targeted by the current run.
+      const configured = evaluateInstanceConfig(
+        instance,
+        scopes,
+        [],
+        (diagnostics) => !hasErrors(diagnostics),
+      );
+      const object = configured && configuredWithId(type.name, configured.config);
+      const { address, host } = instance.subject;
+      return object === undefined ? [] : [{ type, planned: object, address, host }];
+    },
+  );
 }

@@ -119,7 +119,7 @@ export function applyCountMoves(
   const now = new Map(moves);
   for (const [address, { resource }] of resources) {
     for (const from of [address, ...countAddressVariants(address)]) {
-      if (from !== address && resources.has(from)) continue;
+      if (from === address ? resource.forEach !== undefined : resources.has(from)) continue;
       for (const key of storedKeys((workingState ?? state).resources.get(from))) {
         const destination = adjustKeyForCount(resource, key);
         const stays = from === address && destination === key;

@@ -180,7 +180,8 @@ async function refreshEach(
   return (await Promise.all(reads)).filter((instance) => instance !== undefined);
 }
 
-function loadStoredInstance(
+/** Decodes a stored instance without reading its host. Returns undefined after reporting an invalid object. */
+export function loadStoredInstance(
   { loaded, provider, logins, imports, ends = false }: RefreshOptions,
   address: string,
   type: ResourceTypeInfo,
@@ -213,12 +214,20 @@ function loadStoredInstance(
     importing: imports?.get(subject.address)?.id,
     changed:
       imports?.has(subject.address) === true ||
-      stored.schemaVersion !== type.schema.version ||
-      storesCredentials(type.schema, stored.attributes) ||
-      hasStaleLoginForm(stored, loaded.resources.get(address)) ||
-      hasStaleOrdering(stored, loaded.resources.get(address)),
+      isStoredFormOutdated(type, stored, loaded.resources.get(address)),
   };
 }
+
+/** Checks whether an apply must write a stored instance again even if its object is unchanged. */
+export const isStoredFormOutdated = (
+  { schema }: ResourceTypeInfo,
+  stored: StateInstance,
+  configured: LoadedResource | undefined,
+): boolean =>
+  stored.schemaVersion !== schema.version ||
+  storesCredentials(schema, stored.attributes) ||
+  hasStaleLoginForm(stored, configured) ||
+  hasStaleOrdering(stored, configured);
 
 /**
  * Checks whether the stored dependencies or `create_before_destroy` differ from the configuration. The stored values

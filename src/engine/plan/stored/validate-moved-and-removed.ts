@@ -14,15 +14,21 @@ import type { PlannerWorkingState } from "../planning-state.ts";
 import { collectMovedBlocks, type DeclaredMovedBlock, isMovedFrom, isMovedTo } from "./moved-blocks.ts";
 import { collectRemovedBlocks, matchesRemovedBlock } from "./removed-blocks.ts";
 
+type DeclaredInstance = Pick<PlannedInstance, "resource" | "key" | "subject" | "loaded">;
+
 /**
  * Returns one error for each `moved` or `removed` block whose `from` address is still in the configuration. The error
  * names only the first matching instance, because one block can match instances on many hosts.
  */
-export function checkStillConfigured({ loaded, planned }: PlannerWorkingState): readonly Diagnostic[] {
+export function checkStillConfigured({
+  loaded,
+  planned,
+  bypassed,
+}: PlannerWorkingState): readonly Diagnostic[] {
   const moves = collectMovedBlocks(loaded.configuration);
   const removals = collectRemovedBlocks(loaded.configuration);
   if (moves.length === 0 && removals.length === 0) return [];
-  const instances = [...planned.values()].flat();
+  const instances = [...[...planned.values()].flat(), ...bypassed.listStored()];
   const moved = moves.length === 0 ? [] : instances.map(withAddress);
   const found = [
     ...moves.flatMap((block) => {
@@ -48,7 +54,7 @@ const isMovedAway = (
 ): boolean =>
   isMovedFrom(block, address) && !moves.some((other) => other !== block && isMovedTo(other, address));
 
-const withAddress = (instance: PlannedInstance) => ({
+const withAddress = (instance: DeclaredInstance) => ({
   instance,
   address: { ...parseAddress(instance.resource)!, key: instance.key },
 });
@@ -66,7 +72,7 @@ const removedMessage = {
 
 function stillDeclaredError(
   { code, summary, meaning }: typeof movedMessage,
-  { subject, loaded }: PlannedInstance,
+  { subject, loaded }: DeclaredInstance,
   range: SourceRange,
 ): Diagnostic {
   const location = loaded === undefined ? "" : ` at ${formatFileAndLine(loaded.resource.range)}`;

@@ -1,0 +1,168 @@
+/**
+ * @module Finds the instances that a run with `-limit` does not have to load, so that its cost barely depends on the
+ * number of other hosts.
+ *
+ * An unselected instance can affect a plan in three ways. An expression can read its attributes, which are therefore
+ * loaded on demand. It can manage an object on a machine that a selected instance also uses. It can also have a role
+ * across hosts, as a `run_once` step has. Only instances to which the last two do not apply are bypassed.
+ */
+import { type InstanceKey, inModule } from "../../../values/address.ts";
+import { getStringAt } from "../../../values/nested-values.ts";
+import { at } from "../../../values/path.ts";
+import { isHostSelected } from "../../evaluate/hosts/host-pattern.ts";
+import { getInventory } from "../../evaluate/hosts/inventory.ts";
+import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-configuration.ts";
+import { listInstanceKeys } from "../../evaluate/resources/instance-expansion.ts";
+import { expandBeforePlanning } from "../../select/configured-instances.ts";
+import { normalizeSelection, type RunFilterOptions } from "../../select/selection-options.ts";
+import type { MutableState, StateInstance } from "../../state/state.ts";
+import { parseHostKey } from "../../step-address.ts";
+import type { InstanceFilter } from "../../validate.ts";
+import { createLoginLookup } from "../ssh-settings-lookup.ts";
+
+/** The keys of the bypassed instances by resource address. Each key is configured, but it may not be in the state. */
+export type BypassedKeys = ReadonlyMap<string, ReadonlySet<InstanceKey>>;
+
+/**
+ * Returns the instances on unselected hosts that cannot affect the plan. The result is empty if the machine of a
+ * selected or stored instance is not known before planning.
+ */
+export function findBypassedKeys(
+  options: RunFilterOptions,
+  loaded: LoadedConfiguration,
+  state: MutableState,
+  isSelected: InstanceFilter,
+): BypassedKeys {
+  const { limit } = normalizeSelection(options);
+  if (limit.length === 0) return new Map();
+  const inventory = getInventory(loaded);
+  const hosts = new Set(
+    inventory.hosts.filter((one) => !isHostSelected(limit, one, inventory.groupsOf(one))),
+  );
+  const local = findHostLocalResources(loaded);
+  const expansions = expandBeforePlanning(loaded);
+  const logins = createLoginLookup(loaded);
+  const machines = new MachineUsers();
+  for (const [address, { resource }] of loaded.resources) {
+    if (resource.mode === "data") continue;
+    const expansion = expansions.get(address);
+    if (expansion === undefined) return new Map();
+    for (const key of listInstanceKeys(expansion)) {
+      if ((local.has(address) && hosts.has(getHost(key))) || !isSelected(address, key, expansion)) continue;
+      const login = logins.forInstance(address, key);
+      const machine = login && getStringAt(login, at("address"));
+      if (machine === undefined) return new Map();
+      machines.addShared(machine);
+    }
+  }
+  if (!addStoredMachines(machines, loaded, state)) return new Map();
+  for (const host of machines.listSharingHosts()) hosts.delete(host);
+  return new Map(
+    [...local].map(([address, { resource }]) => {
+      // The size of a rollout batch depends on all hosts of a circuit, so they must be available from the inventory.
+      const listed = inventory.circuits.get(resource.origin!.circuit);
+      const isBypassed = (host: string) => hosts.has(host) && listed?.has(host) === true;
+      return [
+        address,
+        new Set(listInstanceKeys(expansions.get(address)!).filter((key) => isBypassed(getHost(key)))),
+      ];
+    }),
+  );
+}
+
+const getHost = (key: InstanceKey): string => parseHostKey(key)?.host ?? "";
+
+/** Returns the steps and handlers whose instances are of no concern to other hosts, apart from their attributes. */
+function findHostLocalResources({ resources }: LoadedConfiguration): ReadonlyMap<string, LoadedResource> {
+  const local = new Map(
+    [...resources].filter(
+      ([
+        ,
+        {
+          resource: { mode, origin },
+        },
+      ]) => {
+        if (mode === "data" || origin === undefined) return false;
+        return !(
+          origin.runOnce ||
+          origin.runOn ||
+          origin.isShared ||
+          origin.sharesFacts ||
+          origin.maintenance
+        );
+      },
+    ),
+  );
+  for (const { resource, module, lifecycle, references, notifiers } of resources.values()) {
+    for (const trigger of lifecycle.replaceTriggeredBy)
+      local.delete(inModule(module.address, trigger.resource));
+    const { origin } = resource;
+    if (origin?.role !== "handler") continue;
+    // The reason for running a handler is derived from the instances that it refers to, including unchanged ones.
+    for (const address of [...references, ...notifiers])
+      if (origin.isShared || resources.get(address)?.resource.origin?.circuit !== origin.circuit)
+        local.delete(address);
+  }
+  return local;
+}
+
+/**
+ * Records the machines of the stored instances.
+ *
+ * @returns false if a machine cannot be determined without decoding, or if an instance has another schema version
+ */
+function addStoredMachines(
+  machines: MachineUsers,
+  { resources, types }: LoadedConfiguration,
+  state: MutableState,
+): boolean {
+  for (const [address, { type, instances, deposed }] of state.resources) {
+    const version = types.get(type)?.schema.version;
+    const isDelegated = resources.get(address)?.resource.origin?.runOn !== undefined;
+    for (const stored of [...instances.values(), ...(deposed?.values() ?? [])]) {
+      const found = listStoredAddresses(stored);
+      if (found.length === 0 || stored.schemaVersion !== version) return false;
+      for (const machine of found) {
+        if (isDelegated) machines.addShared(machine);
+        else machines.add(machine, getHost(stored.key));
+      }
+    }
+  }
+  return true;
+}
+
+const loginAddress = /"ssh(?:_settings)?": ?\{"address": ?("[^"\\]*(?:\\.[^"\\]*)*")/g;
+
+/**
+ * Finds the SSH address of a stored object without decoding the object. All engines sort the keys, so `address` comes
+ * first in a login. A similar object inside another attribute only adds to the result.
+ */
+function listStoredAddresses({ attributes }: StateInstance): readonly string[] {
+  const found: string[] = [];
+  for (let match = loginAddress.exec(attributes); match !== null; match = loginAddress.exec(attributes)) {
+    const json = match[1]!;
+    found.push(json.includes("\\") ? (JSON.parse(json) as string) : json.slice(1, -1));
+  }
+  return found;
+}
+
+/** Records which hosts use which machines. A machine is identified by its address alone, whatever the port or route. */
+class MachineUsers {
+  readonly #hosts = new Map<string, Set<string>>();
+  readonly #shared = new Set<string>();
+
+  add(machine: string, host: string): void {
+    if (this.#hosts.get(machine)?.add(host) === undefined) this.#hosts.set(machine, new Set([host]));
+  }
+
+  /** Records a use that concerns every host on the machine, such as that of a selected or delegated instance. */
+  addShared(machine: string): void {
+    this.#shared.add(machine);
+  }
+
+  listSharingHosts(): readonly string[] {
+    return [...this.#hosts].flatMap(([machine, hosts]) =>
+      hosts.size > 1 || this.#shared.has(machine) ? [...hosts] : [],
+    );
+  }
+}
