@@ -41,6 +41,8 @@ import { listDeliveredFiles } from "./read/list-delivered-files.ts";
 import { createMachineRegistry } from "./read/machine-registry.ts";
 import { readData } from "./read/read-data-source.ts";
 import { restrictReads } from "./read/untrusted-reads.ts";
+import { createSharedResults } from "./sharing/shared-results.ts";
+import { validateOnce } from "./sharing/shared-validation.ts";
 import { applyStepBatch } from "./step-batch/apply-step-batch.ts";
 import { decodePrivate } from "./stored/private-data.ts";
 import { createSlowHasher } from "./stored/secret-hash.ts";
@@ -122,13 +124,14 @@ export function createProvider({
   const stopping = new AbortController();
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
   setMaxListeners(0, stopping.signal);
-  const names = createCanonicalNames();
+  const names = createCanonicalNames(plannedChanges.runDeferred);
   const context: ProviderContext = {
     kinds,
     sessions,
     generateRevision: createRevision,
     facts: isCheckoutUntrusted() ? restrictReads(createFactReader(names)) : createFactReader(names),
     names,
+    shared: createSharedResults(),
     machines: createMachineRegistry(),
     locks: createKeyedMutex(),
     hashes: createSlowHasher(),
@@ -210,7 +213,10 @@ export function createProvider({
     },
     validateResourceConfig(type, config) {
       const kind = getKind(type);
-      return secrets.hide(validateResource(kind, config), secrets.register(kind.schema, config));
+      return secrets.hide(
+        validateOnce(context.shared(kind).validations, kind, config),
+        secrets.register(kind.schema, config),
+      );
     },
     validateDataConfig(type, config) {
       const source = dataSources.get(type)!;
@@ -240,6 +246,7 @@ export function createProvider({
         ...secrets.register(schema, request.prior),
       ];
       const response = maskSecrets(await planInstance(context, request), requestSecrets);
+      if (response.deferredErrors === undefined && response.removalErrors === undefined) return response;
       const deferredErrors = response.deferredErrors?.map(({ error, ...conditions }) => ({
         error: secrets.hide([error], requestSecrets)[0]!,
         ...conditions,

@@ -27,6 +27,7 @@ import type { ApplyPhase } from "./provider.ts";
 import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
 import type { MachineRegistry } from "./read/machine-registry.ts";
+import type { SharedResults } from "./sharing/shared-results.ts";
 import type { ObjectPeer } from "./stored/object-peer.ts";
 import type { SecretHasher } from "./stored/secret-hash.ts";
 
@@ -38,6 +39,7 @@ export interface ProviderContext {
   /** The original context, if `facts` hides the later edits of delivered files. */
   readonly unconcealed?: ProviderContext;
   readonly names: CanonicalNameCache;
+  readonly shared: SharedResults;
   /** The registry that identifies the machine behind each host address. */
   readonly machines: MachineRegistry;
   /** Serialises work that must not run at the same time on a host. */

@@ -22,7 +22,34 @@ export const plainField = (value: Value, name: string): Plain =>
 /** Converts an object value to a plain object. The object itself must be known, but its attributes may be unknown. */
 export function plainObject(object: Value): PlainObject {
   if (!isEntries(object.data)) throw new TypeError("expected an object");
-  return plainEntries(object.data, plainField);
+  const blank = findBlank(object.data);
+  if (blank === undefined) return plainEntries(object.data, plainField);
+  const plain = { ...blank };
+  object.data.forEach((value, name) => {
+    if (value.data !== null) plain[name] = plainField(value, name);
+  });
+  return plain;
+}
+
+/** The objects whose properties are all null, with their names in order, by the number of properties. */
+const blanks: { readonly names: readonly string[]; readonly object: Record<string, Plain> }[][] = [];
+
+/** The limit for the number of blank objects of one size. Each resource type needs one or two. */
+const maxBlanks = 16;
+
+/**
+ * Returns an object with the same keys as `fields` and null values. V8 turns an object into a hash table if more than a
+ * dozen properties are added one by one, which makes it several times larger and slower to copy than a cloned object.
+ */
+function findBlank(fields: ReadonlyMap<string, Value>): Record<string, Plain> | undefined {
+  const names = [...fields.keys()];
+  const candidates = blanks[names.length] ?? [];
+  const known = candidates.find((blank) => blank.names.every((name, i) => name === names[i]));
+  if (known !== undefined) return known.object;
+  if (candidates.length === maxBlanks) return undefined;
+  const object = Object.fromEntries(names.map((name) => [name, null]));
+  blanks[names.length] = [...candidates, { names, object }];
+  return object;
 }
 
 /**

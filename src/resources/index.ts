@@ -222,9 +222,17 @@ export const kindsGeneration = (): number => generation;
  * a process works with only one configuration directory.
  */
 export function addKind(kind: Kind): void {
-  registered.set(kind.type, withIdSensitivity(kind));
+  const added = withIdSensitivity(kind);
+  pluginKinds.add(added);
+  registered.set(kind.type, added);
   generation++;
 }
+
+const pluginKinds = new WeakSet<Kind>();
+
+/** Checks whether a resource type comes from a plug-in, which is either a JavaScript module or a program. */
+export const isPluginKind = (kind: Kind): boolean =>
+  pluginKinds.has(kind) || (kind.role === "step" && kind.program !== undefined);
 
 /** Removes a resource type from the registry. */
 export function removeKind(type: string): void {

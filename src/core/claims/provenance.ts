@@ -2,6 +2,7 @@
  * @module Passes the record that Conn3x created an object to every instance that claims the object (G4). The last of
  * those instances then deletes it, whichever one created it.
  */
+
 import { getHostIdentity } from "../../host/login/index.ts";
 import { type Claim, type ClaimKey, serializeClaimKey } from "../../resources/framework/claim.ts";
 import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
@@ -18,6 +19,7 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { sharesResults } from "../sharing/same-settings.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, noPrivateData, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -160,17 +162,27 @@ export function recordPlannedProvenance(
   data: PrivateData,
 ): void {
   if (kind.role === "action") return;
-  const isApplied = (object: Value) => !isNull(object) && !wasSkipped(getFields(object));
   const plannedScope = isApplied(planned) ? findScope(context, kind, getSshBlock(planned)) : undefined;
-  if (plannedScope !== undefined) useDirectories(plannedScope, planned, noPrivateData);
+  if (plannedScope !== undefined)
+    recordWhenNeeded(plannedScope, () => useDirectories(plannedScope, planned, noPrivateData));
   const scope = isApplied(prior) ? findScope(context, kind, login ?? getSshBlock(prior)) : undefined;
   if (scope === undefined) return;
-  const stored = plainObject(prior);
-  const keeps = forgets ? "forgotten" : getKeepReason(kind, stored, data);
-  if (keeps !== "no_object") useDirectories(scope, prior, data, keeps !== undefined && !isApplied(planned));
-  if (forgets) return;
-  recordProvenance(scope, stored, data);
-  if (keeps !== "on_remove") shareDirectories(scope, data);
+  recordWhenNeeded(scope, () => {
+    const stored = plainObject(prior);
+    const keeps = forgets ? "forgotten" : getKeepReason(kind, stored, data);
+    if (keeps !== "no_object") useDirectories(scope, prior, data, keeps !== undefined && !isApplied(planned));
+    if (forgets) return;
+    recordProvenance(scope, stored, data);
+    if (keeps !== "on_remove") shareDirectories(scope, data);
+  });
+}
+
+const isApplied = (object: Value): boolean => !isNull(object) && !wasSkipped(getFields(object));
+
+/** The hooks of a plug-in run at once, so that their failures are reported for the right instance. */
+function recordWhenNeeded({ context, session, kind }: ProvenanceScope, record: () => void): void {
+  if (sharesResults(kind)) context.plannedChanges.defer(getHostIdentity(session), record);
+  else record();
 }
 
 /**

@@ -1,6 +1,7 @@
 /** @module Plans and applies an instance whose login or machine may have changed since it was stored. */
 
 import { compareHostIds } from "../../host/login/index.ts";
+import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { applyResource } from "../apply/apply-resource.ts";
@@ -18,43 +19,53 @@ import { isOnForgottenHost, warnAboutForgottenHost } from "./forget-removed-host
 import type { PriorCorrection } from "./prior-correction.ts";
 
 /** Plans an instance against the machine that its configuration names. */
-export async function planInstance(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
-  const response = await planOnConfiguredMachine(context, request);
-  if (context.engine === "embedded") return response;
-  context.run.hostIds.record(request.type, response.planned);
-  context.run.removalScopes.record(response.planned);
-  return response;
+export function planInstance(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
+  const planning = planOnConfiguredMachine(context, request);
+  if (context.engine === "embedded") return planning;
+  return planning.then((response) => {
+    context.run.hostIds.record(request.type, response.planned);
+    context.run.removalScopes.record(response.planned);
+    return response;
+  });
 }
 
-async function planOnConfiguredMachine(
-  context: ProviderContext,
-  original: PlanRequest,
-): Promise<PlanResponse> {
+function planOnConfiguredMachine(context: ProviderContext, original: PlanRequest): Promise<PlanResponse> {
   const { type, prior, config, priorPrivate } = original;
   if (isNull(prior)) return planResource(context, original);
   const login = original.login ?? getCurrentLogin(context, type, prior, priorPrivate);
   const request = login === undefined ? original : { ...original, login };
-  if (isNull(config)) {
-    if (request.forgets) return planResource(context, request);
-    if (isOnForgottenHost(context, prior))
-      return prependDiagnostics(
-        warnAboutForgottenHost(context, prior),
-        await planResource(context, { ...abandon(context, request, "host_removed"), forgets: true }),
-      );
-    // When Conn3x runs the engine, it decides whether to keep the object once the plan is complete.
-    if (context.engine !== "embedded" && context.run.removalScopes.keeps(prior))
-      return planResource(context, {
-        ...(context.engine === "standalone" ? abandon(context, request, "keep_on_removal") : request),
-        forgets: true,
-      });
-    if (context.run.hostIds.isReplaced(type, prior))
-      return planResource(context, abandon(context, request, "host_replaced"));
-    const warning = await findGoneHost(context, login ?? getSshBlock(prior));
-    if (warning === undefined) return planResource(context, request);
-    return prependDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));
-  }
+  if (isNull(config)) return planRemoval(context, request);
   if (compareHostIds(getSshBlock(prior), getSshBlock(config)) === "different")
     return planResource(context, abandon(context, request, "host_replaced"));
+  // The embedded engine refreshes with the configured login, so only missing credentials can require another read.
+  const isPriorFinal =
+    context.engine === "embedded" && credentialSettings(context.kinds.get(type)!.schema).length === 0;
+  return isPriorFinal ? planResource(context, request) : planWithCorrection(context, request);
+}
+
+async function planRemoval(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
+  const { type, prior, login } = request;
+  if (request.forgets) return planResource(context, request);
+  if (isOnForgottenHost(context, prior))
+    return prependDiagnostics(
+      warnAboutForgottenHost(context, prior),
+      await planResource(context, { ...abandon(context, request, "host_removed"), forgets: true }),
+    );
+  // When Conn3x runs the engine, it decides whether to keep the object once the plan is complete.
+  if (context.engine !== "embedded" && context.run.removalScopes.keeps(prior))
+    return planResource(context, {
+      ...(context.engine === "standalone" ? abandon(context, request, "keep_on_removal") : request),
+      forgets: true,
+    });
+  if (context.run.hostIds.isReplaced(type, prior))
+    return planResource(context, abandon(context, request, "host_replaced"));
+  const warning = await findGoneHost(context, login ?? getSshBlock(prior));
+  if (warning === undefined) return planResource(context, request);
+  return prependDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));
+}
+
+async function planWithCorrection(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
+  const { type, prior, config } = request;
   const correction =
     (await readWithConfiguration(context, request)) ?? (await correctPrior(context, request));
   if (correction === undefined) return planResource(context, request);

@@ -1,6 +1,7 @@
 /** @module Refreshes an instance with its current login, and applies `strict_refresh` to the result. */
 
 import { appendDetail, type Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
@@ -16,23 +17,34 @@ import { isOnForgottenHost } from "./forget-removed-host.ts";
 import { toStrictRefreshError } from "./strict-refresh.ts";
 
 /** Refreshes one instance. If the caller has no login for it, the stored login is used with the current file paths. */
-export async function refreshInstance(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
+export function refreshInstance(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
   const kind = context.kinds.get(request.type)!;
-  if (credentialSettings(kind.schema).length === 0) return refreshObject(context, request);
+  return credentialSettings(kind.schema).length === 0
+    ? refreshObject(context, request)
+    : refreshWithCredentials(context, kind, request);
+}
+
+async function refreshWithCredentials(
+  context: ProviderContext,
+  kind: Kind,
+  request: ReadRequest,
+): Promise<ReadResponse> {
   const hashed = await updateCredentialHashes(context, kind, request.current, request.private);
   const current = requestLostHashes(kind, request.current, hashed);
   return refreshObject(context, { ...request, current, private: hashed });
 }
 
-async function refreshObject(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
+function refreshObject(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
   // The provider also reads objects that it is about to destroy, which is not part of the engine's refresh.
   context.run.hasRefreshed ||= !request.isEnding;
   if (isOnForgottenHost(context, request.current))
-    return { state: request.current, private: request.private, diagnostics: [] };
-  const response = await (request.login === undefined
-    ? readWithStoredLogin(context, request)
-    : readResource(context, request));
-  if (!response.unread) return response;
+    return Promise.resolve({ state: request.current, private: request.private, diagnostics: [] });
+  const reading =
+    request.login === undefined ? readWithStoredLogin(context, request) : readResource(context, request);
+  return reading.then((response) => (response.unread ? explainUnread(context, request, response) : response));
+}
+
+function explainUnread(context: ProviderContext, request: ReadRequest, response: ReadResponse): ReadResponse {
   const isStored = request.login === undefined && context.engine !== "embedded";
   const failed = response.diagnostics.find(isHostLevelDiagnostic);
   const isStrict =

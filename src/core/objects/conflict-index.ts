@@ -12,6 +12,7 @@ import { valueKey } from "../../values/value-lookup-key.ts";
 import { findClaimConflicts, getClaimIndexKeys } from "../claims/claim-conflicts.ts";
 import { findEditConflicts } from "../claims/edit-conflicts.ts";
 import { findEntryConflicts } from "../claims/entry-conflicts.ts";
+import { omitConflictFreeHosts } from "../sharing/conflict-free-hosts.ts";
 import { findAclMaskConflicts } from "./acl-mask-conflicts.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
 import { findCapabilityConflicts } from "./capability-conflicts.ts";
@@ -130,6 +131,14 @@ function createObjectCompactor(): (object: Value) => Value {
 export function findConflicts(
   configured: readonly PlannedInstance[],
   isCompletePlan = true,
+): readonly Diagnostic[] {
+  const compare = (instances: readonly PlannedInstance[]) => compareInstances(instances, isCompletePlan);
+  return compare(isCompletePlan ? omitConflictFreeHosts(configured, compare) : configured);
+}
+
+function compareInstances(
+  configured: readonly PlannedInstance[],
+  isCompletePlan: boolean,
 ): readonly Diagnostic[] {
   const instances = resolvePlannedLinks(configured);
   const claims = instances.flatMap(getPathClaims);

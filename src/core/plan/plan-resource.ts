@@ -4,31 +4,22 @@
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { hasEndpointChanged, hasUnknownIdentity } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
-import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import type { TextFile } from "../../resources/framework/text/text-file.ts";
-import {
-  decide,
-  decideDelete,
-  type InstancePlanInput,
-  type PlannedValuesAndAction,
-} from "../../revision/decide-instance-action.ts";
+import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
 import type { Decision, InvalidatedAspect } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { planInheritedDirectories, recordPlannedProvenance } from "../claims/provenance.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
-import { editsDeliveredFile, getPlanSchema, recordPlannedRestores } from "../later-edits/plan-edits.ts";
+import { editsDeliveredFile, recordPlannedRestores } from "../later-edits/plan-edits.ts";
 import { withStoredPaths } from "../login/current-login.ts";
 import {
   findReasonNotToRun,
@@ -41,23 +32,19 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { inspectLocalFiles } from "../read/local-files.ts";
-import { readLocalTree } from "../read/scan-local-directory.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
+import { sharesResults } from "../sharing/same-settings.ts";
+import { haveSameField } from "../sharing/shared-decision.ts";
 import {
   decodePlanned,
   encodePlanned,
   privateDataForCreate,
   privateDataForDelete,
 } from "../stored/planned-private-data.ts";
-import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
-import {
-  findUnchangedSecrets,
-  hasSecretForm,
-  planIntactFlags,
-  withWriteOnly,
-  writeOnlyEdits,
-} from "../stored/write-only-settings.ts";
+import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { hasSecretForm, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { decideAtOnce, decideChange } from "./decide-change.ts";
 import { findInvalidatedAspect, recordInvalidations } from "./invalidated-steps.ts";
 import { checkPlan } from "./plan-check.ts";
 import { emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
@@ -67,6 +54,8 @@ import { checkRemoval } from "./removal-check.ts";
 export async function planResource(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
   const kind = context.kinds.get(request.type)!;
   try {
+    const unchanged = planUnchanged(context, kind, request);
+    if (unchanged !== undefined) return unchanged;
     const local: LocalFiles = isNull(request.config)
       ? new Map()
       : await inspectLocalFiles(kind, request.config);
@@ -78,9 +67,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
       : own;
     const outcome = withInheritedValues(context, kind, request, decided);
     const { planned, decision, diagnostics } = outcome;
-    recordPlannedMembers(context, kind, request, planned, data);
-    recordPlannedProvenance(context, kind, request, planned, data);
-    recordPlannedRestores(context, request.prior, planned, data);
+    recordPlanned(context, kind, request, planned, data);
     // The step that delivers the file undoes this edit, whatever the removal of this step does.
     const isUndone = editsDeliveredFile(context, kind, request.prior, "restoring");
     const concealed = concealLaterEdits(context, kind, request.prior, planned, request.priorPrivate);
@@ -146,9 +133,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         (decision.action === "delete" ? removalResult : checkResult)?.besides?.removes,
       ),
       ...getCurrentFiles(kind, [request.prior, removalResult?.facts], [planned, checkResult.facts]),
-      ...(hasSecretForm(kind, planned) && {
-        addSecrets: (object) => withWriteOnly(kind.schema, object, request.config),
-      }),
+      ...getSecretAdder(kind, planned, request.config),
       ...(checkResult.deferredErrors?.length ? { deferredErrors: checkResult.deferredErrors } : {}),
       ...(removalResult?.removalErrors?.length ? { removalErrors: removalResult.removalErrors } : {}),
       ...(checkResult.unseen ? { unseen: true } : {}),
@@ -164,6 +149,48 @@ export async function planResource(context: ProviderContext, request: PlanReques
     };
   }
 }
+
+/**
+ * Returns the response for an instance that needs no change, if that can be decided without waiting for a file or a
+ * hash. Such an instance needs none of the checks, and its temporary data is released before the next one is planned.
+ */
+function planUnchanged(context: ProviderContext, kind: Kind, request: PlanRequest): PlanResponse | undefined {
+  const { config, prior, priorPrivate } = request;
+  if (isNull(prior) || isNull(config) || !sharesResults(kind)) return undefined;
+  const data = decodePrivate(kind.schema, priorPrivate);
+  const outcome = haveSameField("ssh", config, prior)
+    ? decideAtOnce(context, kind, request, data)
+    : undefined;
+  if (outcome?.decision.action !== "none" || findInvalidatedAspect(context, kind, outcome, config))
+    return undefined;
+  const { planned, decision, diagnostics } = outcome;
+  recordPlanned(context, kind, request, planned, data);
+  recordInvalidations(context, kind, [prior, planned], undefined);
+  return {
+    planned,
+    decision,
+    diagnostics,
+    requiresReplace: decision.requiresReplace,
+    private: withShownRemovals(kind, priorPrivate, undefined),
+    ...getSecretAdder(kind, planned, config),
+  };
+}
+
+/** Records the effects that an instance has on the plans and the applies of other instances. */
+function recordPlanned(
+  context: ProviderContext,
+  kind: Kind,
+  request: PlanRequest,
+  planned: Value,
+  data: PrivateData,
+): void {
+  recordPlannedMembers(context, kind, request, planned, data);
+  recordPlannedProvenance(context, kind, request, planned, data);
+  recordPlannedRestores(context, request.prior, planned, data);
+}
+
+const getSecretAdder = (kind: Kind, planned: Value, config: Value): Pick<PlanResponse, "addSecrets"> =>
+  hasSecretForm(kind, planned) ? { addSecrets: (object) => withWriteOnly(kind.schema, object, config) } : {};
 
 /** Completes the plan of a new, replaced or newly enabled instance from another instance that manages the same object. */
 function withInheritedValues(
@@ -305,72 +332,4 @@ async function decideIgnoringPaths(
   const config = isNull(request.config) ? undefined : withStoredPaths(context, kind, request, data);
   const outcome = config && (await decideChange(context, kind, { ...request, config }, data, local));
   return outcome?.decision.action === "none" ? outcome : decideChange(context, kind, request, data, local);
-}
-
-/** Checks whether the apply may find another machine than the refresh, so that computed attributes are unknown. */
-const mayBeElsewhere = (prior: Value, config: Value, { readAt }: PrivateData): boolean =>
-  hasEndpointChanged(getSshBlock(prior), getSshBlock(config), readAt) ||
-  hasUnknownIdentity(getSshBlock(config));
-
-async function decideChange(
-  { hashes }: ProviderContext,
-  kind: Kind,
-  {
-    config,
-    prior,
-    unsettled = false,
-    dependencies = [],
-    sensitivePaths = [],
-    isMissing = false,
-  }: PlanRequest,
-  data: PrivateData,
-  local: LocalFiles,
-): Promise<PlannedValuesAndAction> {
-  if (isNull(config)) return decideDelete(prior, { kind: "removed" });
-  const applied = isNull(prior) ? prior : lastApplied(prior, data);
-  const tree = await readLocalTree(kind, config);
-  const plan = (diff: ResourceDiff) => planWithId(kind, diff, local, tree);
-  const subject: InstancePlanInput = {
-    config,
-    prior,
-    lastApplied: applied,
-    unsettled: unsettled || data.unsettled === true,
-    imported: data.imported === true,
-    elsewhere: !isNull(prior) && (isMissing || mayBeElsewhere(prior, config, data)),
-    hasNewHostId: data.abandoned === "host_replaced",
-    ...(data.exact && { exact: data.exact }),
-    dependencies,
-    sensitive: sensitivePaths,
-    writeOnlyEdits: isNull(prior) ? [] : await writeOnlyEdits(hashes, kind, { config, prior }, data),
-  };
-  const schema = getPlanSchema(kind, prior, config, data);
-  const outcome = decide({ ...kind, schema, plan }, subject);
-  if (subject.writeOnlyEdits!.length === 0) return outcome;
-  const same = await findUnchangedSecrets(
-    hashes,
-    kind,
-    config,
-    { prior, applied, planned: outcome.planned },
-    data,
-  );
-  return same.size === 0 ? outcome : decide({ ...kind, schema, plan }, { ...subject, sameSecrets: same });
-}
-
-/**
- * Plans the `id` attribute, then runs the resource type's own planning logic. The `id` is known as soon as the settings
- * that it is built from are known. If changes to one of those settings are ignored, the prior `id` is kept.
- */
-export function planWithId(
-  kind: Kind,
-  diff: ResourceDiff,
-  local: LocalFiles,
-  tree: LocalTree | undefined,
-): void {
-  const { from, of } = kind.id;
-  const known = from.some((name) => diff.isIgnored(name)) ? diff.prior("id") : null;
-  if (known !== null) diff.setNew("id", known);
-  else if (!from.every((name) => diff.isKnown(name))) diff.setNewComputed("id");
-  else diff.setNew("id", of(Object.fromEntries(from.map((name) => [name, diff.get(name)]))));
-  planIntactFlags(kind.schema, diff);
-  kind.plan?.(diff, local, tree);
 }

@@ -31,6 +31,13 @@ export interface PlannedChanges {
    * the host.
    */
   members(host: string, type: string): ListItemRegistry;
+  /**
+   * Postpones a function that writes to {@link created} or {@link directories} until one of them is used for the host.
+   * That never happens on a host without changes.
+   */
+  defer(host: string, record: () => void): void;
+  /** Runs the deferred functions of a host in order. Call it before any of their inputs changes. */
+  runDeferred(host: string): void;
   /** Returns the keys of the objects that Conn3x has created on the host. See `src/core/claims/provenance.ts`. */
   created(host: string): Set<string>;
   /** Returns the keys of the properties of the host that the run alters. See `invalidated-steps.ts`. */
@@ -55,17 +62,31 @@ export function createPlannedChanges(): PlannedChanges {
   const createdKeys = new Map<string, Set<string>>();
   const directories = new Map<string, DirectoryRegistry>();
   const alteredKeys = new Map<string, Set<string>>();
+  const deferred = new Map<string, (() => void)[]>();
+  const runDeferred = (host: string): void => {
+    const records = deferred.get(host);
+    if (records === undefined) return;
+    deferred.delete(host);
+    for (const record of records) record();
+  };
   return {
+    defer(host, record) {
+      if (!deferred.has(host)) deferred.set(host, []);
+      deferred.get(host)!.push(record);
+    },
+    runDeferred,
     altered(host) {
       if (!alteredKeys.has(host)) alteredKeys.set(host, new Set());
       return alteredKeys.get(host)!;
     },
     hasAltered: () => alteredKeys.size > 0,
     directories(host) {
+      runDeferred(host);
       if (!directories.has(host)) directories.set(host, new DirectoryRegistry());
       return directories.get(host)!;
     },
     created(host) {
+      runDeferred(host);
       if (!createdKeys.has(host)) createdKeys.set(host, new Set());
       return createdKeys.get(host)!;
     },

@@ -13,7 +13,7 @@ import { valuesEqual } from "../../values/value-equality.ts";
 import { inspectLocalFiles } from "../read/local-files.ts";
 import { readLocalTree } from "../read/scan-local-directory.ts";
 import { validateResource } from "../validate/validate.ts";
-import { planWithId } from "./plan-resource.ts";
+import { planWithId } from "./decide-change.ts";
 
 /**
  * Returns the names of the drifted attributes that a plan would revert. Attributes whose drift only causes a warning

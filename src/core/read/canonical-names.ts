@@ -16,12 +16,15 @@ export interface CanonicalNameCache {
   resolve(host: string, name: string): string;
 }
 
-export function createCanonicalNames(): CanonicalNameCache {
+/** @param beforeChange called with the host before its names change */
+export function createCanonicalNames(beforeChange?: (host: string) => void): CanonicalNameCache {
   const byHost = new Map<string, Record<string, string>>();
   const of = (host: string): RealNames => byHost.get(host) ?? {};
   return {
     record(host, names) {
-      if (names !== undefined) byHost.set(host, Object.assign(byHost.get(host) ?? {}, names));
+      if (names === undefined) return;
+      beforeChange?.(host);
+      byHost.set(host, Object.assign(byHost.get(host) ?? {}, names));
     },
     of,
     resolve: (host, name) => of(host)[name] ?? name,

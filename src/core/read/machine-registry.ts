@@ -3,12 +3,19 @@
  * where every change and restart would run once for each address. It also detects a machine that has replaced an
  * earlier one.
  */
+
 import { createHmac } from "node:crypto";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { script, tidy } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import { memoize } from "../../values/memoize.ts";
 import type { MachineId } from "../stored/machine-id.ts";
+
+interface IdentifiedMachine {
+  readonly machine?: MachineId | undefined;
+  readonly warning?: Diagnostic | undefined;
+}
 
 /** The identities of the machines that a run connects to. */
 export interface MachineRegistry {
@@ -26,12 +33,12 @@ export interface MachineRegistry {
   /** Discards the cached identity, because the machine may be replaced before the session is used again. */
   forget(session: Session): void;
   /**
-   * Checks that the host is reachable by reading its machine ID. This is needed for steps that read nothing else, such
-   * as a command without `unless` or `only_if`.
+   * Combines {@link register} and {@link getId} for a refresh, and checks that the host is reachable. That check is
+   * needed for steps that read nothing else, such as a command without `unless` or `only_if`.
    * @throws HostError if the host is down
    */
-  checkReachable(session: Session): Promise<void>;
-  /** Performs the same check as `checkReachable`, but returns the error. Returns undefined if the host is reachable. */
+  identify(session: Session): Promise<IdentifiedMachine>;
+  /** Reads the machine ID, and returns the error if the host is down. Returns undefined if the host is reachable. */
   findConnectionFailure(session: Session): Promise<HostError | undefined>;
 }
 
@@ -72,24 +79,36 @@ export function createMachineRegistry(): MachineRegistry {
       () => undefined,
       (error: unknown) => (error instanceof HostError && error.hostDown ? error : undefined),
     );
+  const register: MachineRegistry["register"] = async (session) => {
+    if (registered.has(session) || session.login.transport === "local") return undefined;
+    registered.add(session);
+    const { machine, running } = (await tryGetIdentity(session)) ?? {};
+    if (running === undefined) return undefined;
+    const key = `${machine?.id ?? ""} ${running}`;
+    const first = known.get(key);
+    if (first === undefined) known.set(key, session);
+    return first === undefined || isSameAddress(first, session)
+      ? undefined
+      : duplicateMachineWarning(first, session);
+  };
+  /** All instances on a host wait for the same promise. */
+  const failIfDown = memoize((identity: Promise<MachineIdentity>) =>
+    identity.catch((error: unknown): IdentifiedMachine => {
+      if (error instanceof HostError && error.hostDown) throw error;
+      return {};
+    }),
+  );
   return {
-    async register(session) {
-      if (registered.has(session) || session.login.transport === "local") return undefined;
-      registered.add(session);
-      const { machine, running } = (await tryGetIdentity(session)) ?? {};
-      if (running === undefined) return undefined;
-      const key = `${machine?.id ?? ""} ${running}`;
-      const first = known.get(key);
-      if (first === undefined) known.set(key, session);
-      return first === undefined || isSameAddress(first, session)
-        ? undefined
-        : duplicateMachineWarning(first, session);
-    },
+    register,
     getId: async (session) => (await tryGetIdentity(session))?.machine,
     forget: (session) => void identities.delete(session),
-    async checkReachable(session) {
-      const failure = await findConnectionFailure(session);
-      if (failure !== undefined) throw failure;
+    identify(session) {
+      const identified = failIfDown(getIdentity(session));
+      if (registered.has(session)) return identified;
+      return Promise.all([identified, register(session)]).then(([{ machine }, warning]) => ({
+        machine,
+        warning,
+      }));
     },
     findConnectionFailure,
   };

@@ -34,6 +34,7 @@ import {
   toDiagnostic,
   UnknownSshSettingsFailure,
 } from "../provider-context.ts";
+import { findSharedRead, type SharedRead } from "../sharing/shared-read.ts";
 import { isAnotherMachine } from "../stored/machine-id.ts";
 import { decodePlanned, encodePlanned, type PlannedPrivateData } from "../stored/planned-private-data.ts";
 import {
@@ -43,6 +44,11 @@ import {
   type PrivateData,
   rememberApplied,
 } from "../stored/private-data.ts";
+import {
+  encodeRefreshed,
+  type RefreshedFields,
+  withRefreshedFields,
+} from "../stored/refreshed-private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { type AnyStepImplementation, belongsToInstance, exactNames } from "./step-facts.ts";
@@ -53,18 +59,30 @@ import { type AnyStepImplementation, belongsToInstance, exactNames } from "./ste
  * @param why `again` if the read verifies, just before the apply, that the host still matches the plan
  * @param config the instance's configuration, which supplies its credentials
  */
-export async function readResource(
+export function readResource(
   context: ProviderContext,
   request: ReadRequest,
   why: "refresh" | "again" = "refresh",
   config?: Value,
 ): Promise<ReadResponse> {
   const kind = context.kinds.get(request.type)!;
-  if (kind.role === "action") return unchangedResponse(request);
+  if (kind.role === "action") return Promise.resolve(unchangedResponse(request));
   const stored = getSshBlock(request.current);
-  if (compareHostIds(stored, request.login) === "different") return replacedMachineResponse(request, []);
-  if (skipsRefresh(request.current)) return unchangedResponse(request);
-  if (credentialSettings(kind.schema).length === 0) return readFromHost(context, kind, request, why);
+  if (compareHostIds(stored, request.login) === "different")
+    return Promise.resolve(replacedMachineResponse(request, []));
+  if (skipsRefresh(request.current)) return Promise.resolve(unchangedResponse(request));
+  return credentialSettings(kind.schema).length === 0
+    ? readFromHost(context, kind, request, why)
+    : readWithCredentials(context, kind, request, why, config);
+}
+
+async function readWithCredentials(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  request: ReadRequest,
+  why: "refresh" | "again",
+  config: Value | undefined,
+): Promise<ReadResponse> {
   const instance = { prior: request.current, private: request.private, ...(config && { config }) };
   const restored = await restoreCredentials(context, kind, instance, "refresh");
   if (restored.isIncomplete)
@@ -96,19 +114,23 @@ async function readFromHost(
     const session = getSession(context, request.login ?? stored);
     if (why === "refresh") context.writes.startOver(getHostIdentity(session));
     if (why === "refresh") recordRefresh({ context, session, kind });
-    const [found, warning, machine] = await Promise.all([
-      context.facts.read(session, kind, plainObject(applied), "refresh"),
-      context.machines.register(session),
-      context.machines.getId(session),
-      context.machines.checkReachable(session),
+    const shared = findSharedRead(context.shared(kind).reads, kind, applied);
+    const [found, { machine, warning }] = await Promise.all([
+      context.facts.read(session, kind, shared.object, "refresh"),
+      context.machines.identify(session),
     ]);
-    const { readAt, unread: _, ...before } = data;
     const loginFiles = context.configured.now.loginFiles.findEntry(request.login ?? stored, data.loginFiles);
-    const host = { machine: { ...data.machine, ...machine }, loginFiles, ...getReadEndpoint(request) };
-    const known = { applied, data: { ...before, ...host } };
-    const observed = isAnotherMachine(data.machine, machine, mayBeClone(stored, request.login, readAt))
+    const host = { machine, loginFiles, readAt: getReadEndpoint(request) };
+    const observed = isAnotherMachine(data.machine, machine, mayBeClone(stored, request.login, data.readAt))
       ? replacedMachineResponse(request, [machineChangedWarning(session)])
-      : await buildConcealedResponse(context, request, kind, { ...known, session }, found);
+      : (buildUnchangedResponse(request, kind, shared, host, found) ??
+        (await buildConcealedResponse(
+          context,
+          request,
+          kind,
+          { applied, data: withRefreshedFields(data, host), session },
+          found,
+        )));
     // The state must not record an unconfirmed change. A rollback would restore a revoked key that nothing manages any more.
     const isTransient =
       !observed.rebuilt &&
@@ -128,9 +150,29 @@ async function readFromHost(
 }
 
 /** Returns the address and port that the refresh connects to, if they differ from the values in the state. */
-function getReadEndpoint({ login, current }: ReadRequest): Pick<PrivateData, "readAt"> {
+function getReadEndpoint({ login, current }: ReadRequest): string | undefined {
   const endpoint = login && getEndpoint(login);
-  return endpoint === undefined || endpoint === getEndpoint(getSshBlock(current)) ? {} : { readAt: endpoint };
+  return endpoint === getEndpoint(getSshBlock(current)) ? undefined : endpoint;
+}
+
+/**
+ * Returns the response for an object that is exactly as it was applied. Returns undefined for any other object, and for
+ * one that has drifted before or has write-only values or later edits.
+ */
+function buildUnchangedResponse(
+  request: ReadRequest,
+  kind: AnyStepImplementation,
+  shared: SharedRead,
+  host: RefreshedFields,
+  found: ReadResult<unknown>,
+): ReadResponse | undefined {
+  const { applied, secrets, editedFiles, existedBefore } = decodePrivate(kind.schema, request.private);
+  if (applied.size > 0 || secrets.size > 0 || editedFiles !== undefined) return undefined;
+  const exact = shared.match(withholdSecretEdits(kind, shared.object, found), existedBefore === false);
+  if (exact === undefined) return undefined;
+  const bytes = encodeRefreshed(kind.schema, request.private, host, exact);
+  const response = { state: request.current, private: bytes, diagnostics: [] };
+  return found.realNames === undefined ? response : { ...response, realNames: found.realNames };
 }
 
 /**

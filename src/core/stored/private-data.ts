@@ -8,7 +8,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { asObject, isJsonObject, isStringArray, type JsonObject } from "../../values/json/json-tree.ts";
-import { memoizeByString } from "../../values/memoize.ts";
+import { memoize, memoizeByString } from "../../values/memoize.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
@@ -126,10 +126,20 @@ export const encodePrivateField = (json: JsonObject): Uint8Array =>
  */
 const toSharedBytes = memoizeByString(1000, (text) => new Uint8Array(Buffer.from(text)));
 
-/** Decodes the persistent private data of an instance. Data in an unknown format is treated as empty. */
+/**
+ * Decodes the persistent private data of an instance. Data in an unknown format is treated as empty. Instances with
+ * equal data share the result.
+ */
 export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): PrivateData {
   const json = decodePrivateField(bytes);
-  if (json === undefined) return noPrivateData;
+  return json === undefined ? noPrivateData : getDecoder(schema)(json);
+}
+
+const getDecoder = memoize((schema: ResourceSchema) =>
+  memoize((json: JsonObject) => privateFromJson(schema, json)),
+);
+
+function privateFromJson(schema: ResourceSchema, json: JsonObject): PrivateData {
   const applied = new Map<string, Value>();
   for (const [name, inner] of Object.entries(asObject(json.applied))) {
     const attribute = schema.attributes[name];
@@ -182,7 +192,9 @@ export const isReadablePrivate = (bytes: Uint8Array): boolean =>
  * @returns undefined if the field is empty or is not a JSON object
  */
 export const decodePrivateField = (bytes: Uint8Array): JsonObject | undefined =>
-  bytes.length === 0 ? undefined : parsePrivateField(utf8.decode(bytes)).json;
+  bytes.length === 0 ? undefined : parseBytes(bytes).json;
+
+const parseBytes = memoize((bytes: Uint8Array) => parsePrivateField(utf8.decode(bytes)));
 
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 

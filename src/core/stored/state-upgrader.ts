@@ -1,58 +1,152 @@
 /**
- * @module Upgrades many stored objects efficiently. The `ssh` block makes up most of each object's JSON and is the same
- * for all objects on a host, so it is parsed and validated only once.
+ * @module Upgrades many stored objects efficiently. Consecutive objects of a type usually differ only in their login,
+ * their revision and a few settings, so only those attributes are decoded. The other values are shared.
  */
 import { sshSettingsName } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { fromJson, parseJson } from "../../values/json/json.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
-import { newJsonObject, readNextJson } from "../../values/json/json-text.ts";
-import type { JsonObject } from "../../values/json/json-tree.ts";
 import { memoize } from "../../values/memoize.ts";
 import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import type { BlockSchema } from "../../values/schema/schema.ts";
+import { credentialSettings } from "../../values/schema/credential-settings.ts";
+import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../../values/schema/schema.ts";
+import { isSharingEnabled } from "../../values/sharing/sharing-switch.ts";
 import type { Value } from "../../values/value.ts";
-import { decodeStoredObject, upgradeState } from "./upgrade-state.ts";
+import { findValueError } from "../validate/validate-values.ts";
+import { upgradeState } from "./upgrade-state.ts";
 
-/** Creates a function that returns the same results as {@link upgradeState}, but caches the parsed `ssh` blocks. */
+/** One member of a JSON object. */
+interface Member {
+  readonly name: string;
+  /** The source text from the end of the previous value to the start of this one. */
+  readonly prefix: string;
+  /** The prefix, followed by the source text of the value. */
+  readonly text: string;
+}
+
+/** A valid stored object together with its source text. */
+interface DecodedObject {
+  readonly members: readonly Member[];
+  /** The source text after the last value. */
+  readonly suffix: string;
+  readonly value: Value;
+}
+
+/** The decoded `ssh` blocks, by the source text of the members that hold the login. */
+type Logins = Map<string, Value>;
+
+/** Creates a function that returns the same results as {@link upgradeState}, but shares equal values between them. */
 export function createStateUpgrader(): typeof upgradeState {
-  const loginsOf = memoize((_: BlockSchema) => new Map<string, Value>());
+  const getLogins = memoize((_: BlockSchema): Logins => new Map());
+  const latest = new Map<ResourceSchema, DecodedObject>();
   return (type, schema, version, text) => {
     const { ssh } = schema.blocks;
-    const parts = version === schema.version ? splitLogin(text) : undefined;
-    if (ssh === undefined || parts === undefined) return upgradeState(type, schema, version, text);
-    const logins = loginsOf(ssh);
-    const login = logins.get(parts.login);
-    const upgraded =
-      login === undefined
-        ? upgradeState(type, schema, version, text)
-        : decodeStoredObject(type, schema, parts.rest);
-    const { value, diagnostics } = upgraded;
-    if (value === undefined) return upgraded;
-    if (login !== undefined) return { value: setPath(value, at("ssh"), login), diagnostics };
-    logins.set(parts.login, getFields(value)!.get("ssh")!);
-    return upgraded;
+    if (ssh === undefined || version !== schema.version || !isSharingEnabled())
+      return upgradeState(type, schema, version, text);
+    const previous = latest.get(schema);
+    let decoded = previous && decodeDifferences(schema, previous, text, getLogins(ssh));
+    if (decoded === undefined) {
+      const upgraded = upgradeState(type, schema, version, text);
+      decoded = upgraded.value && splitMembers(text, upgraded.value, getLogins(ssh));
+      if (decoded === undefined) return upgraded;
+    }
+    latest.set(schema, decoded);
+    return { value: decoded.value, diagnostics: [] };
   };
 }
 
-/**
- * Splits a resource's state JSON into the raw text of its login and the remaining attributes. Returns undefined
- * if the text is not a JSON object.
- */
-function splitLogin(text: string): { readonly login: string; readonly rest: JsonObject } | undefined {
+const holdsLogin = (name: string): boolean => name === "ssh" || name === sshSettingsName;
+
+const getLoginKey = ({ name, prefix, text }: Member): string => name + text.slice(prefix.length);
+
+/** Records the members and the login of a valid object. Returns undefined if it has two members with one name. */
+function splitMembers(text: string, value: Value, logins: Logins): DecodedObject | undefined {
   const scanner = new JsonScanner(text);
-  const rest = newJsonObject();
-  let login = "";
+  const members: Member[] = [];
+  let end = 0;
+  let loginText = "";
+  scanner.object((name) => {
+    const prefix = text.slice(end, scanner.position);
+    scanner.skip();
+    const member = { name, prefix, text: text.slice(end, scanner.end) };
+    members.push(member);
+    if (holdsLogin(name)) loginText += getLoginKey(member);
+    end = scanner.end;
+  });
+  if (new Set(members.map(({ name }) => name)).size < members.length) return undefined;
+  const login = logins.get(loginText) ?? getFields(value)!.get("ssh")!;
+  logins.set(loginText, login);
+  return { members, suffix: text.slice(end), value: setPath(value, at("ssh"), login) };
+}
+
+/**
+ * Decodes an object from its differences to the previous one.
+ *
+ * @returns undefined if the object has to be decoded in full, which includes every invalid object
+ */
+function decodeDifferences(
+  schema: ResourceSchema,
+  previous: DecodedObject,
+  text: string,
+  logins: Logins,
+): DecodedObject | undefined {
+  const fields = new Map<string, Value>();
+  getFields(previous.value)!.forEach((value, name) => void fields.set(name, value));
+  const members: Member[] = [];
+  let position = 0;
+  let loginText = "";
+  let hasSameType = true;
+  for (const old of previous.members) {
+    const member = readMember(text, position, old);
+    if (member === undefined) return undefined;
+    const { name } = member;
+    members.push(member);
+    position += member.text.length;
+    if (holdsLogin(name)) loginText += getLoginKey(member);
+    else if (member !== old) {
+      const value = decodeAttribute(schema, member);
+      if (value === undefined) return undefined;
+      hasSameType &&= value.type === fields.get(name)!.type;
+      fields.set(name, value);
+    }
+  }
+  const login = logins.get(loginText);
+  if (login === undefined || text.slice(position) !== previous.suffix) return undefined;
+  fields.set("ssh", login);
+  const value = hasSameType ? { type: previous.value.type, data: fields } : objectOfSchema(schema, fields);
+  return { members, suffix: previous.suffix, value };
+}
+
+/** Reads the member at a position if it has the name of `old`. Returns `old` itself if its value is also the same. */
+function readMember(text: string, position: number, old: Member): Member | undefined {
+  if (text.slice(position, position + old.text.length) === old.text) return old;
+  const { name, prefix } = old;
+  const start = position + prefix.length;
+  if (text.slice(position, start) !== prefix) return undefined;
+  const scanner = new JsonScanner(text.slice(start));
   try {
-    scanner.object((name) => {
-      if (name === "ssh" || name === sshSettingsName) login += name + scanner.raw();
-      else rest[name] = readNextJson(scanner);
-    });
-    scanner.finish();
+    scanner.skip();
   } catch (error) {
     if (error instanceof JsonSyntaxError) return undefined;
     throw error;
   }
-  return { login, rest };
+  return { name, prefix, text: text.slice(position, start + scanner.end) };
+}
+
+/** Returns the value of a member, or undefined if it is invalid or cannot be decoded without the other members. */
+function decodeAttribute(schema: ResourceSchema, { name, prefix, text }: Member): Value | undefined {
+  const attribute = Object.hasOwn(schema.attributes, name) ? schema.attributes[name] : undefined;
+  if (attribute === undefined || attribute.writeOnly !== undefined) return undefined;
+  if (credentialSettings(schema).some(({ flag }) => name === flag || name === "skipped")) return undefined;
+  try {
+    const read = fromJson(parseJson(text.slice(prefix.length)), attribute.type);
+    return "value" in read && findValueError(attribute, read.value, []) === undefined
+      ? read.value
+      : undefined;
+  } catch (error) {
+    if (error instanceof JsonSyntaxError) return undefined;
+    throw error;
+  }
 }

@@ -42,6 +42,15 @@ export function validateResource(kind: Pick<Kind, "schema" | "check">, config: V
   }
 }
 
+/** Checks whether the `ssh` block of a configuration passes {@link validateResource}. */
+export function hasValidLogin({ blocks: { ssh } }: BlockSchema, config: Value): boolean {
+  const login = getFields(config)?.get("ssh");
+  if (ssh === undefined || login === undefined) return false;
+  return (
+    validateNested(ssh, login, []).length === 0 && getPath(config, loginEntry)?.data !== moduleSecretMarker
+  );
+}
+
 /** The validation rules of a block schema, which are collected once and reused for thousands of objects. */
 interface BlockValidationRules {
   /**

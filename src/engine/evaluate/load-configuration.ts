@@ -36,7 +36,7 @@ import { walkConfigurations } from "./modules/module-tree.ts";
 import type { EvaluationContext } from "./names/evaluation-context.ts";
 import { createFunctions } from "./names/functions.ts";
 import { buildReferenceIndex, type ResourceDependencyLookup } from "./names/reference-index.ts";
-import { type BlockBodyDecoder, createBodyDecoder } from "./resources/body-decoder.ts";
+import { createBodyDecoder, type FieldwiseBodyDecoder } from "./resources/body-decoder.ts";
 import { qualifyResource } from "./resources/instance-identity.ts";
 import { type Lifecycle, readLifecycle } from "./resources/lifecycle.ts";
 import { findResourceReferences, type ResourceReferences } from "./resources/resource-references.ts";
@@ -51,7 +51,7 @@ export interface LoadedResource extends ResourceReferences {
   readonly resource: Resource;
   readonly module: ModuleInstance;
   readonly type: ResourceTypeInfo;
-  readonly decoder: BlockBodyDecoder;
+  readonly decoder: FieldwiseBodyDecoder;
   readonly lifecycle: Lifecycle;
   /**
    * Whether a replacement is created before the old object is deleted. This is true if the resource's `lifecycle` block

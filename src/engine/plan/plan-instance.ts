@@ -26,6 +26,7 @@ import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
+import type { SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
 import {
   conditionErrors,
   plannedCheckResult,
@@ -37,6 +38,7 @@ import { applyIgnoreChanges } from "./ignored-changes.ts";
 import { createInstanceReporter, instanceLocation } from "./instance-diagnostics.ts";
 import { internLogin, type ValueInterner } from "./objects/value-interner.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
+import type { PlannerWorkingState } from "./planning-state.ts";
 import { withRequestedRun } from "./requested-handlers.ts";
 import { hostAddressChangedWarning } from "./stored/host-address-changes.ts";
 import { destroyPreventedError } from "./stored/plan-instance-deletion.ts";
@@ -85,8 +87,7 @@ export interface InstanceToPlan {
  */
 export async function planInstance(
   instance: InstanceToPlan,
-  scopes: ScopeFactory,
-  provider: Provider,
+  { scopes, evaluator, provider }: Pick<PlannerWorkingState, "scopes" | "evaluator" | "provider">,
   problems: DiagnosticCollector,
 ): Promise<PlannedInstance | undefined> {
   const { loaded, subject, self, refreshed } = instance;
@@ -98,7 +99,7 @@ export async function planInstance(
   const before = unmetPreconditions(loaded, self, scopes);
   if (!report(withLocation(conditionErrors(before)))) return undefined;
   const accesses: RecordedResourceReference[] = [];
-  const configured = instance.validated ?? evaluateInstanceConfig(instance, scopes, accesses, report);
+  const configured = instance.validated ?? evaluateInstanceConfig(instance, evaluator, accesses, report);
   if (configured === undefined) return undefined;
   const { marks } = configured;
   const existing = refreshed === undefined || isNull(refreshed.object) ? undefined : refreshed;
@@ -248,14 +249,16 @@ export function planUnselectedInstance({
  */
 export function evaluateInstanceConfig(
   { loaded, self, refreshed }: Pick<InstanceToPlan, "loaded" | "self" | "refreshed">,
-  scopes: ScopeFactory,
+  scopes: ScopeFactory | SharedEvaluator,
   accesses: RecordedResourceReference[],
   report: (diagnostics: readonly Diagnostic[]) => boolean,
 ): EvaluatedInstanceConfig | undefined {
   const reported: Diagnostic[] = [];
-  const value = loaded.decoder.decode(scopes.scope(self, accesses, loaded.module), (diagnostic) =>
-    reported.push(diagnostic),
-  );
+  const collect = (diagnostic: Diagnostic) => void reported.push(diagnostic);
+  const value =
+    "decode" in scopes
+      ? scopes.decode(loaded, self, accesses, collect)
+      : loaded.decoder.decode(scopes.scope(self, accesses, loaded.module), collect);
   if (!report(reported)) return undefined;
   const { value: plain, paths } = containsAnyMark(value) ? unmarkDeep(value) : { value, paths: [] };
   return { config: withIgnoredChanges(loaded, plain, refreshed), marks: paths };

@@ -96,7 +96,7 @@ async function planResource(
   orphans: OrphanedEditFinder,
   problems: DiagnosticCollector,
 ): Promise<void> {
-  const { scopes, provider, values } = planning;
+  const { values } = planning;
   const { address } = loaded.resource;
   // If a referenced resource failed to plan, any error in this resource would only be a consequence of that failure.
   if (!loaded.references.every((reference) => planning.planned.has(reference))) return;
@@ -111,7 +111,7 @@ async function planResource(
   if (selected === undefined) return;
   const planned = await Promise.all(
     [...selected].map((instance) =>
-      planning.window.run(instance.subject.host, () => planInstance(instance, scopes, provider, problems)),
+      planning.window.run(instance.subject.host, () => planInstance(instance, planning, problems)),
     ),
   );
   if (planned.includes(undefined)) return;

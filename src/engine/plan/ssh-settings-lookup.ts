@@ -6,6 +6,7 @@
 import { getEndpoint, type SshEndpoint } from "../../host/login/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsAnyMark, unmarkDeep } from "../../values/marks.ts";
+import { memoize } from "../../values/memoize.ts";
 import { getPath, isEntries, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
@@ -25,6 +26,7 @@ import {
   type InstanceIdentity,
 } from "../evaluate/resources/instance-identity.ts";
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
+import { SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
 
 /** Looks up the `ssh` settings in the current configuration. */
 export interface SshSettingsLookup {
@@ -58,6 +60,7 @@ export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLooku
     unknownResources,
     () => undefined,
   );
+  const evaluator = new SharedEvaluator(scopes);
   const expansions = new Map<string, InstanceExpansion | undefined>();
   const getExpansion = ({ resource, module }: LoadedResource): InstanceExpansion | undefined => {
     const { address } = resource;
@@ -73,11 +76,10 @@ export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLooku
     const expansion = getExpansion(resource);
     if (expansion === undefined || !hasKey(expansion, key)) return undefined;
     let failed = false;
-    const scope = scopes.scope(getInstanceBindings(expansion, key), undefined, resource.module);
-    const login = ssh.decode(scope, ({ severity }) => {
+    const login = evaluator.decodeLogin(resource, getInstanceBindings(expansion, key), [], ({ severity }) => {
       failed ||= severity === "error";
     });
-    return failed || !isWhollyKnown(login) ? undefined : withoutMarks(login);
+    return failed ? undefined : toUsableLogin(login);
   };
   const circuits = new Map<string, ReadonlyMap<string, readonly InstanceRef[]>>();
   /**
@@ -140,6 +142,8 @@ export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLooku
     },
   };
 }
+
+const toUsableLogin = memoize((login: Value) => (isWhollyKnown(login) ? withoutMarks(login) : undefined));
 
 function withoutMarks(login: Value): Value {
   if (!containsAnyMark(login)) return login;

@@ -1,6 +1,6 @@
 /** Plans the deletion of settings with the real kinds, and checks the planned revision and the plan's wording. */
 import { expect, test } from "vitest";
-import { planWithId } from "../../../core/plan/plan-resource.ts";
+import { planWithId } from "../../../core/plan/decide-change.ts";
 import { kinds } from "../../../resources/index.ts";
 import { decide } from "../../../revision/decide-instance-action.ts";
 import type { ResourceDiff } from "../../../revision/resource-diff.ts";

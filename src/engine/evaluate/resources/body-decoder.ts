@@ -38,6 +38,8 @@ export type BlockValuePersistence = "stored" | "used";
 
 /** Evaluates the body of an HCL block to an object. One decoder is reused for all instances of the block. */
 export interface BlockBodyDecoder {
+  /** The body, or the `ssh_settings` argument that stands for one. */
+  readonly syntax: HclBody | Attribute;
   /** The structural errors in the body, which do not depend on the values of its expressions. */
   readonly problems: readonly Diagnostic[];
   /** All expressions that are evaluated when the body is decoded. */
@@ -55,6 +57,12 @@ export interface BlockBodyDecoder {
   decode(scope: Scope, report: DiagnosticCallback): Value;
 }
 
+/** The decoder of a body that is written as a list of arguments and blocks. */
+export interface FieldwiseBodyDecoder extends BlockBodyDecoder {
+  /** Builds the same object as `decode`, but lets the caller supply the value of each attribute and block. */
+  decodeFields(getValue: (name: string, read: AttributeEvaluator, position: number) => Value): Value;
+}
+
 /**
  * Checks a body against a schema and creates a decoder for it.
  *
@@ -67,7 +75,7 @@ export function createBodyDecoder(
   schema: BlockSchema,
   owner: SourceRange,
   usage: BlockValuePersistence = "stored",
-): BlockBodyDecoder {
+): FieldwiseBodyDecoder {
   const createNestedDecoder = (...of: Parameters<BlockDecoderFactory>): BlockBodyDecoder =>
     createBodyDecoder(...of, usage);
   const problems: Diagnostic[] = [];
@@ -113,7 +121,13 @@ export function createBodyDecoder(
   // Share one type object across all instances to save memory. If an attribute accepts any type, the type can differ
   // between instances and cannot be shared.
   const type = hasDynamicType(schema) ? undefined : schemaType(schema);
+  const decodeFields: FieldwiseBodyDecoder["decodeFields"] = (getValue) => {
+    const values = new Map<string, Value>();
+    readers.forEach((reader, i) => void values.set(reader[0], getValue(reader[0], reader[1], i)));
+    return type === undefined ? objectValue(values) : { type, data: values };
+  };
   return {
+    syntax: body,
     problems: [...problems, ...inner.flatMap((decoder) => decoder.problems)],
     expressions: [
       ...[...written.values()].map(({ expression }) => expression),
@@ -121,15 +135,13 @@ export function createBodyDecoder(
     ],
     blocks,
     usesSshSettings: sshSettings !== undefined,
-    decode(scope, report) {
-      const values = new Map<string, Value>();
-      for (const [name, read] of readers) values.set(name, read(scope, report));
-      return type === undefined ? objectValue(values) : { type, data: values };
-    },
+    decode: (scope, report) => decodeFields((_, read) => read(scope, report)),
+    decodeFields,
   };
 }
 
 const createSshSettingsDecoder = (attribute: Attribute): BlockBodyDecoder => ({
+  syntax: attribute,
   problems: [],
   expressions: [attribute.expression],
   blocks: new Map(),

@@ -1,0 +1,131 @@
+/** @module Collects the inputs from which `src/revision` decides on the action of one instance. */
+import { hasEndpointChanged, hasUnknownIdentity } from "../../host/login/index.ts";
+import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
+import type { LocalTree } from "../../resources/framework/local-tree.ts";
+import {
+  decide,
+  decideDelete,
+  type InstancePlanInput,
+  type PlannedValuesAndAction,
+} from "../../revision/decide-instance-action.ts";
+import type { PropertyChange } from "../../revision/plan-decision.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import type { ResourceDiff } from "../../revision/resource-diff.ts";
+import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { getPlanSchema } from "../later-edits/plan-edits.ts";
+import type { PlanRequest } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import { readLocalTree } from "../read/scan-local-directory.ts";
+import { decideOnce } from "../sharing/shared-decision.ts";
+import { lastApplied, type PrivateData } from "../stored/private-data.ts";
+import { findUnchangedSecrets, planIntactFlags, writeOnlyEdits } from "../stored/write-only-settings.ts";
+
+/** Decides on the action of an instance, after reading its source directory and comparing its write-only settings. */
+export async function decideChange(
+  context: ProviderContext,
+  kind: Kind,
+  request: PlanRequest,
+  data: PrivateData,
+  local: LocalFiles,
+): Promise<PlannedValuesAndAction> {
+  const { config, prior } = request;
+  if (isNull(config)) return decideDelete(prior, { kind: "removed" });
+  const tree = await readLocalTree(kind, config);
+  const edits = isNull(prior) ? [] : await writeOnlyEdits(context.hashes, kind, { config, prior }, data);
+  const input = toPlanInput(request, data, edits);
+  const outcome = decideWith(context, kind, input, data, local, tree);
+  if (edits.length === 0) return outcome;
+  const objects = { prior, applied: input.lastApplied, planned: outcome.planned };
+  const sameSecrets = await findUnchangedSecrets(context.hashes, kind, config, objects, data);
+  return sameSecrets.size === 0
+    ? outcome
+    : decideWith(context, kind, { ...input, sameSecrets }, data, local, tree);
+}
+
+const noLocalFiles: LocalFiles = new Map();
+
+/**
+ * Returns the result of {@link decideChange} for a configured instance, or undefined if the instance has local files or
+ * write-only values.
+ */
+export function decideAtOnce(
+  context: ProviderContext,
+  kind: Kind,
+  request: PlanRequest,
+  data: PrivateData,
+): PlannedValuesAndAction | undefined {
+  const fields = getFields(request.config)!;
+  const isSet = (name: string): boolean => !isNull(fields.get(name)!);
+  if (kind.localTree !== undefined || kind.localFiles?.some(isSet)) return undefined;
+  if (data.secrets.size > 0 || writeOnlySettings(kind.schema).some(({ name }) => isSet(name)))
+    return undefined;
+  return decideWith(context, kind, toPlanInput(request, data, []), data, noLocalFiles, undefined);
+}
+
+function decideWith(
+  context: ProviderContext,
+  kind: Kind,
+  input: InstancePlanInput,
+  data: PrivateData,
+  local: LocalFiles,
+  tree: LocalTree | undefined,
+): PlannedValuesAndAction {
+  const schema = getPlanSchema(kind, input.prior, input.config, data);
+  const { type, role, changed } = kind;
+  const plan = (diff: ResourceDiff) => planWithId(kind, diff, local, tree);
+  const compute = () => decide({ type, role, schema, plan, ...(changed && { changed }) }, input);
+  return tree === undefined && schema === kind.schema
+    ? decideOnce(context.shared(kind).decisions, kind, { input, local }, compute)
+    : compute();
+}
+
+const toPlanInput = (
+  {
+    config,
+    prior,
+    unsettled = false,
+    dependencies = [],
+    sensitivePaths = [],
+    isMissing = false,
+  }: PlanRequest,
+  data: PrivateData,
+  edits: readonly PropertyChange[],
+): InstancePlanInput => ({
+  config,
+  prior,
+  lastApplied: isNull(prior) ? prior : lastApplied(prior, data),
+  unsettled: unsettled || data.unsettled === true,
+  imported: data.imported === true,
+  elsewhere: !isNull(prior) && (isMissing || mayBeElsewhere(prior, config, data)),
+  hasNewHostId: data.abandoned === "host_replaced",
+  dependencies,
+  sensitive: sensitivePaths,
+  writeOnlyEdits: edits,
+  ...(data.exact && { exact: data.exact }),
+});
+
+/** Checks whether the apply may find another machine than the refresh, so that computed attributes are unknown. */
+const mayBeElsewhere = (prior: Value, config: Value, { readAt }: PrivateData): boolean =>
+  hasEndpointChanged(getSshBlock(prior), getSshBlock(config), readAt) ||
+  hasUnknownIdentity(getSshBlock(config));
+
+/**
+ * Plans the `id` attribute, then runs the resource type's own planning logic. The `id` is known as soon as the settings
+ * that it is built from are known. If changes to one of those settings are ignored, the prior `id` is kept.
+ */
+export function planWithId(
+  kind: Kind,
+  diff: ResourceDiff,
+  local: LocalFiles,
+  tree: LocalTree | undefined,
+): void {
+  const { from, of } = kind.id;
+  const known = from.some((name) => diff.isIgnored(name)) ? diff.prior("id") : null;
+  if (known !== null) diff.setNew("id", known);
+  else if (!from.every((name) => diff.isKnown(name))) diff.setNewComputed("id");
+  else diff.setNew("id", of(Object.fromEntries(from.map((name) => [name, diff.get(name)]))));
+  planIntactFlags(kind.schema, diff);
+  kind.plan?.(diff, local, tree);
+}

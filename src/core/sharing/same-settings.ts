@@ -1,0 +1,47 @@
+/**
+ * @module Recognises the instances of a step that differ only in their host.
+ *
+ * The hooks of a built-in kind are pure functions of its settings. Their types give them no access to the `ssh` block
+ * or to the stored `revision`, so two objects that are equal in everything else have the same results.
+ */
+import type { Kind } from "../../resources/framework/kind.ts";
+import { isPluginKind } from "../../resources/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import { isSharingEnabled } from "../../values/sharing/sharing-switch.ts";
+import type { Value } from "../../values/value.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
+
+/** Checks whether the instances of a kind may share results. The hooks of a plug-in may have side effects. */
+export const sharesResults = (kind: Kind): boolean => isSharingEnabled() && !isPluginKind(kind);
+
+/** Checks whether two unmarked objects are equal, apart from their `ssh` blocks and their known revisions. */
+export function haveSameSettings(a: Value, b: Value): boolean {
+  if (a === b) return true;
+  const first = getFields(a);
+  const second = getFields(b);
+  if (first === undefined || second === undefined) return a.data === b.data;
+  for (const name of first.keys()) {
+    const one = first.get(name)!;
+    const other = second.get(name);
+    if (one !== other && (other === undefined || !isSameSetting(name, one, other))) return false;
+  }
+  return first.size === second.size;
+}
+
+function isSameSetting(name: string, a: Value, b: Value): boolean {
+  if (name === "ssh") return true;
+  if (typeof a.data === "string") return name === "revision" ? typeof b.data === "string" : a.data === b.data;
+  // Unknown values can have different refinements, which `valuesEqual` ignores.
+  return valuesEqual(a, b) && (a.data === b.data || isWhollyKnown(a));
+}
+
+/** Returns a string that objects with the same settings have in common, and that differs between most steps. */
+export function getSettingsGroup({ id }: Pick<Kind, "id">, object: Value): string {
+  let group = "";
+  for (const name of id.from) {
+    const data = getFields(object)?.get(name)?.data;
+    if (typeof data === "string") group += data;
+  }
+  return group;
+}

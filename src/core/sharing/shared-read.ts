@@ -1,0 +1,58 @@
+/** @module Compares a stored object with its host once for each distinct combination of settings and facts. */
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { RecentResults } from "../../values/sharing/recent-results.ts";
+import { isSameData } from "../../values/sharing/same-data.ts";
+import type { Value } from "../../values/value.ts";
+import { type AnyStepImplementation, belongsToInstance, exactNames } from "../read/step-facts.ts";
+import { plainObject, withPlain } from "../terraform-value-conversion.ts";
+import { getSettingsGroup, haveSameSettings, sharesResults } from "./same-settings.ts";
+
+/** See `PrivateData.exact`. */
+type ExactNames = ReadonlyMap<string, string>;
+
+/** The part of a refresh that does not depend on the host. */
+export class SharedRead {
+  /** The settings as a plain object. Its `ssh` block and `revision` may be those of another instance. */
+  readonly object: PlainObject;
+  readonly #kind: AnyStepImplementation;
+  readonly #applied: Value;
+  #match: { readonly facts: unknown; readonly wasCreated: boolean; readonly exact: ExactNames } | undefined;
+
+  constructor(kind: AnyStepImplementation, applied: Value) {
+    this.object = plainObject(applied);
+    this.#kind = kind;
+    this.#applied = applied;
+  }
+
+  /**
+   * Checks whether the facts show the object exactly as it was applied, with nothing to report.
+   *
+   * @param wasCreated whether Conn3x is known to have created the object
+   * @returns the exact names that the facts contain, or undefined if the facts need the complete comparison
+   */
+  match(found: ReadResult<unknown>, wasCreated: boolean): ExactNames | undefined {
+    const kind = this.#kind;
+    if (found.state !== "present" || !sharesResults(kind)) return undefined;
+    const { facts } = found;
+    if (this.#match?.wasCreated === wasCreated && isSameData(this.#match.facts, facts))
+      return this.#match.exact;
+    if (kind.isUnconfirmed?.(facts) || !belongsToInstance(kind, facts, this.object, wasCreated))
+      return undefined;
+    const seen = kind.observe(facts, this.object);
+    if (withPlain(kind.schema, this.#applied, seen) !== this.#applied) return undefined;
+    if (kind.refreshWarnings?.(facts, this.object).length) return undefined;
+    this.#match = { facts, wasCreated, exact: exactNames(kind, facts, seen) };
+    return this.#match.exact;
+  }
+}
+
+export type ReadCache = RecentResults<Value, SharedRead>;
+
+export const createReadCache = (): ReadCache => new RecentResults(haveSameSettings);
+
+/** Returns the read that all instances with the same last applied settings share. */
+export const findSharedRead = (cache: ReadCache, kind: AnyStepImplementation, applied: Value): SharedRead =>
+  sharesResults(kind)
+    ? cache.get(getSettingsGroup(kind, applied), applied, () => new SharedRead(kind, applied))
+    : new SharedRead(kind, applied);
