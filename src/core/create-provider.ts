@@ -106,6 +106,7 @@ const createRunProgress = (): RunProgress => ({
   removalScopes: new RemovalScopes(),
   hostWarnings: new Set(),
   corrections: new Map(),
+  localTrees: new Map(),
 });
 
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */

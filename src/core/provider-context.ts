@@ -27,6 +27,7 @@ import type { ApplyPhase } from "./provider.ts";
 import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
 import type { MachineRegistry } from "./read/machine-registry.ts";
+import type { LocalTreeScans } from "./read/scan-local-directory.ts";
 import type { SharedResults } from "./sharing/shared-results.ts";
 import type { ObjectPeer } from "./stored/object-peer.ts";
 import type { SecretHasher } from "./stored/secret-hash.ts";
@@ -105,6 +106,7 @@ export interface RunProgress {
   readonly hostWarnings: Set<string>;
   /** The corrections of prior states, keyed by the resource type and the prior state. */
   readonly corrections: Map<string, PriorCorrection>;
+  readonly localTrees: LocalTreeScans;
 }
 
 /**

@@ -41,7 +41,10 @@ export function createKindFixtureOn<Reserved extends TestHosts>(lab: Reserved) {
     become: true,
     ...more,
   });
-  const driver = (kind: string) => createDriver(provider, `conn3x_${kind}`);
+  /** Starts a new plan, as an engine does by configuring the provider. A plan scans a tree's source only once. */
+  const begin = async () => void provider.configure(fromPlain(null, schemaType(provider.schema.provider)));
+  const driver = (kind: string) =>
+    createDriver(kind === "tree" ? { ...provider, begin } : provider, `conn3x_${kind}`);
   const apply = (kind: string, settings: PlainObject, stored?: StoredInstance): Promise<AppliedInstance> =>
     driver(kind).apply(stored, { ssh: ssh(), ...settings });
   /** Applies the settings and asserts that there are no diagnostics. */

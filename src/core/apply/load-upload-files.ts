@@ -5,7 +5,7 @@ import type { StreamedContent } from "../../host/ssh/index.ts";
 import { getRegularFileSize, readRegular, streamFile } from "../../platform/files/read-regular.ts";
 import type { LocalContent } from "../../resources/framework/operation.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { hashFile } from "../read/local-files.ts";
+import { hashFile } from "../read/hash-file.ts";
 
 /**
  * Returns the content of a local file, as a buffer if the file is small and as a stream otherwise.

@@ -11,7 +11,7 @@ import { at } from "../../values/path.ts";
 import { stringValue } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { inspectLocalFiles } from "../read/local-files.ts";
-import { readLocalTree } from "../read/scan-local-directory.ts";
+import { type LocalTreeScans, readLocalTree } from "../read/scan-local-directory.ts";
 import { validateResource } from "../validate/validate.ts";
 import { planWithId } from "./decide-change.ts";
 
@@ -27,6 +27,7 @@ export async function findRevertedSettings(
   type: string,
   objects: Pick<InstancePlanInput, "config" | "prior" | "lastApplied">,
   substituted: readonly string[],
+  scans: LocalTreeScans,
 ): Promise<ReadonlySet<string> | undefined> {
   const kind = kinds.get(type);
   if (kind === undefined) return undefined;
@@ -36,7 +37,7 @@ export async function findRevertedSettings(
     : objects.config;
   if (hasErrors(validateResource(kind, config))) return undefined;
   const local = await inspectLocalFiles(kind, config);
-  const tree = await readLocalTree(kind, config);
+  const tree = await readLocalTree(kind, config, scans);
   const { planned, decision, diagnostics } = decide(
     { ...kind, plan: (diff) => planWithId(kind, diff, local, tree) },
     { ...objects, config },

@@ -6,11 +6,12 @@ import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
-import { getRegularFileSize, readRegular, streamFile } from "../../platform/files/read-regular.ts";
+import { getRegularFileSize, readRegular } from "../../platform/files/read-regular.ts";
 import type { Kind, LocalFile, LocalFiles } from "../../resources/framework/kind.ts";
 import { maxDiffBytes } from "../../resources/framework/plan-display.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { Value } from "../../values/value.ts";
+import { hashFile } from "./hash-file.ts";
 
 /** Returns the size and hash of each local file that an object's settings refer to. Unknown paths are skipped. */
 export async function inspectLocalFiles(kind: Kind, object: Value): Promise<LocalFiles> {
@@ -32,14 +33,4 @@ async function inspectLocalFile(path: string): Promise<LocalFile> {
   } catch (error) {
     return { state: "unreadable", why: systemErrorText(error) };
   }
-}
-
-/**
- * Returns the hexadecimal SHA-256 hash of a file. The file is streamed because it may be larger than the available
- * memory.
- */
-export async function hashFile(path: string): Promise<string> {
-  const hash = createHash("sha256");
-  for await (const chunk of streamFile(path)) hash.update(chunk as Buffer);
-  return hash.digest("hex");
 }

@@ -1,9 +1,10 @@
 /**
- * @module Scans source directories on the controller. The same directory is often deployed to many hosts, so concurrent
- * scans are deduplicated and file hashes are cached.
+ * @module Scans source directories on the controller. The same directory is often deployed to many hosts, so a plan scans
+ * it only once. The upload detects a file that has changed since then.
  */
-import { lstat, readdir, readlink } from "node:fs/promises";
+import { lstatSync, readdirSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
@@ -11,34 +12,46 @@ import type { LocalEntry, LocalTree, LocalTreeRequest } from "../../resources/fr
 import { createExcludeMatcher } from "../../resources/framework/local-tree.ts";
 import type { Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { hashFile } from "./local-files.ts";
+import { hashFile } from "./hash-file.ts";
 
-const pendingWalks = new Map<string, Promise<LocalTree>>();
-const hashes = new Map<string, { readonly version: string; readonly sha256: string }>();
+/** The scans of one plan, keyed by the directory and its exclusions. */
+export type LocalTreeScans = Map<string, Promise<LocalTree>>;
 
 /**
- * Recursively lists a resource's source directory on the controller. Returns undefined if the resource type does not
- * use one or the relevant settings are not known yet.
+ * Recursively lists a resource's source directory on the controller, unless it is already in `scans`. Returns undefined
+ * if the resource type does not use one or the relevant settings are not known yet.
  */
-export function readLocalTree(kind: Kind, config: Value): Promise<LocalTree> | undefined {
+export function readLocalTree(
+  kind: Kind,
+  config: Value,
+  scans: LocalTreeScans,
+): Promise<LocalTree> | undefined {
   const request = kind.localTree?.(plainObject(config));
   if (request === undefined) return undefined;
   const key = JSON.stringify(request);
-  const tree = pendingWalks.get(key) ?? walk(request).finally(() => pendingWalks.delete(key));
-  pendingWalks.set(key, tree);
+  const tree = scans.get(key) ?? walk(request);
+  scans.set(key, tree);
   return tree;
 }
+
+/**
+ * The number of entries after which a scan lets the event loop serve the connections. A scan uses synchronous calls,
+ * because an asynchronous call costs several times as much as the work on a small file.
+ */
+const entriesPerTurn = 500;
 
 async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTree> {
   const isExcluded = createExcludeMatcher(exclude);
   const entries = new Map<string, LocalEntry>();
   const visit = async (prefix: string): Promise<void> => {
-    checkConfiguredPath(join(root, prefix), "read");
-    for (const base of (await readdir(join(root, prefix))).sort()) {
+    const directory = join(root, prefix);
+    checkConfiguredPath(directory, "read");
+    for (const base of readdirSync(directory).sort()) {
       const name = prefix + base;
       if (isExcluded(name)) continue;
-      const entry = await readEntry(join(root, name));
+      const entry = await readEntry(join(directory, base));
       entries.set(name, entry);
+      if (entries.size % entriesPerTurn === 0) await setImmediate();
       if (entry.type === "directory") await visit(`${name}/`);
     }
   };
@@ -52,21 +65,10 @@ async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTre
   }
 }
 
-/**
- * The minimum age, in milliseconds, of a file whose hash is cached. File timestamps are coarse, so a newer file could
- * change again without a new timestamp.
- */
-const minCacheAgeMs = 2000;
-
 async function readEntry(path: string): Promise<LocalEntry> {
-  const found = await lstat(path);
+  const found = lstatSync(path);
   if (found.isDirectory()) return { type: "directory" };
-  if (found.isSymbolicLink()) return { type: "link", target: await readlink(path) };
+  if (found.isSymbolicLink()) return { type: "link", target: readlinkSync(path) };
   if (!found.isFile()) return { type: "other" };
-  const version = `${found.ino} ${found.size} ${found.mtimeMs} ${found.ctimeMs}`;
-  const isSettled = Date.now() - found.ctimeMs > minCacheAgeMs;
-  const known = hashes.get(path);
-  const sha256 = known?.version === version ? known.sha256 : await hashFile(path);
-  if (isSettled) hashes.set(path, { version, sha256 });
-  return { type: "file", sha256, executable: (found.mode & 0o100) !== 0 };
+  return { type: "file", sha256: await hashFile(path, found), executable: (found.mode & 0o100) !== 0 };
 }

@@ -10,6 +10,7 @@ import {
   openSync,
   type ReadStream,
   readFileSync,
+  readSync,
   type Stats,
   statSync,
 } from "node:fs";
@@ -67,6 +68,23 @@ export function streamFile(path: string): ReadStream {
 export function readRegularSync(path: string, options: ReadRegularOptions = {}): Buffer {
   checkAccess(path, "read");
   return readLoginFileSync(path, options);
+}
+
+/**
+ * Synchronously reads a file in chunks. For many small files, this takes a fraction of the time of {@link streamFile}.
+ * It throws the same errors as {@link readRegular}.
+ * @param buffer the memory for the chunks, which each chunk overwrites
+ */
+export function* readChunksSync(path: string, buffer: Buffer): Generator<Buffer> {
+  checkAccess(path, "read");
+  const file = openSync(path, flags);
+  try {
+    if (isNullDevice(fstatSync(file))) return;
+    for (let length = readSync(file, buffer); length > 0; length = readSync(file, buffer))
+      yield buffer.subarray(0, length);
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** Synchronously reads a file such as an SSH key, which may be outside the repository. See {@link readLoginFile}. */

@@ -1,0 +1,38 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { HostError, type Session } from "../../host/ssh/index.ts";
+import { fromPlain } from "../../values/plain-data.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import { createProvider } from "../create-provider.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+
+test("scans a source once for all hosts of a plan, and again for the next plan", async () => {
+  const source = mkdtempSync(join(tmpdir(), "conn3x-scan-"));
+  onTestFinished(() => rmSync(source, { recursive: true }));
+  const query = () => Promise.reject(new HostError("unreachable", "web", "no answer"));
+  const provider = createProvider({
+    sessions: {
+      session: (login) => ({ login, query, access: { current() {} } }) as unknown as Session,
+      close: async () => {},
+    },
+  });
+  const type = schemaType(provider.schema.resources.get("conn3x_tree")!);
+  const plan = async (address: string) => {
+    const { planned } = await provider.planResource({
+      type: "conn3x_tree",
+      config: fromPlain({ path: "/srv/site", source, ssh: { address, user: "root" } }, type),
+      prior: fromPlain(null, type),
+      priorPrivate: new Uint8Array(),
+    });
+    return Object.keys(plainObject(planned).files!);
+  };
+
+  writeFileSync(join(source, "a"), "");
+  expect(await plan("web1")).toEqual(["a"]);
+  writeFileSync(join(source, "b"), "");
+  expect(await plan("web2")).toEqual(["a"]);
+  provider.configure(fromPlain(null, schemaType(provider.schema.provider)));
+  expect(await plan("web2")).toEqual(["a", "b"]);
+});
