@@ -7,6 +7,7 @@
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
+import type { Script } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import {
   type CompositeFactQuery,
@@ -25,6 +26,7 @@ import type { CommandResponse } from "../../resources/framework/operation.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { hiddenFileContents, logOptions, queryHost } from "../hosts/query-host.ts";
 import { type CanonicalNameCache, createCanonicalNames, withHostIds } from "./canonical-names.ts";
+import { getEarlierFacts, recordFacts } from "./earlier-facts.ts";
 
 /** A reader that combines concurrent reads into batched queries. */
 export interface FactReader {
@@ -197,9 +199,12 @@ async function querySubjects(
   acts: boolean,
 ) {
   const queried = subjects.map(([, subject]) => subject);
-  const answer = await sendQuery(session, `read ${type}`, facts, queried, acts);
+  const earlier = getEarlierFacts(session, facts, queried);
+  const script = facts.buildScript(queried, acts, earlier);
+  const answer = await sendQuery(session, `read ${type}`, facts, queried, script);
   try {
-    const found = facts.parse(answer.stdout, queried);
+    const found = facts.parse(answer.stdout, queried, earlier);
+    recordFacts(session, facts, queried, found);
     return new Map(subjects.map(([key], i) => [key, found[i]!]));
   } catch (error) {
     const errorOutput = answer.stderr.toString("utf8").trim();
@@ -216,9 +221,8 @@ async function sendQuery(
   purpose: string,
   facts: AnyFactQuery,
   subjects: readonly Plain[],
-  acts: boolean,
+  script: Script,
 ) {
-  const script = facts.buildScript(subjects, acts);
   if (script.text === "") return emptyResponse;
   if (facts.ownChannel === undefined)
     return session.query(

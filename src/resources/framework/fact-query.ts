@@ -37,6 +37,9 @@ export const unreadable = (why: string, cause?: FailureCause): ReadResult<never>
 export const withRealNames = <F>(found: ReadResult<F>, realNames: RealNames | undefined): ReadResult<F> =>
   realNames === undefined ? found : { ...found, realNames };
 
+/** The facts that a query last returned for each requested object, or undefined for an object that it has not found yet. */
+export type EarlierFacts = readonly unknown[];
+
 /**
  * Reads all resources of one type from a host with a single script, and parses the output. Each resource is identified
  * by a lookup key, such as its path or name. Resources with the same key share one result.
@@ -54,15 +57,25 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
    *
    * @param isApplying whether the objects are about to be changed. Only then may the script clean up after a killed
    *   run, because refreshing and planning must not change the host.
+   * @param earlier see {@link reuseKey}
    */
-  readonly buildScript: (subjects: readonly S[], isApplying?: boolean) => Script;
+  readonly buildScript: (subjects: readonly S[], isApplying?: boolean, earlier?: EarlierFacts) => Script;
   /**
    * Parses the output of the script.
    *
    * @returns one result for each requested path or name, in the same order
    * @throws ResponseError if the output does not have the expected format
    */
-  readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly ReadResult<F>[];
+  readonly parse: (
+    stdout: Buffer,
+    subjects: readonly S[],
+    earlier?: EarlierFacts,
+  ) => readonly ReadResult<F>[];
+  /**
+   * Names the object that a lookup key refers to. If it is defined, `buildScript` and `parse` receive the facts from
+   * the run's previous read of each object, so that the script can skip expensive work for the parts that are unchanged.
+   */
+  readonly reuseKey?: (subject: S) => string;
   /**
    * Splits the read into lookups that can be batched with other resource types. For example, one process can then read
    * the files for several types. The read immediately before a change still uses `buildScript` and `parse`.

@@ -5,11 +5,12 @@
 # Reports that the directory tree cannot be read, with REASON and the error code $c3x_cause, and exits the subshell.
 c3x_refuse() { c3x_section unreadable "$1"; c3x_section cause "$c3x_cause"; exit; }
 
-# Choose the stat format that prints OWNER:GROUP:FILENAME. It differs between Linux and BSD.
-if [ -L /proc/self ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
+# Choose the stat formats for CTIME:MTIME-SIZE, OWNER:GROUP and the file name. They differ between Linux and BSD.
+if [ -L /proc/self ]; then c3x_f_times=%Z:%Y-%s c3x_words=%U:%G c3x_f_path=%n
+else c3x_f_times=%c:%m-%z c3x_words=%Su:%Sg c3x_f_path=%N; fi
 
 # c3x_enter_tree PATH FOLLOW
-# Changes into the top directory of the tree, prints its real path, and starts the "entries" section of the output.
+# Changes into the top directory of the tree, and prints its real path and the host's time in seconds.
 # FOLLOW is "y" to follow a symlink at PATH, or "n". If PATH does not exist, the subshell exits without output.
 c3x_enter_tree() {
   c3x_cd_parent "$1" "$2" || { [ $? -ne 2 ] || exit; c3x_refuse "$c3x_reason"; }
@@ -20,26 +21,65 @@ c3x_enter_tree() {
   c3x_cd_entry
   c3x_section real "$PWD"
   c3x_report_squatter
-  c3x_section entries
+  c3x_section time
+  date +%s
+  c3x_listings="" c3x_has_sticky=
 }
 
-# c3x_print_entries ./NAME...
-# Prints the type, mode and owner of each existing path, and the hash of each regular file. Paths that another user may
-# have planted are flagged.
-c3x_print_entries() {
-  c3x_stat "entry:$c3x_f_mode:%u:%g:$c3x_words" "$@" 2>/dev/null
-  for f do
-    shift
-    if c3x_is_squatted "${f%/*}" "$f" 2>/dev/null; then printf 'squatted:%s\n' "$f"; fi
-    if [ ! -L "$f" ] && [ -f "$f" ] && [ -r "$f" ]; then set -- "$@" "$f"; fi
-  done
-  [ $# -gt 0 ] || return 0
-  if c3x_has sha256sum; then sha256sum "$@"
-  else for f do h=$(c3x_sha256 <"$f") && printf '%s  %s\n' "${h%%[ *]*}" "$f"; done; fi
+# c3x_find_sticky DIRECTORY...
+# Sets $c3x_has_sticky if one of the directories has the sticky bit, so that another user may have planted entries in it.
+c3x_find_sticky() { for f do [ ! -k "$f" ] || c3x_has_sticky=y; done; }
+
+# c3x_with_paths PREFIX COMMAND...
+# Reads the "entry:" lines of c3x_print_group, and runs COMMAND with the paths of those that start with PREFIX, if there are
+# any. Call it in a subshell.
+c3x_with_paths() {
+  IFS='
+'
+  set -f
+  f=$(exec sed -n "s,^${1}[^/]*,.,p")
+  shift
+  # shellcheck disable=SC2086 # Each line is an argument.
+  [ -z "$f" ] || "$@" $f
+} 2>/dev/null
+
+# c3x_print_hashes ./NAME...
+# Prints the hash of each readable file in the format of sha256sum(1).
+c3x_print_hashes() {
+  if c3x_has sha256sum; then exec sha256sum "$@"; fi
+  for f do h=$(c3x_sha256 <"$f") && printf '%s  %s\n' "${h%%[ *]*}" "$f"; done
+}
+
+# c3x_print_group ./NAME...
+# Prints a "group" section. Its first line is the version of the group, which is a hash of the metadata of all paths. If that
+# version is not among $c3x_known_versions, the metadata of each existing path and the hash of each regular file follow.
+c3x_print_group() {
+  listing=$(c3x_exec_stat "entry:$c3x_f_mode:%u:%g:$c3x_f_times-%d-%i:$c3x_f_path" "$@" 2>/dev/null)
+  c3x_listings="$c3x_listings$listing
+"
+  if [ -n "$c3x_has_sticky" ]; then
+    c3x_section squatted
+    for f do if c3x_is_squatted "${f%/*}" "$f" 2>/dev/null; then printf '%s\n' "$f"; fi; done
+  fi
+  version=$(printf %s "$listing" | c3x_sha256 exec)
+  version=${version%%[ *]*}
+  c3x_section group "$version"
+  case " $c3x_known_versions " in *" ${version:-none} "*) return ;; esac
+  printf '\n%s\n' "$listing"
+  # The hexadecimal mode of a regular file starts with 8 (inode(7)).
+  printf '%s\n' "$listing" | c3x_with_paths entry:8 c3x_print_hashes
+}
+
+# c3x_print_accounts
+# Prints UID:GID:OWNER:GROUP once for each pair of IDs that c3x_print_group has found. Looking up the names for every path
+# would take longer than hashing small files.
+c3x_print_accounts() {
+  c3x_section accounts
+  printf %s "$c3x_listings" | sort -u -t: -k3,4 | c3x_with_paths entry: c3x_exec_stat "%u:%g:$c3x_words"
 }
 
 # c3x_check_target ./NAME TARGET
-# Prints "leads:./NAME" if the symlink NAME points to TARGET. The appended dot stops $(...) from stripping trailing
+# Prints "./NAME" if the symlink NAME points to TARGET. The appended dot stops $(...) from stripping trailing
 # newlines.
 c3x_check_target() { if [ "$(readlink "$1" && echo .)" = "$2
-." ]; then printf 'leads:%s\n' "$1"; fi; }
+." ]; then printf '%s\n' "$1"; fi; }

@@ -1,5 +1,8 @@
 /**
- * @module Reads the entries of a tree from a host, using one `stat` and one `sha256sum` call for every hundred paths.
+ * @module Reads the entries of a tree from a host, using one `stat` and one `sha256sum` call for each group of paths.
+ *
+ * An apply reads a tree up to five times. Each read checks the metadata of all paths, but a group is hashed and listed
+ * again only if its metadata has changed since an earlier read in the same run.
  *
  * Only managed paths are queried, and hashes and link targets are only compared with the desired values. A user who
  * replaces a path with a link during the query therefore cannot extract any data from the host. Writes resolve each
@@ -8,7 +11,6 @@
 
 import {
   buildRecordsScript,
-  chunkPaths,
   definiteValue,
   type EntryOwnership,
   enterEntryFunction,
@@ -34,12 +36,13 @@ import {
   safetyCheckFunctions,
   script,
   shouldFollowLink,
+  splitArguments,
   unreadable,
   walkFunctions,
 } from "../../framework/index.ts";
 import { findExtraEntries } from "../directory/purge.ts";
 import treeLibrary from "./facts.sh";
-import { listParents, parseManifest } from "./manifest.ts";
+import { parseManifest } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
 
 export interface TreeEntryFacts extends Omit<PathFacts, "size" | "names"> {
@@ -60,7 +63,12 @@ export interface TreeFacts extends ResolvedDirectory {
    * fetched only when `purge` is enabled. The names are buffers because they may not be valid UTF-8.
    */
   readonly leaves?: readonly Buffer[];
+  /** The groups of paths that later reads can reuse, keyed by the hash of their metadata. */
+  readonly groups: ReadonlyMap<string, PathGroup>;
 }
+
+/** The existing paths among those that one `stat` call inspects, keyed by relative path. */
+type PathGroup = ReadonlyMap<string, Pick<PathFacts, "kind" | "link" | "mode" | "uid" | "gid" | "sha256">>;
 
 export type TreeQueryKey = readonly [path: string, follow: boolean, files: Stored<TreeSettings>["files"]];
 
@@ -72,61 +80,110 @@ export const treeQuery: FactQuery<TreeFacts, TreeQueryKey, Planned<TreeSettings>
   ],
   hidesResponse: true,
   maxResponseBytes: (trees) => trees * 64 * 1024 * 1024,
-  buildScript: (subjects) =>
+  reuseKey: ([path]) => path,
+  buildScript: (subjects, _isApplying, earlier) =>
     buildRecordsScript(
-      subjects.map(buildTreeScript),
+      subjects.map((subject, i) => buildTreeScript(subject, getKnownGroups(earlier?.[i]))),
       lines([walkFunctions, safetyCheckFunctions, enterEntryFunction, treeFunctions]),
     ),
-  parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseTree),
+  parse: (stdout, subjects, earlier) =>
+    parseRecords(stdout, subjects.length).map((record, i) => parseTree(record, getKnownGroups(earlier?.[i]))),
 };
+
+const getKnownGroups = (facts: unknown): TreeFacts["groups"] =>
+  (facts as TreeFacts | undefined)?.groups ?? new Map();
 
 const treeFunctions = script`c3x_report_squatter() {
 ${printUntrustedOwner}
 }
 ${raw(treeLibrary)}`;
 
-function buildTreeScript([path, follow, files]: TreeQueryKey): Script {
+function buildTreeScript([path, follow, files]: TreeQueryKey, known: TreeFacts["groups"]): Script {
   const entries = [...parseManifest({ files })];
+  const paths = entries.map(([name]) => `./${name}`);
+  const directories = paths.filter((_, i) => entries[i]![1].type !== "file");
   return script`(
 c3x_enter_tree ${path} ${follow ? "y" : "n"}
 ${reportSlowRead}
-${lines(chunkPaths(entries.map(([name]) => `./${name}`)).map((some) => script`c3x_print_entries ${some}`))}
+c3x_known_versions=${[...known.keys()].join(" ")}
+c3x_find_sticky . ${directories}
+${lines(splitArguments(paths).map((some) => script`c3x_print_group ${some}`))}
+c3x_print_accounts
+c3x_section leads
 ${lines(entries.flatMap(([name, entry]) => (entry.type === "link" ? [script`c3x_check_target ${`./${name}`} ${entry.target}`] : [])))}
 )`;
 }
 
-function parseTree(record: Sections): ReadResult<TreeFacts> {
+function parseTree(record: Sections, known: TreeFacts["groups"]): ReadResult<TreeFacts> {
   const why = record.get("unreadable");
   if (why !== undefined) return unreadable(why, parseFailureCause(record.get("cause")));
-  if (!record.has("entries")) return { state: "absent" };
-  const printed = new Set(record.lines("entries"));
-  const matching = (form: RegExp) =>
-    [...printed].map((line) => form.exec(line)).filter((match) => match !== null);
-  // GNU sha256sum escapes backslashes in a file name and marks such a line with a leading backslash.
-  const hashes = new Map(
-    matching(/^(\\?)([0-9a-f]{64}) [ *]\.\/(.*)$/s).map(([, escaped, hash, name = ""]) => [
-      escaped ? name.replaceAll("\\\\", "\\") : name,
-      hash,
-    ]),
-  );
+  if (!record.has("time")) return { state: "absent" };
+  const accounts = record.lines("accounts").map((line) => line.split(":"));
+  const owners = new Map(accounts.map(([uid, , owner]) => [Number(uid), owner]));
+  const groupNames = new Map(accounts.map(([, gid, , group]) => [Number(gid), group]));
+  const listNames = (section: string) =>
+    new Set(record.all(section).flatMap((text) => text.split("\n").map((path) => path.slice("./".length))));
+  const [leads, squatted] = [listNames("leads"), listNames("squatted")];
+  const groups = new Map(known);
   const entries = new Map<string, TreeEntryFacts>();
-  for (const match of matching(/^entry:(\w+):(\d+):(\d+):([^:]*):([^:]*):\.\/(.*)$/s)) {
-    const [, hex = "", uid, gid, owner = "", group = "", name = ""] = match;
-    const [parent] = listParents(name);
-    if (parent !== undefined && entries.get(parent)?.kind !== "directory") continue;
-    const sha256 = hashes.get(name);
-    const ownership = { uid: Number(uid), gid: Number(gid), owner, group };
-    const hasDesiredTarget = printed.has(`leads:./${name}`);
-    entries.set(name, {
-      ...parseTypeAndMode(hex),
-      ...ownership,
-      hasDesiredTarget,
-      ...(sha256 && { sha256 }),
-      ...(printed.has(`squatted:./${name}`) && { squatted: true }),
-    });
+  for (const text of record.all("group")) {
+    const version = /^[0-9a-f]{64}/.exec(text)?.[0];
+    let paths = version === undefined ? undefined : known.get(version);
+    if (paths === undefined) {
+      const parsed = parseGroup(text, Number(record.get("time")));
+      paths = parsed.paths;
+      if (version !== undefined && parsed.isReusable) groups.set(version, paths);
+    }
+    for (const [name, { kind, link, mode, uid, gid, sha256 }] of paths) {
+      const slash = name.lastIndexOf("/");
+      if (slash >= 0 && entries.get(name.slice(0, slash))?.kind !== "directory") continue;
+      entries.set(name, {
+        kind,
+        link,
+        mode,
+        uid,
+        gid,
+        owner: owners.get(uid) ?? String(uid),
+        group: groupNames.get(gid) ?? String(gid),
+        hasDesiredTarget: leads.has(name),
+        ...(sha256 && { sha256 }),
+        ...(squatted.has(name) && { squatted: true }),
+      });
+    }
   }
   const root = parseUntrustedOwner(record);
-  return { state: "present", facts: { entries, realPath: record.get("real"), ...(root && { root }) } };
+  return {
+    state: "present",
+    facts: { entries, groups, realPath: record.get("real"), ...(root && { root }) },
+  };
+}
+
+/**
+ * The age in seconds from which a change to a file is certain to change its ctime. `stat` prints whole seconds, and the
+ * kernel's clock for timestamps lags by a few milliseconds. Unlike the mtime, the ctime cannot be set by a user.
+ */
+const minReusableAge = 2;
+
+/**
+ * Parses a `group` section. It is reusable if all files could be hashed, and any later change will alter its version.
+ *
+ * @param now the host's time in seconds before it inspected the paths
+ */
+function parseGroup(text: string, now: number): { readonly paths: PathGroup; readonly isReusable: boolean } {
+  const hashes = new Map<string, string>();
+  // GNU sha256sum escapes backslashes in a file name and marks such a line with a leading backslash.
+  for (const [, escaped, hash = "", name = ""] of text.matchAll(/\n(\\?)([0-9a-f]{64}) [ *]\.\/([^\n]*)/g))
+    hashes.set(escaped ? name.replaceAll("\\\\", "\\") : name, hash);
+  const paths = new Map();
+  let isReusable = true;
+  for (const match of text.matchAll(/\nentry:(\w+):(\d+):(\d+):([^:\n]*):[^:\n]*:\.\/([^\n]*)/g)) {
+    const [, hex = "", uid, gid, ctime, name = ""] = match;
+    const { kind, link, mode } = parseTypeAndMode(hex);
+    const sha256 = hashes.get(name);
+    paths.set(name, { kind, link, mode, uid: Number(uid), gid: Number(gid), sha256 });
+    isReusable &&= now - Number(ctime) >= minReusableAge && (kind !== "file" || sha256 !== undefined);
+  }
+  return { paths, isReusable };
 }
 
 /** Parses the file type and permission bits from a hexadecimal `st_mode` value (inode(7)). */

@@ -10,6 +10,7 @@ import {
   knownEntries,
   type LocalEntry,
   type LocalTree,
+  memoize,
   type Planned,
   parseMode,
   type SettingsDiff,
@@ -20,16 +21,27 @@ import type { TreeSettings } from "./schema.ts";
 
 type TreeFilesAttribute = Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "files">;
 
+/** Memoises a function of the `files` attribute, which is large and is read many times for each plan. */
+function memoizeByFiles<T>(compute: (tree: TreeFilesAttribute) => T): (tree: TreeFilesAttribute) => T {
+  const forMap = memoize((files: object) => compute({ files } as TreeFilesAttribute));
+  return (tree) =>
+    typeof tree.files === "object" && tree.files !== null ? forMap(tree.files) : compute(tree);
+}
+
 /**
  * Returns the unparsed entries of `files`, with each directory before its contents. The map is empty if `files` is
  * unknown.
  */
-export const getStoredEntries = ({ files }: TreeFilesAttribute): ReadonlyMap<string, string> =>
-  new Map(knownEntries(files));
+export const getStoredEntries = memoizeByFiles(
+  ({ files }): ReadonlyMap<string, string> => new Map(knownEntries(files)),
+);
 
 /** Returns the parsed entries of `files`, keyed by relative path. */
-export const parseManifest = (tree: TreeFilesAttribute): ReadonlyMap<string, TreeEntry> =>
-  new Map([...getStoredEntries(tree)].map(([name, text]) => [name, parseEntry(text)]));
+export const parseManifest = memoizeByFiles((tree): ReadonlyMap<string, TreeEntry> => {
+  const entries = new Map<string, TreeEntry>();
+  for (const [name, text] of getStoredEntries(tree)) entries.set(name, parseEntry(text));
+  return entries;
+});
 
 /** Returns the parent directories of a relative path, starting with the innermost. */
 export function listParents(name: string): readonly string[] {

@@ -16,7 +16,9 @@ const parse = (sections: Record<string, string | readonly string[]>) =>
 const withFile = (mode: string, hash: string) =>
   parse({
     real: "/srv/site",
-    entries: ["entry:41ed:0:0:root:root:./css", `entry:${mode}:0:0:root:root:./css/a`, `${hash}  ./css/a`],
+    time: "100",
+    group: ["", "entry:41ed:0:0:1:-:./css", `entry:${mode}:0:0:1:-:./css/a`, `${hash}  ./css/a`],
+    accounts: ["0:0:root:root"],
   });
 const intact = withFile("81a4", helloHash);
 const edited = withFile("81a4", "0".repeat(64));

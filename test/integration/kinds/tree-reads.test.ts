@@ -1,0 +1,55 @@
+/** Runs the query of `tree` in a real shell, to check when a later read of the same run hashes files again. */
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type TreeFacts, type TreeQueryKey, treeQuery } from "../../../src/resources/files/tree/facts.ts";
+
+const root = mkdtempSync(join(tmpdir(), "conn3x-tree-reads-"));
+afterAll(() => rmSync(root, { recursive: true }));
+const sha256 = (text: string) => createHash("sha256").update(text).digest("hex");
+const names = Array.from({ length: 1002 }, (_, i) => String(i).padStart(4, "0"));
+const shell = (script: string) => execFileSync("sh", ["-ec", script], { cwd: root });
+
+beforeAll(async () => {
+  for (const directory of ["bin", "tree"]) mkdirSync(join(root, directory));
+  for (const name of names) writeFileSync(join(root, "tree", name), "old");
+  const counter = `#!/bin/sh\nfor f do printf .; done >>${root}/hashed\nPATH=\${PATH#*:} exec sha256sum "$@"\n`;
+  writeFileSync(join(root, "bin/sha256sum"), counter, { mode: 0o755 });
+  // Younger files are never reused.
+  await setTimeout(2100);
+});
+
+/** Reads the tree, and returns its facts and the number of files that the host hashed. */
+function read(earlier?: TreeFacts) {
+  writeFileSync(join(root, "hashed"), "");
+  const files = Object.fromEntries(names.map((name) => [name, `file 0644 ${sha256("old")}`]));
+  const subjects: TreeQueryKey[] = [[join(root, "tree"), false, files]];
+  const stdout = execFileSync("sh", {
+    input: treeQuery.buildScript(subjects, false, [earlier]).text,
+    env: { PATH: `${root}/bin:${process.env.PATH}` },
+  });
+  const [found] = treeQuery.parse(stdout, subjects, [earlier]);
+  if (found?.state !== "present") throw new Error(JSON.stringify(found));
+  return { facts: found.facts, hashed: readFileSync(join(root, "hashed")).length };
+}
+
+test("hashes a group of files again only if one of them has changed, even with the same size and mtime", () => {
+  const first = read();
+  const second = read(first.facts);
+  expect([first.hashed, second.hashed]).toEqual([1002, 0]);
+  expect(second.facts.entries).toEqual(first.facts.entries);
+  expect(second.facts.entries.get("1001")?.sha256).toBe(sha256("old"));
+
+  const rewrite = (text: string) =>
+    shell(`touch -r tree/1001 time; printf ${text} >tree/1001; touch -r time tree/1001`);
+  rewrite("new");
+  const third = read(second.facts);
+  expect([third.hashed, third.facts.entries.get("1001")?.sha256]).toEqual([2, sha256("new")]);
+  // This change probably falls into the same second, so the metadata cannot reveal it.
+  rewrite("two");
+  expect(read(third.facts).facts.entries.get("1001")?.sha256).toBe(sha256("two"));
+});
