@@ -125,6 +125,21 @@ systemctl restart ssh`),
       writeFileSync(join(directory, `site/${n}/f`), "text");
     }
     configure(renderSteps({ tree: () => ({ path: "/srv/site", source: join(directory, "site") }) }, [0]));
-    await expectAtMost({ roundTrips: 8, processes: 113, kilobytes: 80 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 6, processes: 70, kilobytes: 75 }, "apply", "-auto-approve");
+  });
+
+  test("a tree of 600 files is created and replaced without a process for each file", once, async () => {
+    const write = (content: string) => {
+      for (const n of upTo(600)) {
+        mkdirSync(join(directory, `large/${n % 3}`), { recursive: true });
+        writeFileSync(join(directory, `large/${n % 3}/${n}`), content);
+      }
+    };
+    configure(renderSteps({ tree: () => ({ path: "/srv/large", source: join(directory, "large") }) }, [0]));
+    write("one");
+    await expectAtMost({ roundTrips: 6, processes: 70, kilobytes: 720 }, "apply", "-auto-approve");
+    write("two");
+    rmSync(join(directory, "log"), { recursive: true });
+    await expectAtMost({ roundTrips: 6, processes: 170, kilobytes: 730 }, "apply", "-auto-approve");
   });
 });

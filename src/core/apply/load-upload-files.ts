@@ -1,8 +1,17 @@
 /** @module Loads files from the controller for upload to a host. Large files are streamed. */
+import { createHash } from "node:crypto";
+import { statSync } from "node:fs";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import type { HashedContent } from "../../host/shell/tree/tree-upload-script.ts";
 import type { StreamedContent } from "../../host/ssh/index.ts";
-import { getRegularFileSize, readRegular, streamFile } from "../../platform/files/read-regular.ts";
+import { checkAccess } from "../../platform/files/file-access-boundary.ts";
+import {
+  getRegularFileSize,
+  readChunksSync,
+  readRegular,
+  streamFile,
+} from "../../platform/files/read-regular.ts";
 import type { LocalContent } from "../../resources/framework/operation.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { hashFile } from "../read/hash-file.ts";
@@ -16,15 +25,7 @@ export async function loadLocalContent({
   sha256,
 }: LocalContent): Promise<Buffer | StreamedContent> {
   const { size, now } = await inspectLocalFile(localPath);
-  if (now !== sha256) {
-    throw new InstanceFailure(
-      errorDiagnostic(
-        "local-file-changed-since-plan",
-        "Local file has changed since the plan",
-        `The local file ${localPath} was modified after the plan was created. Create a new plan, then apply it.`,
-      ),
-    );
-  }
+  if (now !== sha256) throw changedFileFailure(localPath);
   return size <= maxInlineBytes
     ? readRegular(localPath)
     : { size, sha256, open: () => streamChunks(localPath) };
@@ -35,6 +36,37 @@ export async function loadSmallLocalContent(local: LocalContent): Promise<Buffer
   if ((await getRegularFileSize(local.localPath).catch(() => 0)) > maxInlineBytes) return undefined;
   const content = await loadLocalContent(local);
   return Buffer.isBuffer(content) ? content : undefined;
+}
+
+/**
+ * Returns a local file as the content of an archive member. The file is hashed while it is read, so it is read only once.
+ * @param buffer the memory for reading, which the files of one archive can share
+ * @throws InstanceFailure, also while the content is read, if the file cannot be read or has changed since the plan
+ */
+export function openArchiveContent({ localPath, sha256 }: LocalContent, buffer: Buffer): HashedContent {
+  let size: number;
+  try {
+    checkAccess(localPath, "read");
+    size = statSync(localPath).size;
+  } catch (error) {
+    throw readFailure(localPath, error);
+  }
+  function* read(): Generator<Buffer> {
+    const hash = createHash("sha256");
+    let remaining = size;
+    try {
+      for (const chunk of readChunksSync(localPath, buffer)) {
+        remaining -= chunk.length;
+        if (remaining < 0) break;
+        hash.update(chunk);
+        yield chunk;
+      }
+    } catch (error) {
+      throw readFailure(localPath, error);
+    }
+    if (remaining !== 0 || hash.digest("hex") !== sha256) throw changedFileFailure(localPath);
+  }
+  return { size, sha256, read };
 }
 
 /**
@@ -58,6 +90,15 @@ async function inspectLocalFile(path: string): Promise<{ readonly size: number; 
     throw readFailure(path, error);
   }
 }
+
+const changedFileFailure = (path: string): InstanceFailure =>
+  new InstanceFailure(
+    errorDiagnostic(
+      "local-file-changed-since-plan",
+      "Local file has changed since the plan",
+      `The local file ${path} was modified after the plan was created. Create a new plan, then apply it.`,
+    ),
+  );
 
 const readFailure = (path: string, error: unknown): InstanceFailure =>
   new InstanceFailure(

@@ -35,6 +35,7 @@ import {
   isPipelined,
 } from "../step-batch/operation-groups.ts";
 import { inlineSmallFiles } from "../step-batch/pipeline-operations.ts";
+import { findTreeUpload, uploadTree } from "../step-batch/upload-tree.ts";
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
 import { type OperationPipelineOptions, putFile, putNewFiles } from "./put-file.ts";
 import { withOutputSampling } from "./sample-output.ts";
@@ -80,6 +81,20 @@ export async function performOperations(
   operations: readonly Operation[],
   progress: OperationRunState,
   onLastQueued?: () => void,
+): Promise<readonly CommandResponse[]> {
+  const tree = findTreeUpload(operations);
+  if (tree === undefined) return performInGroups(session, operations, progress, onLastQueued);
+  const before = await performInGroups(session, tree.before, progress);
+  await performInGroups(session, await uploadTree(session, tree.parts, progress), progress);
+  const after = await performOperations(session, tree.after, progress, onLastQueued);
+  return [...before, ...tree.parts.map(() => emptySuccess), ...after];
+}
+
+async function performInGroups(
+  session: Session,
+  operations: readonly Operation[],
+  progress: OperationRunState,
+  onLastQueued?: Parameters<typeof performOperations>[3],
 ): Promise<readonly CommandResponse[]> {
   const responses: CommandResponse[] = [];
   for (const group of concurrentGroups(operations)) {

@@ -30,15 +30,18 @@ c3x_sweep() {
 }
 
 # c3x_sweep_links NAME PHYSICAL_PATH
-# Empties a temporary directory of hard links that an interrupted recursive chmod or chown left behind.
+# Empties a temporary directory of hard links that an interrupted recursive chmod or chown left behind, or the staging
+# directory of a tree, whose only entry is a directory with the same name (see tree/stage-tree.sh).
 # To avoid deleting real data, the directory must be owned by the effective user and have mode 0700 (0x1c0). A link is
 # deleted only if the original file still exists in the parent directory, or if it belongs to the user who could have
 # deleted the original ($c3x_writer_uid). The function fails at the first link that it cannot delete safely.
 c3x_sweep_links() {
   cd -P -- "$1" && [ "$PWD" = "$2" ] || return
+  t=$1
   # shellcheck disable=SC2046 # Word splitting is intended: stat prints two numbers.
   set -- $(c3x_stat "$c3x_f_uid_mode" .)
   [ "$1" = "$c3x_euid" ] && [ $((0x$2 & 0xfff)) -eq $((0x1c0)) ] || return
+  rm -rf "$t"
   for t in ./* ./.[!.]* ./..?*; do
     [ -e "$t" ] || [ -L "$t" ] || continue
     if [ -d "$t" ] && ! [ -L "$t" ]; then return 1; fi

@@ -4,6 +4,7 @@
  */
 export { fetchFiles } from "./files/fetch-files.ts";
 export type { FetchedPath, FetchOmission, FetchReceiver } from "./files/fetch-response.ts";
+export { putTree } from "./files/put-tree.ts";
 export { canSendInline } from "./files/put-file.ts";
 export {
   type RequestPipeline,

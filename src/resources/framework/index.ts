@@ -163,6 +163,7 @@ export {
   type Refusal,
   reportKept,
   type ScriptOperation,
+  type TreeUploadPart,
   slowScript,
   type UnconfirmedChangeOperation,
   type WaitOperation,

@@ -5,6 +5,7 @@
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { PutFileRequest } from "../../host/shell/put-file-request.ts";
 import { type Script, script } from "../../host/shell/script.ts";
+import type { TreeDestination, TreeUploadEntry } from "../../host/shell/tree/tree-upload-request.ts";
 
 /** A single action that a resource type requests on a host, such as writing a file or running a script. */
 export type Operation =
@@ -43,6 +44,17 @@ export interface PutOperation extends PutFileRequest {
    * batch. Defaults to false.
    */
   readonly isNew?: boolean;
+  /** See {@link TreeUploadPart}. */
+  readonly treePart?: TreeUploadPart;
+}
+
+/**
+ * Describes an operation as one entry of a directory tree. Adjacent operations with the same `destination` object are
+ * sent as one stream if there are many. An operation itself runs only if its entry could not be written that way.
+ */
+export interface TreeUploadPart {
+  readonly destination: TreeDestination;
+  readonly entry: TreeUploadEntry<LocalContent>;
 }
 
 /** Refers to a file on the controller whose content is uploaded. */
@@ -69,6 +81,8 @@ export interface ScriptOperation {
    * The scripts still run in order. This flag cannot be combined with `dedicatedChannel`.
    */
   readonly pipelined?: boolean;
+  /** See {@link TreeUploadPart}. */
+  readonly treePart?: TreeUploadPart;
   /** Troubleshooting advice in complete sentences, which is added to the error if the script fails. */
   readonly advice?: string;
   /**

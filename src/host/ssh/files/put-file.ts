@@ -25,6 +25,9 @@ const maxInlineEncodedLength = 64 * 1024;
  */
 const [baseWriteSeconds, minDiskBytesPerSecond] = [120, 2_000_000];
 
+/** Returns the number of seconds that the host has to finish writing an upload of `size` bytes. */
+export const getWriteTimeout = (size: number): number => baseWriteSeconds + size / minDiskBytesPerSecond;
+
 /** A random value that identifies this process in the names of temporary files. */
 const processNonce = randomBytes(4).toString("hex");
 
@@ -57,9 +60,7 @@ export function createPutJob(login: SshLoginSettings, request: FileUploadRequest
   const size = Buffer.isBuffer(content) ? content.length : content.size;
   return {
     script: putScript(request, raw("cat"), processNonce).text,
-    ...(request.validate === undefined
-      ? { afterInput: baseWriteSeconds + size / minDiskBytesPerSecond }
-      : {}),
+    ...(request.validate === undefined ? { afterInput: getWriteTimeout(size) } : {}),
     ...(Buffer.isBuffer(content)
       ? { stdin: content, stdinSize: content.length }
       : { stdin: content.open(), stdinSize: content.size }),
@@ -150,7 +151,7 @@ export const findUnknownOwnerAdvice = (output: string): string | undefined =>
     : undefined;
 
 /** Checks whether a signal killed the script. The file may already have been renamed into place. */
-const wasKilled = ({ status }: CommandResult): boolean => status > 128;
+export const wasKilled = ({ status }: CommandResult): boolean => status > 128;
 
 /** Extracts the system error from a message such as "mv: cannot move 'a' to 'b': Read-only file system". */
 function extractReason(result: CommandResult, reported: string): string {

@@ -23,6 +23,8 @@ import {
   shouldFollowLink,
 } from "../../framework/index.ts";
 
+export const defaultDirectoryMode = "0755";
+
 /**
  * Returns the operation that creates a directory. The same script sets the owner and mode, so that the directory has
  * the wrong permissions for as short a time as possible.
@@ -57,7 +59,7 @@ const replacedStatus = 97;
 const buildCreateScript = (settings: PathSettings & MetadataSettings): Script => {
   const owner = definiteValue(settings.owner);
   const group = definiteValue(settings.group);
-  const mode = changeMode(".", definiteValue(settings.mode) ?? "0755");
+  const mode = changeMode(".", definiteValue(settings.mode) ?? defaultDirectoryMode);
   const setMetadata = lines([
     ...(group === undefined ? [raw('c3x_is_trusted "$c3x_owner" || chgrp -- "$(id -g)" . || exit')] : []),
     ...(owner === undefined && group === undefined

@@ -1,6 +1,6 @@
 /**
- * @module Builds the operations that copy a tree to a host and remove it. Each entry is written in the same way as by a
- * `file`, `directory` or `link` step.
+ * @module Builds the operations that copy a tree to a host and remove it. Each entry has the same operation as a
+ * `file`, `directory` or `link` step. The core sends many such operations as one stream (see `TreeUploadPart`).
  */
 
 import {
@@ -19,6 +19,8 @@ import {
   notMovedFunction,
   type Operation,
   type Planned,
+  type PutOperation,
+  parseMode,
   planMetadataChange,
   putContent,
   quickScript,
@@ -30,12 +32,14 @@ import {
   removeExtraSlashes,
   reportKept,
   type Script,
+  type ScriptOperation,
   type Stored,
   script,
   shouldFollowLink,
+  type TreeUploadPart,
   toWriteOptions,
 } from "../../framework/index.ts";
-import { createDirectory, setDirectoryMetadata } from "../directory/create.ts";
+import { createDirectory, defaultDirectoryMode, setDirectoryMetadata } from "../directory/create.ts";
 import { removeIfEmpty } from "../directory/directory.ts";
 import { buildSearchScript } from "../directory/find-filters.ts";
 import { createTreeExcludeMatcher, describeEntryDrift, getEntryType, listExtraEntries } from "./compare.ts";
@@ -114,50 +118,69 @@ export function updateTree(
 }
 
 /**
- * Returns the operations that create or update the missing and outdated entries. Directories are created first, so that
- * the files can be uploaded in parallel.
+ * Returns the operations that create or update the missing and outdated entries. Those that can share a stream are
+ * adjacent. Among them, directories come first, so that the files can otherwise be uploaded in parallel.
  */
 function writeEntries(tree: PlannedTreeSettings, existing: TreeFacts["entries"]): readonly Operation[] {
-  const all = [...parseManifest(tree)].flatMap(([name, entry]) =>
-    writeEntry(tree, name, entry, existing.get(name)),
-  );
-  const others = all
-    .filter((one) => one.do !== "put")
-    .map((one) => (one.do === "script" ? { ...one, pipelined: true } : one));
-  return [...others, ...all.filter((one) => one.do === "put")];
+  const destination = {
+    root: getRootPath(tree),
+    owner: definiteValue(tree.owner),
+    group: definiteValue(tree.group),
+  };
+  const [inPlace, created, files]: [Operation[], Operation[], Operation[]] = [[], [], []];
+  for (const [name, entry] of parseManifest(tree)) {
+    const operation = writeEntry(tree, destination, name, entry, existing.get(name));
+    if (operation === undefined) continue;
+    if (operation.do === "refuse") return [operation];
+    if (operation.do === "put") files.push(operation);
+    else (operation.treePart ? created : inPlace).push({ ...operation, pipelined: true });
+  }
+  return [...inPlace, ...created, ...files];
 }
 
 function writeEntry(
   tree: PlannedTreeSettings,
+  destination: TreeUploadPart["destination"],
   name: string,
   entry: TreeEntry,
   found: TreeEntryFacts | undefined,
-): readonly Operation[] {
-  if (entry.type === "other") return [];
-  const path = `${getRootPath(tree)}/${name}`;
+): PutOperation | ScriptOperation | Refusal | undefined {
+  if (entry.type === "other") return undefined;
+  const path = `${destination.root}/${name}`;
   const squatted =
     entry.type === "file"
       ? refuseUntrustedFile(path, found, tree)
-      : refuseUntrustedEntry(path, found, definiteValue(tree.owner));
-  if (squatted !== undefined) return [squatted];
-  if (found !== undefined && describeEntryDrift(entry, found, tree) === undefined) return [];
+      : refuseUntrustedEntry(path, found, destination.owner);
+  if (squatted !== undefined) return squatted;
+  if (found !== undefined && describeEntryDrift(entry, found, tree) === undefined) return undefined;
   const type = found && getEntryType(found);
   if (type === "other" || (type !== undefined && (type === "directory") !== (entry.type === "directory")))
-    return [
-      refuse(
-        `${path} is a ${type === "other" ? "special file" : type}, but the source has a ${entry.type} at that path`,
-      ),
-    ];
-  if (entry.type === "link") return [makeLink({ path, target: entry.target }, type ?? "new")];
+    return refuse(
+      `${path} is a ${type === "other" ? "special file" : type}, but the source has a ${entry.type} at that path`,
+    );
+  const asPart = (part: TreeUploadPart["entry"]) => ({ treePart: { destination, entry: part } });
+  if (entry.type === "link")
+    return {
+      ...makeLink({ path, target: entry.target }, type ?? "new"),
+      ...(type === undefined && asPart({ name, ...entry })),
+    };
   const settings = { path, mode: entry.mode, owner: tree.owner, group: tree.group };
   if (entry.type === "directory")
-    return [
-      found === undefined
-        ? createDirectory(settings, true)
-        : setDirectoryMetadata(settings, planMetadataChange(settings, found)!),
-    ];
+    return found === undefined
+      ? {
+          ...createDirectory(settings, true),
+          ...asPart({ name, type: "directory", mode: parseMode(entry.mode ?? defaultDirectoryMode) }),
+        }
+      : setDirectoryMetadata(settings, planMetadataChange(settings, found)!);
   const content = { localPath: `${definiteValue(tree.source)}/${name}`, sha256: entry.sha256 };
-  return [{ ...putContent(content, toWriteOptions(settings)), concurrent: true, isNew: found === undefined }];
+  const put = putContent(content, toWriteOptions(settings));
+  const isNew = found === undefined;
+  return {
+    ...put,
+    concurrent: true,
+    isNew,
+    ...(put.mode !== undefined && asPart({ name, type: "file", mode: put.mode, content, isNew })),
+  };
 }
 
 /**

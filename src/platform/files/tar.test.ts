@@ -1,0 +1,40 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, readlinkSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
+import { expect, onTestFinished, test } from "vitest";
+import { measureTar, streamTar, type TarMember } from "./tar.ts";
+
+const file = (name: string, bytes: Buffer): TarMember => ({
+  type: "file",
+  name,
+  content: { size: bytes.length, read: () => [bytes] },
+});
+
+test("tar unpacks names and contents of lengths around the format's limits", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "conn3x-tar-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const files = [0, 1, 511, 512, 513, 600_000].map((size, i) => ({
+    name: `d/é${"n".repeat(93 + i)}`,
+    bytes: Buffer.alloc(size, "content"),
+  }));
+  const target = "../".repeat(200);
+  const members: TarMember[] = [
+    { type: "directory", name: "d" },
+    ...files.map(({ name, bytes }) => file(name, bytes)),
+    { type: "link", name: "l".repeat(200), target },
+  ];
+  const archive = await buffer(streamTar(members));
+  expect(archive.length).toBe(measureTar(members));
+  execFileSync("tar", ["-xmof", "-"], { input: archive, cwd: directory });
+  for (const { name, bytes } of files) expect(readFileSync(join(directory, name)).equals(bytes)).toBe(true);
+  expect(readlinkSync(join(directory, "l".repeat(200)))).toBe(target);
+});
+
+test.each([2 ** 33 - 1, 2 ** 33, 2 ** 40 + 1])("tar reads a size of %i bytes", async (size) => {
+  const header = await buffer(
+    streamTar([{ type: "file", name: "large", content: { size, read: () => [] } }]),
+  );
+  expect(spawnSync("tar", ["-tvf", "-"], { input: header, encoding: "utf8" }).stdout).toContain(` ${size} `);
+});
