@@ -43,14 +43,26 @@ const commonOptions = {
   },
 };
 
+/** Recently decoded map keys, indexed by a hash of their bytes. Every object repeats the attribute names of its type. */
+const recentKeys = new Array<string>(4096).fill("");
+
+/** Decodes a map key and adds {@link keyPrefix}. Reusing a string also saves V8 from interning it as a property name. */
+function decodeKey(bytes: Uint8Array, start: number, length: number): string {
+  let hash = 0;
+  for (let i = 0; i < length; i++) hash = (hash * 31 + bytes[start + i]!) % recentKeys.length;
+  const recent = recentKeys[hash]!;
+  let isSame = recent.length === keyPrefix.length + length;
+  for (let i = 0; isSame && i < length; i++)
+    isSame = bytes[start + i]! < 0x80 && recent.charCodeAt(keyPrefix.length + i) === bytes[start + i];
+  if (!isSame) recentKeys[hash] = keyPrefix + asBuffer(bytes).toString("utf8", start, start + length);
+  return recentKeys[hash]!;
+}
+
 const decoderOptions: DecoderOptions = {
   ...commonOptions,
   // The library's own UTF-8 decoder drops a leading byte order mark from long strings, which would change a file's content.
   rawStrings: true,
-  keyDecoder: {
-    canBeCached: () => true,
-    decode: (bytes, start, length) => keyPrefix + asBuffer(bytes).toString("utf8", start, start + length),
-  },
+  keyDecoder: { canBeCached: () => true, decode: decodeKey },
 };
 
 /**
@@ -157,6 +169,12 @@ export function asInteger(item: unknown): number | bigint {
 
 /** Returns a decoded MessagePack map with integer keys. Throws if the value is not a map. */
 export const asIntegerMap = (item: unknown): Readonly<Record<number, unknown>> => expectKind(item, "map");
+
+/** Returns the number of entries in a decoded map. */
+export const countEntries = (item: unknown): number => Object.keys(expectKind<object>(item, "map")).length;
+
+/** Converts a string key to the name of its property in a decoded map. */
+export const toPropertyName = (key: string): string => keyPrefix + key;
 
 /**
  * Returns the entries of a decoded map with string keys, in their encoded order. For duplicate keys, the last value is

@@ -275,6 +275,11 @@ describe("values that JavaScript treats specially", () => {
     expect([...(data as Map<string, Value>).keys()]).toEqual(["10", "9"]);
   });
 
+  it("distinguishes keys whose bytes have the same hash", () => {
+    const { data } = decodeMsgpack(fromHex("82 a24161 c0 a24242 c0"), mapOf(stringType));
+    expect([...(data as Map<string, Value>).keys()]).toEqual(["Aa", "BB"]);
+  });
+
   it("writes a lone surrogate as U+FFFD, and a pair as one character", () => {
     expect(hex(encodeMsgpack(stringValue("\ud800😀"), stringType))).toBe("a7efbfbdf09f9880");
   });

@@ -12,6 +12,7 @@
  */
 import { BigFloat } from "../big-float.ts";
 import { jsonText, parseJson, typeFromJson, typeToJson } from "../json/json.ts";
+import { memoize } from "../memoize.ts";
 import type { PathStep } from "../path.ts";
 import { compareText, sortedEntries, sortedSet } from "../set-order.ts";
 import { listOf, mapOf, objectOf, setOf, type Type, tupleOf, typeEquals } from "../type.ts";
@@ -22,12 +23,14 @@ import {
   asEntries,
   asInteger,
   asString,
+  countEntries,
   decodeItem,
   encodeItem,
   integerItem,
   itemKind,
   type MsgpackItem,
   stringItem,
+  toPropertyName,
 } from "./msgpack-items.ts";
 import { readUnknown, writeUnknown } from "./msgpack-unknown.ts";
 import { MsgpackError, typeMismatchError, withErrorPath } from "./value-error.ts";
@@ -98,13 +101,13 @@ function writeEntries(entries: ReadonlyMap<string, Value>, type: Type, path: Pat
     return map;
   }
   if (type.kind !== "object") throw typeMismatchError(type);
-  const names = attributeNames(type);
-  if (names.length !== entries.size) throw sizeMismatchError(type, entries.size);
-  for (const attribute of names) {
-    path.push({ attribute });
-    const value = entries.get(attribute);
+  const attributes = listAttributes(type);
+  if (attributes.length !== entries.size) throw sizeMismatchError(type, entries.size);
+  for (const { name, encodedName, step, declared } of attributes) {
+    path.push(step);
+    const value = entries.get(name);
     if (value === undefined) throw new MsgpackError("the attribute is missing");
-    map[stringItem(attribute)] = writeValue(value, type.attributes[attribute]!, path);
+    map[encodedName] = writeValue(value, declared, path);
     path.pop();
   }
   return map;
@@ -112,17 +115,18 @@ function writeEntries(entries: ReadonlyMap<string, Value>, type: Type, path: Pat
 
 type ObjectType = Extract<Type, { kind: "object" }>;
 
-/** A cache of the sorted attribute names of each object type. All instances of a resource share one type. */
-const namesByType = new WeakMap<ObjectType, readonly string[]>();
-
-function attributeNames(type: ObjectType): readonly string[] {
-  let names = namesByType.get(type);
-  if (names === undefined) {
-    names = Object.keys(type.attributes).sort(compareText);
-    namesByType.set(type, names);
-  }
-  return names;
-}
+/** Lists the attributes of an object type in the order of their names. All instances of a resource share one type. */
+const listAttributes = memoize(({ attributes }: ObjectType) =>
+  Object.keys(attributes)
+    .sort(compareText)
+    .map((name) => ({
+      name,
+      encodedName: stringItem(name),
+      property: toPropertyName(name),
+      step: { attribute: name },
+      declared: attributes[name]!,
+    })),
+);
 
 function readValue(item: unknown, type: Type, path: PathStep[]): Value {
   if (item === null) return nullValue(type);
@@ -212,17 +216,23 @@ function readMap(map: unknown, declared: Type, path: PathStep[]): Value {
 }
 
 function readObject(map: unknown, type: ObjectType, path: PathStep[]): Value {
-  const entries = asEntries(map);
-  if (entries.length !== attributeNames(type).length) throw sizeMismatchError(type, entries.length);
+  const attributes = listAttributes(type);
+  const size = countEntries(map);
+  if (size !== attributes.length) throw sizeMismatchError(type, size);
   const data = new Map<string, Value>();
   let asDeclared = true;
-  for (const [attribute, item] of entries) {
-    path.push({ attribute });
-    if (!Object.hasOwn(type.attributes, attribute)) throw new MsgpackError("unsupported attribute");
-    const declared = type.attributes[attribute]!;
+  for (const { name, property, step, declared } of attributes) {
+    const item = (map as Readonly<Record<string, unknown>>)[property];
+    if (item === undefined) {
+      // The sizes are equal, so another key has taken the place of the missing attribute.
+      const [attribute] = asEntries(map).find(([key]) => !Object.hasOwn(type.attributes, key))!;
+      path.push({ attribute });
+      throw new MsgpackError("unsupported attribute");
+    }
+    path.push(step);
     const value = readValue(item, declared, path);
     asDeclared &&= value.type === declared || typeEquals(value.type, declared);
-    data.set(attribute, value);
+    data.set(name, value);
     path.pop();
   }
   if (asDeclared) return { type, data };
@@ -241,7 +251,7 @@ function commonType(declared: Type, items: readonly Value[]): Type {
 }
 
 function sizeMismatchError(type: Type, found: number): MsgpackError {
-  const size = type.kind === "tuple" ? type.elements.length : attributeNames(type as ObjectType).length;
+  const size = type.kind === "tuple" ? type.elements.length : listAttributes(type as ObjectType).length;
   const noun = type.kind === "tuple" ? "elements" : "attributes";
   return new MsgpackError(`${type.kind} with ${size} ${noun} is required, not ${found}`);
 }
