@@ -55,7 +55,12 @@ export function openConnection(socket: Socket, options: PluginConnectionOptions)
   };
   // Disable gRPC's message size limits, because messages can include the contents of large files. This is safe because
   // the only client is OpenTofu or Terraform.
-  const server = new Server({ "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 });
+  const server = new Server({
+    "grpc.max_receive_message_length": -1,
+    "grpc.max_send_message_length": -1,
+    // Channelz collects statistics about every call for a debugging service that the provider does not offer.
+    "grpc.enable_channelz": 0,
+  });
   addProviderService(server, (call, request) => handleRpc(call, request, open, { log, faults }));
   const services = addPluginServices(server, onShutdown);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());

@@ -7,6 +7,7 @@ import { isElements, isEntries, isWhollyKnown } from "../../src/values/nested-va
 import { formatPath, type Path } from "../../src/values/path.ts";
 import type { Type } from "../../src/values/type.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";
+import { shareLogin } from "./share-login.ts";
 import { type DynamicValue, DynamicValueSchema } from "./tfplugin6.generated.ts";
 
 /**
@@ -39,7 +40,7 @@ export class WireValueError extends Error {
  */
 export function fromWireValue(wire: DynamicValue | undefined, type: Type): Value {
   if (wire === undefined) return nullValue(type);
-  if (wire.msgpack.length > 0) return fromMsgpack(wire.msgpack, type);
+  if (wire.msgpack.length > 0) return shareLogin(fromMsgpack(wire.msgpack, type));
   if (wire.json.length === 0) return nullValue(type);
   const read = fromJson(parseJson(Buffer.from(wire.json).toString("utf8")), type);
   if ("value" in read) return read.value;

@@ -1,6 +1,7 @@
 /** @module Computes keys for looking up values by their content. */
 import { createHash } from "node:crypto";
 import { BigFloat } from "./big-float.ts";
+import { memoize } from "./memoize.ts";
 import { isElements, isEntries } from "./nested-values.ts";
 import { Unknown, type Value } from "./value.ts";
 
@@ -8,9 +9,9 @@ import { Unknown, type Value } from "./value.ts";
  * Returns a SHA-256 digest of a value for use as a compact map key. As in a JSON plan, lists, sets and tuples are not
  * distinguished from each other, and neither are maps and objects.
  */
-export function valueKey(value: Value): string {
-  return createHash("sha256").update(serialize(value)).digest("base64");
-}
+export const valueKey = memoize((value: Value): string =>
+  createHash("sha256").update(serialize(value)).digest("base64"),
+);
 
 function serialize({ data }: Value): string {
   if (data === null || typeof data === "boolean") return String(data);
@@ -19,6 +20,6 @@ function serialize({ data }: Value): string {
   if (data instanceof BigFloat) return data.sign === 0 ? "0" : data.toString();
   if (isElements(data)) return `[${data.map(serialize).join()}]`;
   if (!isEntries(data)) return "";
-  const entries = [...data].sort(([a], [b]) => (a < b ? -1 : 1));
-  return `{${entries.map(([name, inner]) => `${JSON.stringify(name)}:${serialize(inner)}`).join()}}`;
+  const names = Array.from(data.keys()).sort();
+  return `{${names.map((name) => `${JSON.stringify(name)}:${serialize(data.get(name)!)}`).join()}}`;
 }

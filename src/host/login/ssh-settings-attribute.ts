@@ -12,6 +12,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { withMarks } from "../../values/marks.ts";
+import { memoize } from "../../values/memoize.ts";
 import { isElements, isEntries } from "../../values/nested-values.ts";
 import type { Path } from "../../values/path.ts";
 import {
@@ -59,7 +60,7 @@ export function expandSshSettings(object: Value): Value {
 }
 
 /** Converts a value of `ssh_settings` to the equivalent `ssh` block. */
-export const toSshBlock = (settings: Value): Value => copySettings(settings, sshBlock, absentBlock);
+export const toSshBlock = memoize((settings: Value): Value => copySettings(settings, sshBlock, absentBlock));
 
 /**
  * Moves the `ssh` block of a resource object to `ssh_settings`. It is the inverse of {@link expandSshSettings}.
