@@ -6,6 +6,7 @@
  * so that the provider's default applies.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import {
@@ -105,15 +106,19 @@ export function buildLoginObject(
       ...(jumpHosts && { bastion: buildBastionList(jumpHosts, build) }),
     };
   };
-  const resolved = resolve(sources, entry);
-  const { host } = sources;
-  if (host?.inheritedLogin === undefined) return build.object(resolved);
+  const { member, host, circuit } = sources;
+  if (host?.inheritedLogin === undefined) return build.object(resolve(sources, entry));
   const login = host.inheritedLogin(build);
   const caller = { ...host, address: () => build.attributeOf(login, "address"), setting: () => undefined };
-  const inherited = resolve(
-    { member: undefined, host: caller, circuit: undefined },
-    host.inheritedSetting?.("login", build).expression,
-  );
+  const inheritedEntry = host.inheritedSetting?.("login", build).expression;
+  // Most steps override nothing. Building and comparing each setting twice would be half of their compilation.
+  const overridesNothing =
+    (member ?? circuit) === undefined &&
+    [...plainSettings, ...jumpPathSettings].every((name) => host.setting(name, build) === undefined) &&
+    isDeepStrictEqual([host.address(build), entry], [caller.address(), inheritedEntry]);
+  if (overridesNothing) return login;
+  const resolved = resolve(sources, entry);
+  const inherited = resolve({ member: undefined, host: caller, circuit: undefined }, inheritedEntry);
   return mergeInheritedLogin(login, resolved, inherited, build);
 }
 
