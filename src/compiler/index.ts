@@ -27,6 +27,7 @@ export { loadConfiguration, loadProcedure } from "./source/load-configuration.ts
 export { collectConfigurations } from "./source/collect-configurations.ts";
 export {
   findDeclaredProviderSource,
+  listRequiredProviders,
   getProviderName,
   providerSource,
   qualifyProviderSource,
@@ -54,6 +55,7 @@ export {
 // Output for OpenTofu and Terraform, as HCL or JSON files.
 export { emitHcl } from "./emit/hcl.ts";
 export { emitJson } from "./emit/json.ts";
+export { getCompiledLocalSource } from "./emit/relocate-block.ts";
 export { type GeneratedFilesInDirectory, emitTree } from "./emit/module-tree-files.ts";
 export { readHeader, relocateHeaderSource } from "./outputs/generated-file-header.ts";
 export { removeOrphanedOutputs } from "./outputs/orphaned-files.ts";

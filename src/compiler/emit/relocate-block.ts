@@ -9,6 +9,7 @@ import { rewriteBody, rewriteExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration } from "../model.ts";
 import { readNamedReference } from "../per-host/host-values.ts";
+import { isLocalSource, toCompiledSource } from "../source/module-source.ts";
 
 /** Returns a block with the `source` and `path.module` that it needs in the directory of `configuration`. */
 export function relocateBlock(block: Block, configuration: Configuration): Block {
@@ -30,6 +31,14 @@ export function getRelocatedSource(
   if (installed === undefined) return undefined;
   const path = relative(directory, installed);
   return path === ".." ? "../" : path.startsWith("../") ? path : `./${path}`;
+}
+
+/** Returns the source of the named call in the generated files, or undefined if it is not a local directory. */
+export function getCompiledLocalSource(name: string, configuration: Configuration): string | undefined {
+  const { source = "" } = configuration.modules.get(name) ?? {};
+  return (
+    getRelocatedSource(name, configuration) ?? (isLocalSource(source) ? toCompiledSource(source) : undefined)
+  );
 }
 
 function relocateSource(block: Block, configuration: Configuration): Block {

@@ -26,15 +26,19 @@ export interface ProviderRequirement {
   readonly source: string | undefined;
 }
 
-/** Returns the entry that applies to a module. An entry in an override file replaces all earlier entries. */
-export function findProviderRequirement({
-  sources,
-}: Pick<Configuration, "sources">): ProviderRequirement | undefined {
-  const entries = sources
+/** Returns the entries of all `required_providers` blocks in a module. */
+export const listRequiredProviders = ({ sources }: Pick<Configuration, "sources">): readonly Attribute[] =>
+  sources
     .flatMap(({ body }) => findBlocks(body, "terraform", "tofu"))
     .flatMap(({ body }) => findBlocks(body, "required_providers"))
     .flatMap(({ body }) => body.items)
-    .filter((item): item is Attribute => item.kind === "attribute" && item.name === "conn3x");
+    .filter((item) => item.kind === "attribute");
+
+/** Returns the entry that applies to a module. An entry in an override file replaces all earlier entries. */
+export function findProviderRequirement(
+  module: Pick<Configuration, "sources">,
+): ProviderRequirement | undefined {
+  const entries = listRequiredProviders(module).filter(({ name }) => name === "conn3x");
   const entry = entries.findLast(({ file }) => isOverride(file.name)) ?? entries[0];
   if (entry === undefined) return undefined;
   const { expression } = entry;

@@ -26,6 +26,7 @@ import type { RefreshSshResolverFactory } from "../state/instance-ssh-settings.t
 import { type EngineStateInstance, parseStateInstances } from "../state/state-instances.ts";
 import { createProgramRunner, type EngineCommandRunner } from "./engine-command-runner.ts";
 import { type EngineExecutable, findProgram } from "./engine-executable.ts";
+import { findPlainStateFile, hasRecordedAllModules } from "./local-directory.ts";
 import { initialise, needsInitialising } from "./prepare-working-directory.ts";
 import { openVariablePipes } from "./variable-pipes.ts";
 
@@ -144,10 +145,12 @@ export async function openSession(
     process.off("exit", remove);
   };
   try {
-    // Load the state in the background. The provider awaits it only when it refreshes a resource.
-    const stored = setup.reads
-      ? preloadStoredInstances(program, options).catch(() => [])
-      : Promise.resolve([]);
+    // Load the state in the background. The provider awaits it only when it refreshes a resource. In a new working
+    // directory, the engine cannot pull the state until `init` has finished.
+    let startPreload = (): void => undefined;
+    const stored = new Promise<void>((resolve) => {
+      startPreload = resolve;
+    }).then(() => (setup.reads ? preloadStoredInstances(program, options).catch(() => []) : []));
     const { logins, log, imports, wrapProvider } = setup;
     const addresses = listProviderAddresses(configuration);
     attached = await attachProvider(directory, {
@@ -169,12 +172,16 @@ export async function openSession(
       signal,
       forceSignal,
     });
-    const needsInit = setup.isInit !== true && needsInitialising(configuration);
+    const needsInit =
+      setup.isInit !== true &&
+      needsInitialising(configuration) &&
+      !(await hasRecordedAllModules(configuration));
     const problems = [...pipes.problems, ...(needsInit ? await initialise(runner) : [])];
     if (hasErrors(problems)) {
       await close();
       return { problems };
     }
+    startPreload();
     return {
       session: { engine: runner, attached, warnings: prepared, file: (name) => join(directory, name), close },
     };
@@ -205,6 +212,7 @@ async function preloadStoredInstances(
   program: EngineExecutable,
   options: EngineSessionOptions,
 ): Promise<readonly EngineStateInstance[]> {
-  const { text = "" } = await readStateText({ ...options, program });
+  const statePath = options.statePath ?? findPlainStateFile(options.configuration);
+  const { text = "" } = await readStateText({ ...options, statePath, program });
   return parseStateInstances(text);
 }

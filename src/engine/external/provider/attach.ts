@@ -20,7 +20,7 @@ import { type ImportSshLookupInput, withImportLogins } from "../state/import-ssh
 import type { RefreshSshResolverFactory } from "../state/instance-ssh-settings.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
 import { type ExtraDiagnosticFieldsLookup, recordDiagnosticCodes } from "./diagnostic-codes.ts";
-import { withPrefetch } from "./prefetch.ts";
+import { preparePrefetch } from "./prefetch.ts";
 import { createProviderLog, type ProviderSideChannel } from "./provider-side-channel.ts";
 
 /** The Conn3x provider that this process serves to an external engine. */
@@ -119,11 +119,16 @@ export async function attachProvider(
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };
   try {
+    const withPrefetch = preparePrefetch(
+      createProvider({ sessions: createOfflineSessionPool() }),
+      stored,
+      logins,
+    );
     const serving = await serve({
       openProvider: async () =>
         contactsHosts
           ? withConfigureDiagnostics(
-              log.watch(withPrefetch(wrapProvider(open(), stored), stored, logins)),
+              log.watch(withPrefetch(wrapProvider(open(), stored))),
               await checkEmbeddedLock(process.env),
             )
           : createProvider({ sessions: createOfflineSessionPool() }),

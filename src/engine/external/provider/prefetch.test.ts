@@ -14,7 +14,9 @@ import { objectOf, stringType } from "../../../values/type.ts";
 import type { Value } from "../../../values/value.ts";
 import type { RefreshSshResolverFactory } from "../state/instance-ssh-settings.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
-import { withPrefetch } from "./prefetch.ts";
+import { preparePrefetch } from "./prefetch.ts";
+
+const withPrefetch = (...args: Parameters<typeof preparePrefetch>) => preparePrefetch(...args)(args[0]);
 
 const type = "conn3x_file";
 const schema = providerSchema.resources.get(type)!;
@@ -84,6 +86,13 @@ test("reads the host again when the same instance is requested twice", async () 
   await readResource(request("b", "/1"));
   await readResource(request("b", "/1"));
   expect(reads).toEqual(["b /1", "b /1"]);
+});
+
+test("prefetches again for a second plan in the same run", async () => {
+  const wrap = preparePrefetch(provider, Promise.resolve(all));
+  await wrap(provider).readResource(request("a", "/1"));
+  await wrap(provider).readResource(request("a", "/1"));
+  expect(reads).toEqual(["a /1", "a /2", "a /1", "a /2"]);
 });
 
 test("does not prefetch instances of another provider configuration", async () => {

@@ -14,16 +14,33 @@ import type { ConfiguredSshOverride, RefreshSshResolverFactory } from "../state/
 import type { EngineStateInstance } from "../state/state-instances.ts";
 
 /**
- * Wraps a provider so that the first read for a host also prefetches every other resource on that host.
- * @param provider the provider that serves one connection from OpenTofu or Terraform
+ * Prepares the read requests for all instances in the state. Call it before the engine starts, so that this work is done
+ * while the engine is still loading the configuration.
+ * @param decoder any provider. It does not have to be configured.
  * @param stored the instances in the state, or an empty list if the state cannot be read
  * @param logins looks up the configured SSH settings. By default, the settings in the state are used.
+ * @returns a function that wraps the provider of one connection from OpenTofu or Terraform, so that the first read for a
+ *   host also prefetches every other resource on that host
  */
-export function withPrefetch(
-  provider: Provider,
+export function preparePrefetch(
+  decoder: Provider,
   stored: Promise<readonly EngineStateInstance[]>,
   logins: RefreshSshResolverFactory = () => () => undefined,
-): Provider {
+): (provider: Provider) => Provider {
+  const build = () => stored.then((instances) => buildPrefetchIndex(decoder, instances, logins));
+  let prepared: Promise<PrefetchGroupLookup> | undefined = build();
+  // Prevent an unhandled rejection. The first read still receives the error.
+  prepared.catch(() => undefined);
+  // The reads consume the index to free its memory, so a later plan in the same run needs a new one.
+  const takeIndex = (): Promise<PrefetchGroupLookup> => {
+    const index = prepared ?? build();
+    prepared = undefined;
+    return index;
+  };
+  return (provider) => withPrefetch(provider, takeIndex);
+}
+
+function withPrefetch(provider: Provider, takeIndex: () => Promise<PrefetchGroupLookup>): Provider {
   let index: Promise<PrefetchGroupLookup> | undefined;
   const responses = new Map<string, Promise<ReadResponse>>();
   const startedGroups = new Set<string>();
@@ -31,9 +48,8 @@ export function withPrefetch(
   return {
     ...provider,
     async readResource(request) {
-      // Build the index on the first read. OpenTofu connects to the provider several times, and most of those
-      // connections never read a resource.
-      index ??= stored.then((instances) => buildPrefetchIndex(provider, instances, logins));
+      // OpenTofu connects to the provider several times, and most of those connections never read a resource.
+      index ??= takeIndex();
       const known = await index;
       const key = requestKey(request.type, request.current, request.private);
       const group = known.groups.get(key);
@@ -94,6 +110,7 @@ function buildPrefetchIndex(
   const groups = new Map<string, string>();
   const members = new Map<string, ResourcePrefetchRequest[]>();
   const logins = new Map<string, ConfiguredSshOverride>();
+  if (instances.length === 0) return { groups, members, logins };
   const resolveLogin = readLogins(instances);
   for (const stored of instances) {
     const schema = provider.schema.resources.get(stored.type);
