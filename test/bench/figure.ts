@@ -10,6 +10,8 @@ export interface BenchOptions {
   readonly previous?: string;
   /** Restricts the benchmark to the cases whose name matches. */
   readonly only?: RegExp;
+  /** Replaces the number of hosts in the `stack` benchmark. Its budgets assume the default number. */
+  readonly hostCount?: number;
 }
 
 /** One measured quantity. All arrays have one element per round, so elements with the same index form a pair. */

@@ -11,6 +11,7 @@ const commandLineOptions = {
   rounds: { type: "string", default: "5" },
   previous: { type: "string" },
   only: { type: "string" },
+  hosts: { type: "string" },
   write: { type: "boolean" },
 } as const;
 
@@ -24,11 +25,14 @@ export async function runBenchmarks(names: readonly string[], args: string[]): P
   if (!/^[1-9]\d*$/.test(values.rounds)) throw new Error("--rounds must be a positive whole number.");
   if (values.write && values.only !== undefined)
     throw new Error("--write cannot be combined with --only, because it replaces the whole table.");
+  if (values.hosts !== undefined && (values.write || !/^[1-9]\d*$/.test(values.hosts)))
+    throw new Error("--hosts must be a positive whole number, and cannot be combined with --write.");
   const options: BenchOptions = {
     rounds: Number(values.rounds),
     dist: join(checkoutDirectory(), "dist"),
     ...(values.previous !== undefined && { previous: resolve(values.previous) }),
     ...(values.only !== undefined && { only: new RegExp(values.only) }),
+    ...(values.hosts !== undefined && { hostCount: Number(values.hosts) }),
   };
   let figureCount = 0;
   for (const name of names) {
