@@ -2,6 +2,7 @@ locals {
   unit             = "postgresql@${var.major_version}-main"
   config_directory = "/etc/postgresql/${var.major_version}/main"
   data_directory   = "/var/lib/postgresql/${var.major_version}/main"
+  bin_directory    = "/usr/lib/postgresql/${var.major_version}/bin"
 
   settings = merge(
     { password_encryption = "scram-sha-256", log_lock_waits = "on" },
@@ -10,7 +11,8 @@ locals {
   )
 
   # Connect to the server's current port. After a port change, it differs from var.port until the server restarts.
-  query = "runuser -u postgres -- psql -XAt -p \"$(sed -n 4p ${local.data_directory}/postmaster.pid)\" -c"
+  # Every plan runs a query, and the psql on the PATH is a Perl wrapper that takes longer than the query itself.
+  query = "runuser -u postgres -- ${local.bin_directory}/psql -XAt -p \"$(sed -n 4p ${local.data_directory}/postmaster.pid)\" -c"
 }
 
 circuit "postgresql" {
@@ -53,7 +55,7 @@ circuit "postgresql" {
       owner    = "postgres"
       group    = "postgres"
       mode     = "0640"
-      validate = "/usr/lib/postgresql/${var.major_version}/bin/postgres -C port -D ${local.data_directory} -c config_file=%s"
+      validate = "${local.bin_directory}/postgres -C port -D ${local.data_directory} -c config_file=%s"
     }
     notify    = [handler.reload]
     on_remove = "keep"
