@@ -15,7 +15,7 @@ export interface TextLine {
 export function splitLines(content: Buffer): readonly TextLine[] {
   const lines: TextLine[] = [];
   for (let start = 0; start < content.length; ) {
-    const newline = content.indexOf("\n", start);
+    const newline = content.indexOf(0x0a, start);
     const stop = newline < 0 ? content.length : newline;
     const carriage = newline > start && content[newline - 1] === 0x0d;
     const bytes = content.subarray(start, carriage ? stop - 1 : stop);
