@@ -41,12 +41,14 @@ const reloadStamps = [
  *
  * Without a reload, systemctl would use the old files and only print a warning. The script compares the change time
  * (ctime), because a copied file can have an old modification time. It also reloads if the comparison fails.
+ *
+ * @param isCurrent whether systemd has just reported that the unit is loaded and needs no reload
  */
-export const reloadUnitsIfChanged = (unit: string): Script => script`set --
+export const reloadUnitsIfChanged = (unit: string, isCurrent = false): Script => script`set --
 for f in ${unitSources}; do if [ -e "$f" ]; then set -- "$@" "$f"; fi; done
 for f in ${reloadStamps}; do if [ -e "$f" ]; then break; fi; done
 if changed=$(find -L "$@" -maxdepth 2 '(' -type f -o -type d ')' -cnewer "$f" 2>/dev/null) && [ -z "$changed" ]; then
-  changed=$(systemctl show -p NeedDaemonReload -p LoadState -- ${unit})
+  ${isCurrent ? raw(":") : script`changed=$(systemctl show -p NeedDaemonReload -p LoadState -- ${unit})`}
 else changed='=yes'
 fi
 case $changed in *=yes* | *=not-found*) systemctl daemon-reload ;; esac`;

@@ -38,6 +38,10 @@ export interface ServiceFacts {
    * change.
    */
   readonly hasNoSocket?: true;
+  /** Whether systemd has loaded the unit under its configured name, and does not report that it needs a reload. */
+  readonly isCurrent?: true;
+  /** Whether systemd has no record of an earlier start, so that no failure or start rate limit needs to be reset. */
+  readonly neverStarted?: true;
   /** The units listed in `Also=`. It is set only if `Also=` is the sole setting in the unit's `[Install]` section. */
   readonly also?: readonly string[];
   /** The `UnitFileState` property of the unit, such as `static` or `generated`. See systemctl(1). */
@@ -51,6 +55,12 @@ export interface ServiceFacts {
    * the service stopped right after starting, to explain the failure.
    */
   readonly lastRun?: string;
+}
+
+/** The facts that let a script skip queries. They were read immediately before the script runs. */
+export interface KnownUnitState extends Pick<ServiceFacts, "isCurrent" | "neverStarted"> {
+  /** Whether the step has just enabled, disabled or unmasked the unit, which makes systemd reload all unit files. */
+  readonly isReloaded?: boolean;
 }
 
 /**
@@ -74,7 +84,7 @@ export interface InitSystem {
   readonly queryAlias?: (unit: string) => Script;
   /** Returns a script that prints the properties of a service's last run, an empty line, and its last log lines. */
   readonly queryLastRun?: (unit: string) => Script;
-  readonly start: (unit: string) => Script;
+  readonly start: (unit: string, known?: KnownUnitState) => Script;
   readonly stop: (unit: string) => Script;
   readonly restart: (unit: string) => Script;
   /**
@@ -101,7 +111,7 @@ export interface InitSystem {
    * separately. The `watch` script performs the check, and fails if the service does not stay up.
    */
   readonly phases?: Readonly<Record<"restart" | "settle" | "watch", (unit: string) => Script>>;
-  readonly enable: (unit: string) => Script;
+  readonly enable: (unit: string, known?: KnownUnitState) => Script;
   readonly disable: (unit: string) => Script;
   /** Returns a script that masks a service. It is undefined if the init system does not support masking. */
   readonly mask?: (unit: string) => Script;

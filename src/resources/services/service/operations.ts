@@ -141,8 +141,9 @@ export function changeService(
   const operations: Operation[] = [];
   const differs = (setting: "running" | "enabled" | "masked") =>
     desired[setting] !== null && desired[setting] !== facts[setting];
-  const add = (verb: string, buildScript: ((unit: string) => Script) | undefined) => {
-    if (buildScript !== undefined) operations.push(serviceOperation(verb, name, buildScript(name)));
+  const add = (verb: string, buildScript: InitSystem["start"] | undefined) => {
+    const script = buildScript?.(name, { ...facts, isReloaded: operations.length > 0 });
+    if (script !== undefined) operations.push(serviceOperation(verb, name, script, system));
   };
   if (differs("masked") && desired.masked === false) add("unmask", system.unmask);
   if (differs("enabled")) {
@@ -181,11 +182,13 @@ export function detectServiceStart(
   return { serviceKey: runningServiceKey(desired.name), isComplete: after.hasNoSocket === true };
 }
 
-const serviceOperation = (verb: string, name: string, script: Script): Operation => ({
+const serviceOperation = (verb: string, name: string, script: Script, init: InitSystem): Operation => ({
   do: "script",
   script,
   purpose: `${verb} the service ${name}`,
   dedicatedChannel: true,
+  // The scripts of other init systems start the daemon themselves, and may pass their output on to it.
+  isContained: init.name === "systemd",
   work: `service ${name}`,
   advice: `Check "systemctl status ${name}" and "journalctl -u ${name}" on the host. Without systemd, check the service's log file.`,
 });

@@ -52,6 +52,7 @@ const properties = [
   "TriggeredBy",
   "FragmentPath",
   "DropInPaths",
+  "NeedDaemonReload",
 ];
 
 /**
@@ -154,6 +155,7 @@ const pollCount = 10;
  *
  * A crash-looping service may appear to be up at every poll, so the script also checks the restart count of services
  * that restart only on failure. To save time, it queries systemd again only after the main process has exited.
+ * A service with `Restart=no` stays failed, so its main process is checked only once, at the end of the second.
  *
  * @param isWatched a shell condition. If it is false, the service is checked only once.
  */
@@ -189,7 +191,9 @@ while :; do
   ${isWatched} && [ "$n" -lt ${pollCount} ] || break
   main=\${now#*MainPID=}
   main=\${main%%[!0-9]*}
-  while n=$((n + 1)); sleep ${1 / pollCount}; [ -e "/proc/\${main:-0}" ]; do [ "$n" -lt ${pollCount} ] || break 2; done
+  pause=${1 / pollCount}
+  case $n$now in 0*Restart=no*) n=${pollCount} pause=1 ;; esac
+  while n=$((n + 1)); sleep "$pause"; [ -e "/proc/\${main:-0}" ]; do [ "$n" -lt ${pollCount} ] || break 2; done
 done`;
 
 export const systemd: InitSystem = {
@@ -214,10 +218,13 @@ sed -n 's/^[[:space:]]*Also[[:space:]]*=//p' "\${f#*=}"`,
 echo
 id=$(systemctl show -p Id -- ${unit})
 { journalctl --sync; journalctl -q --no-pager -o cat -n ${journalLineCount} -u "\${id#Id=}"; } 2>/dev/null`,
-  start: (unit) => script`${reloadUnitsIfChanged(unit)}
-${resetFailed(unit)}
-systemctl start -- ${unit} || exit
-${verifyStaysUp(unit)}`,
+  start: (unit, { isReloaded, isCurrent, neverStarted } = {}) =>
+    lines([
+      ...(isReloaded ? [] : [reloadUnitsIfChanged(unit, isCurrent)]),
+      ...(neverStarted ? [] : [resetFailed(unit)]),
+      script`systemctl start -- ${unit} || exit`,
+      verifyStaysUp(unit),
+    ]),
   stop: (unit) => script`systemctl stop -- ${unit}`,
   restart: (unit) => script`${restart(unit)} || exit
 ${verifyStaysUp(unit)}`,
@@ -234,7 +241,9 @@ systemctl is-active -- ${unit} >/dev/null ||
   case $(systemctl show -p LoadState -- ${unit}) in *=not-found*) ;; *) exit 0 ;; esac
 systemctl reload -- ${unit} || exit
 ${verifyStaysUp(unit)}`,
-  enable: withCanonicalName("enable"),
+  // `systemctl enable` reads the unit files from the disk, and then reloads them (see --no-reload in systemctl(1)).
+  enable: (unit, known) =>
+    known?.isCurrent ? script`systemctl enable -- ${unit}` : withCanonicalName("enable")(unit),
   disable: withCanonicalName("disable"),
   mask: withCanonicalName("mask"),
   unmask: withCanonicalName("unmask"),
@@ -289,6 +298,8 @@ function toServiceFacts(
     ...(show.get("TriggeredBy")?.includes(".socket") === false && id?.endsWith(".service")
       ? { hasNoSocket: true as const }
       : {}),
+    ...(isCurrent(show, name) ? { isCurrent: true as const } : {}),
+    ...(wasNeverStarted(show) ? { neverStarted: true as const } : {}),
     canEnable:
       !["static", "transient", "alias"].includes(fileState) &&
       // systemd also reports a unit as indirect if it has an alias, and such a unit can be enabled.
@@ -296,6 +307,16 @@ function toServiceFacts(
       (fileState !== "generated" || hasScript),
   };
 }
+
+const isCurrent = (show: UnitProperties, name: string): boolean =>
+  show.get("LoadState") === "loaded" &&
+  show.get("NeedDaemonReload") === "no" &&
+  show.get("Id")?.replace(/\.service$/, "") === name;
+
+const wasNeverStarted = (show: UnitProperties): boolean =>
+  show.get("ActiveState") === "inactive" &&
+  show.get("Result") === "success" &&
+  show.get("InactiveEnterTimestampMonotonic") === "0";
 
 /**
  * Returns whether a unit is running. A oneshot unit that has completed successfully counts as running, so that it is
