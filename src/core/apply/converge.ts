@@ -229,11 +229,11 @@ async function performAndRead(
   let early: Promise<ReadResult<unknown>> | undefined;
   beginWriting(context, session);
   const act = () =>
-    performGuarded(work, desired, operations, progress, () => {
+    performGuarded(work, desired, operations, progress, (ordered) => {
       // Do not send the verification read early if it uses a separate SSH channel, because it could overtake the queued
       // operations.
       if (kind.facts.ownChannel !== undefined) return;
-      early = read();
+      early = readAfterApply({ ...work, session: ordered }, desired);
       // Prevent an unhandled rejection, because this read is never awaited if an operation fails.
       early.catch(() => undefined);
     });

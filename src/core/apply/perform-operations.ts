@@ -32,6 +32,7 @@ import {
   concurrentGroups,
   groupIntoRequests,
   isConcurrent,
+  isContained,
   isPipelined,
 } from "../step-batch/operation-groups.ts";
 import { inlineSmallFiles } from "../step-batch/pipeline-operations.ts";
@@ -71,7 +72,7 @@ const hideIfQuiet = (isQuiet: boolean, output: string): string =>
  * @param progress is updated as operations complete, so that the caller can determine after a failure whether the host
  *   was changed
  * @param onLastQueued is called once the last operation is queued in the host's persistent shell. That shell runs
- *   requests in order, so the caller can send its next query without waiting.
+ *   requests in order, so the caller can send its next query to the given session without waiting.
  * @returns one response for each operation. Operations without output return an empty successful response.
  * @throws InstanceFailure if an operation is refused or fails on the host
  * @throws HostError if the connection or the host fails
@@ -80,7 +81,7 @@ export async function performOperations(
   session: Session,
   operations: readonly Operation[],
   progress: OperationRunState,
-  onLastQueued?: () => void,
+  onLastQueued?: (session: Session) => void,
 ): Promise<readonly CommandResponse[]> {
   const tree = findTreeUpload(operations);
   if (tree === undefined) return performInGroups(session, operations, progress, onLastQueued);
@@ -98,14 +99,42 @@ async function performInGroups(
 ): Promise<readonly CommandResponse[]> {
   const responses: CommandResponse[] = [];
   for (const group of concurrentGroups(operations)) {
-    const onQueued =
-      group.length === 1 && responses.length === operations.length - 1 ? onLastQueued : undefined;
+    const onGroupQueued = responses.length + group.length === operations.length ? onLastQueued : undefined;
+    if (isContained(group[0])) {
+      responses.push(...(await performContained(session, group, progress, onGroupQueued)));
+      continue;
+    }
+    const onQueued = group.length === 1 && onGroupQueued ? () => onGroupQueued(session) : undefined;
     const pipeline = isPipelined(group[0]) ? createRequestPipeline() : undefined;
     const ready = isConcurrent(group[0]) ? await inlineSmallFiles(group) : group;
     const [sent] = queueOperations(session, [{ operations: ready, progress }], pipeline, onQueued);
     responses.push(...(await sent!));
   }
   return responses;
+}
+
+/** Runs slow scripts as a pipeline in the persistent shell if it is idle, and otherwise on one channel each. */
+async function performContained(
+  session: Session,
+  operations: readonly Operation[],
+  progress: OperationRunState,
+  onQueued: ((session: Session) => void) | undefined,
+): Promise<readonly CommandResponse[]> {
+  const pipeline = await session.reserveShell?.();
+  if (pipeline === undefined) {
+    const responses: CommandResponse[] = [];
+    for (const operation of operations)
+      responses.push(
+        ...(await queueOperations(session, [{ operations: [operation], progress }], undefined)[0]!),
+      );
+    return responses;
+  }
+  const [sent] = queueOperations(session, [{ operations, progress }], pipeline);
+  onQueued?.({
+    ...session,
+    query: (script, written, maxBytes) => session.query(script, written, maxBytes, pipeline),
+  });
+  return sent!;
 }
 
 /** The operations of one step, together with their progress counters. */
@@ -245,7 +274,7 @@ async function runScript(
     const work =
       request === undefined
         ? session.mutate(script, written, link)
-        : session.run({ ...request, written, onUpload, ...(onOutput && { onOutput }) });
+        : session.run({ ...request, written, link, onUpload, ...(onOutput && { onOutput }) });
     if (request === undefined) onQueued?.();
     const response = await work;
     if (response.status !== 0) {

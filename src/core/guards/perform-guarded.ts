@@ -57,7 +57,7 @@ export async function performGuarded(
   object: PlainObject,
   operations: readonly Operation[],
   progress: OperationRunState,
-  onLastQueued?: () => void,
+  onLastQueued?: Parameters<typeof performOperations>[3],
 ): Promise<readonly CommandResponse[]> {
   const { context, session } = step;
   const change = step.isProtected ? undefined : await findChangeToProtect(step, object, operations);

@@ -14,6 +14,8 @@ const maxConcurrentOperations = 16;
 const maxRequestBytes = 128 * 1024;
 
 export const isPipelined = (one: Operation | undefined) => one?.do === "script" && one.pipelined === true;
+export const isContained = (one: Operation | undefined) =>
+  one?.do === "script" && one.dedicatedChannel && one.isContained === true;
 export const isConcurrent = (one: Operation | undefined) => one?.do === "put" && one.concurrent === true;
 
 /** Splits operations into groups of adjacent operations that can be sent without waiting for responses. */
@@ -22,7 +24,7 @@ export const concurrentGroups = (operations: readonly Operation[]): readonly (re
     operations,
     (group, next) =>
       group.length < maxConcurrentOperations &&
-      [isPipelined, isConcurrent].some((is) => is(next) && is(group[0])),
+      [isPipelined, isContained, isConcurrent].some((is) => is(next) && is(group[0])),
   );
 
 /** Groups operations into requests. Each request holds either one operation or several small new files. */

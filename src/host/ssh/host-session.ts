@@ -18,8 +18,9 @@ import type { CommandResult, RunCommandRequest, Session } from "./session.ts";
 import { createRunId } from "./shell/command-marker.ts";
 import { createOrphanTracker } from "./shell/orphaned-command-tracker.ts";
 import { createRequestQueue } from "./shell/request-queue.ts";
-import { runCommand } from "./shell/run-command.ts";
+import { runCommand, runInReservedShell } from "./shell/run-command.ts";
 import type { ShellEnvironmentSetup } from "./shell/shell-command-lines.ts";
+import { createShellReservations } from "./shell/shell-reservations.ts";
 import { createPendingLogLines } from "./system-log.ts";
 import type { Transport } from "./transport/transport.ts";
 
@@ -109,10 +110,15 @@ export function createHostSession(
       void link.end();
     },
   });
-  const queue = createRequestQueue(link.facts, (requests) => {
+  const countFlush = (requests: number): void => {
     counters.flushes++;
     counters.requests += requests;
-  });
+  };
+  const queue = createRequestQueue(link.facts, countFlush);
+  const reservations = createShellReservations(
+    () => (pendingRequests === 0 ? link.borrowFacts() : undefined),
+    countFlush,
+  );
   const leftovers = createOrphanTracker(run, ({ text }) => queue.query(text));
   const logLines = createPendingLogLines();
   const sendChange: typeof queue.mutate = (script, pipelineSlot) =>
@@ -166,6 +172,18 @@ export function createHostSession(
     }
   };
 
+  const runReserved = async (request: RunCommandRequest): Promise<CommandResult> => {
+    assertOpen();
+    assertNoNul(request.script);
+    const [mark, prelude] = [leftovers.mark(request), logLines.takeCommand()];
+    try {
+      return await runInReservedShell(reservations.find(request.link)!, login, request, { mark, prelude });
+    } catch (error) {
+      if (error instanceof HostError && error.started) leftovers.lost(mark);
+      throw error;
+    }
+  };
+
   /**
    * Runs a read-only command on a separate channel, and gives up when the host's total time limit for reads is reached.
    */
@@ -206,12 +224,14 @@ export function createHostSession(
     createdDirectories,
     access: link.access,
     logWithNextChange: logLines.add,
-    async query(script, _written, maxBytes) {
+    reserveShell: reservations.reserve,
+    async query(script, _written, maxBytes, after) {
       assertOpen();
       assertReadTimeLeft();
       assertNoNul(script.text);
       try {
-        return await queue.queryOnce(script.text, { maxBytes, isTidy: script.isTidy });
+        const target = reservations.find(after) ?? queue;
+        return await target.queryOnce(script.text, { maxBytes, isTidy: script.isTidy });
       } catch (error) {
         const isLate = error instanceof HostError && error.code === "timeout" && time.isExhausted();
         throw isLate ? readTimeoutError(login, error) : error;
@@ -225,7 +245,10 @@ export function createHostSession(
     run(request) {
       const environment = request.isBuiltIn ? "facts" : "host";
       if (request.reads) return readWithinBudget(request, environment);
-      const send = (script: string) => runOnOwnChannel({ ...request, script }, environment);
+      const send = (script: string) =>
+        request.link
+          ? runReserved({ ...request, script })
+          : runOnOwnChannel({ ...request, script }, environment);
       return request.isBuiltIn ? collectReports(request.script, send) : send(request.script);
     },
     async findOrphanedCommand(requests) {

@@ -5,7 +5,7 @@ import type { PutFileRequest } from "../shell/put-file-request.ts";
 import type { Script } from "../shell/script.ts";
 import type { HostError } from "./host-error.ts";
 import type { SshLoginSettings } from "./login/login.ts";
-import type { RequestPipelinePosition } from "./shell/request-pipeline.ts";
+import type { RequestPipeline, RequestPipelinePosition } from "./shell/request-pipeline.ts";
 import type { AuthenticatedSshIdentity } from "./transport/transport.ts";
 
 /** The exit status and unmodified output of a command. */
@@ -90,6 +90,11 @@ export interface RunCommandRequest {
    * Defaults to false.
    */
   readonly reads?: boolean;
+  /**
+   * A position in a pipeline from {@link Session.reserveShell}. The script then runs in the reserved shell, and only if
+   * all earlier scripts in the pipeline have succeeded. It must be built in, and cannot have {@link stdin}.
+   */
+  readonly link?: RequestPipelinePosition | undefined;
   readonly written?: RequestLogOptions;
   /**
    * Called whenever the running command prints something. `readTail` returns the last bytes of the stream that it
@@ -154,10 +159,16 @@ export interface Session {
    * `/` with the C locale, umask 022 and empty input. Environment variables that change the behaviour of tools are
    * unset. Never pass a user-supplied script.
    * @param maxBytes the size limit of the response in bytes, for content of a known size (default: 16 MiB)
+   * @param after a pipeline from {@link reserveShell}. The query runs after its scripts, even if they fail.
    * @throws HostError if the host is unreachable, the connection is lost, the response is too large, or the host has
    *   exceeded its total time limit for queries
    */
-  query(script: Script, written?: RequestLogOptions, maxBytes?: number): Promise<CommandResult>;
+  query(
+    script: Script,
+    written?: RequestLogOptions,
+    maxBytes?: number,
+    after?: RequestPipeline,
+  ): Promise<CommandResult>;
   /**
    * Runs a built-in script that changes the host, in the same environment as {@link query}. The script is never
    * deduplicated, and later requests run after it.
@@ -170,6 +181,13 @@ export interface Session {
    * @throws HostError in the same cases as {@link query}, or with code `timeout` if the command exceeds its timeout
    */
   run(request: RunCommandRequest): Promise<CommandResult>;
+  /**
+   * Reserves the idle persistent shell for slow built-in scripts, which then need no separate channel. The caller must
+   * pass all of the scripts to {@link run} at once. A script must not leave a process running that has inherited its
+   * output, because that process could write into later responses.
+   * @returns undefined if the session is in use, in which case each script needs a separate channel
+   */
+  readonly reserveShell?: () => Promise<RequestPipeline | undefined>;
   /**
    * Checks whether one of these commands is still running on the host, left over from an earlier run or a lost
    * connection. Returns whether this project or another one started it, or undefined if nothing is running. Commands

@@ -83,6 +83,11 @@ export interface ScriptOperation {
   readonly pipelined?: boolean;
   /** See {@link TreeUploadPart}. */
   readonly treePart?: TreeUploadPart;
+  /**
+   * Whether no process can outlive the script with the script's standard output or standard error. Together with
+   * `dedicatedChannel`, it lets the script use the host's persistent shell while that is idle. Defaults to false.
+   */
+  readonly isContained?: boolean;
   /** Troubleshooting advice in complete sentences, which is added to the error if the script fails. */
   readonly advice?: string;
   /**

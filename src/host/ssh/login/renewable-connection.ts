@@ -108,6 +108,7 @@ export function createRenewableLink(
     access,
     channels: () => link.channels(),
     facts: () => link.facts(),
+    borrowFacts: () => link.borrowFacts(),
     terminal: () => link.terminal(),
     enableTerminal: () => link.enableTerminal(),
     async end() {

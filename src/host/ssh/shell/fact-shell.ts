@@ -13,7 +13,7 @@ import {
 } from "../host-error.ts";
 import type { HostQueryTimeBudget } from "../host-query-time-budget.ts";
 import type { SshLoginSettings } from "../login/login.ts";
-import { type CommandResult, maxResponseBytes } from "../session.ts";
+import { type CommandResult, maxResponseBytes, type RunCommandRequest } from "../session.ts";
 import { skippedStatus } from "./request-pipeline.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
 import { createResultCollector } from "./result-collector.ts";
@@ -26,8 +26,17 @@ export interface PersistentShellRequest extends ShellRequest {
   readonly reads: boolean;
   /** The size limit of the response in bytes (default: 16 MiB). */
   readonly maxBytes?: number | undefined;
+  /** Set for a slow script in a reserved shell (see `shell-reservations.ts`). */
+  readonly slow?: SlowScriptHooks;
   resolve(result: CommandResult): void;
   reject(error: HostError): void;
+}
+
+/** Replaces the shell's timeout for one script, and reports the script's progress. */
+export interface SlowScriptHooks extends Pick<RunCommandRequest, "onOutput"> {
+  /** The number of seconds to wait for the result, or 0 for no limit. */
+  readonly timeout: number;
+  onStart(): void;
 }
 
 export interface FactShell {
@@ -77,8 +86,8 @@ export async function openFactShell(
   /** The requests that have been sent but not completed, in order. The host is running the first one. */
   const waiting = new Map<number, PersistentShellRequest>();
   const begun = new Set<number>();
-  const timeoutSeconds = ({ reads }: PersistentShellRequest): number =>
-    Math.max(login.commandTimeout, reads ? queryTimeoutSeconds : changeTimeoutSeconds);
+  const timeoutSeconds = ({ reads, slow }: PersistentShellRequest): number =>
+    slow?.timeout ?? Math.max(login.commandTimeout, reads ? queryTimeoutSeconds : changeTimeoutSeconds);
   /** Whether the running script has signalled a slow operation, which exempts it from the normal query timeout. */
   let isSlow = false;
   /** The number of bytes that had been received when the current timeout started. */
@@ -88,19 +97,28 @@ export async function openFactShell(
   let over = false;
   /** Set once the shell has failed or been closed. All later requests are rejected with this error. */
   let failure: HostError | undefined;
+  let isReading = false;
 
+  /** Runs the clock of the host's time limit for reads. A read that is still waiting behind a change does not count. */
+  const setReading = (reads: boolean): void => {
+    if (reads === isReading) return;
+    isReading = reads;
+    if (reads) time.begin();
+    else time.end();
+  };
   const finish = (): PersistentShellRequest[] => {
     over = true;
     clearTimeout(timer);
     const left = [...waiting.values()];
     waiting.clear();
-    for (const { reads } of left) if (reads) time.end();
+    setReading(false);
     return left;
   };
   const watchFirst = (): void => {
     clearTimeout(timer);
     const [first] = waiting.values();
-    if (first === undefined) return;
+    setReading(first?.reads === true);
+    if (first === undefined || timeoutSeconds(first) === 0) return;
     receivedBefore = shell.received();
     const timeoutDelay = toTimerDelay(timeoutSeconds(first));
     if (!first.reads) timer = setTimeout(onTimeout, timeoutDelay);
@@ -138,7 +156,10 @@ export async function openFactShell(
 
   const results = createResultCollector({
     expects: (id) => waiting.has(id),
-    started: (id) => begun.add(id),
+    started(id) {
+      begun.add(id);
+      waiting.get(id)!.slow?.onStart();
+    },
     isSlow() {
       const [first] = waiting.values();
       if (isSlow || !first?.reads) return;
@@ -150,8 +171,7 @@ export async function openFactShell(
       waiting.delete(id);
       begun.delete(id);
       isSlow = false;
-      if (request.reads) time.end();
-      else time.renew();
+      if (!request.reads) time.renew();
       watchFirst();
       if (request.link && result.status === skippedStatus)
         request.reject(new PipelineAbortedError(login.host));
@@ -167,6 +187,12 @@ export async function openFactShell(
       maxBytes: () =>
         Math.max(maxResponseBytes, ...[...waiting.values()].map(({ maxBytes = 0 }) => maxBytes)) -
         results.bufferedBytes(),
+      printed(stream) {
+        const [first] = waiting;
+        const onOutput = first?.[1].slow?.onOutput;
+        if (onOutput && begun.has(first[0]) && shell.rest(stream, 1).length > 0)
+          onOutput((maxBytes) => shell.rest(stream, maxBytes));
+      },
       flooded() {
         if (over) return;
         const error = excessOutputError(
@@ -212,10 +238,7 @@ export async function openFactShell(
       }
       if (over) return events.ended(requests);
       const text = writeRequests(requests, nextId);
-      for (const request of requests) {
-        waiting.set(nextId++, request);
-        if (request.reads) time.begin();
-      }
+      for (const request of requests) waiting.set(nextId++, request);
       if (waiting.size === requests.length) watchFirst();
       shell.write(text);
     },

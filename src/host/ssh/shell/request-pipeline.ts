@@ -14,14 +14,14 @@ export interface RequestPipelinePosition {
 }
 
 /** Returns the next position in a sequence of requests that are sent without waiting for each other's results. */
-export type RequestPipeline = () => RequestPipelinePosition;
+export type RequestPipeline = (() => RequestPipelinePosition) & Pick<RequestPipelinePosition, "chain">;
 
 let pipelineCount = 0;
 
 export function createRequestPipeline(): RequestPipeline {
   const chain = pipelineCount++;
   let position = 0;
-  return () => ({ chain, position: position++ });
+  return Object.assign(() => ({ chain, position: position++ }), { chain });
 }
 
 /**

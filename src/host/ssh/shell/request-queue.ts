@@ -15,6 +15,8 @@ export interface RequestQueue {
    * Queues a script that changes the host. Queries queued after it never reuse the result of a query queued before it.
    */
   mutate(script: string, link?: RequestPipelinePosition): Promise<CommandResult>;
+  /** Queues a slow script that changes the host. Only a reserved shell may run it, because it delays later requests. */
+  runSlow(request: Pick<PersistentShellRequest, "script" | "link" | "slow">): Promise<CommandResult>;
   /** Queues a read-only script, or shares the result of an identical query that has not been sent yet. */
   queryOnce(
     script: string,
@@ -80,6 +82,10 @@ export function createRequestQueue(
     mutate(script, link) {
       queuedQueries = new Map();
       return add({ script, reads: false, link });
+    },
+    runSlow(request) {
+      queuedQueries = new Map();
+      return add({ ...request, reads: false, isCommandLine: true });
     },
     queryOnce(script, options) {
       const result = queuedQueries.get(script) ?? add({ script, reads: true, ...options });

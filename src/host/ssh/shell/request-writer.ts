@@ -10,6 +10,8 @@ export interface ShellRequest {
   readonly script: string;
   /** Whether the script can share a subshell with other scripts (see `tidy` in `src/host/shell`). */
   readonly isTidy?: boolean | undefined;
+  /** Whether the script is a single line of valid shell code that does not need `eval`, which would quote it again. */
+  readonly isCommandLine?: boolean;
   readonly link?: RequestPipelinePosition | undefined;
 }
 
@@ -29,9 +31,10 @@ export function createRequestWriter(token: string, terminal: boolean) {
     return definition + text.split(library).join(`'"$conn3x_l${i}"'`);
   };
   return (requests: readonly ShellRequest[], firstId: number): string => {
-    const lines = requests.map(({ script, isTidy, link }, i) => {
+    const lines = requests.map(({ script, isTidy, isCommandLine, link }, i) => {
       const id = firstId + i;
       if (terminal) return terminalRequestLine(token, id, script, link);
+      if (isCommandLine) return requestLine(token, id, `( ${script} ) </dev/null`, "", link);
       const [follows, isFollowed] = [requests[i - 1]?.isTidy, requests[i + 1]?.isTidy];
       if (!isTidy || !(follows || isFollowed))
         return requestLine(token, id, inSubshell(script, "nothing"), "", link);

@@ -1,5 +1,5 @@
 /**
- * @module Runs one command on a separate SSH channel. All user-supplied commands and long-running scripts run this way.
+ * @module Runs one command on a separate SSH channel. All user-supplied commands and most slow scripts run this way.
  * The shell prints a marker on stdout and stderr when the command ends, so a background child process cannot delay the
  * result or add output. If the command kills its shell before the markers are printed, the channel's exit status is
  * used.
@@ -16,12 +16,14 @@ import type { ChannelOpener, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
 import type { ShellEnvironmentSetup, StdinSource } from "./shell-command-lines.ts";
 import {
+  inMarkedShell,
   inOwnShell,
   inSubshell,
   requestLine,
   withInputLength,
   withTimeLimit,
 } from "./shell-command-lines.ts";
+import type { ShellReservation } from "./shell-reservations.ts";
 import { createStdoutStream } from "./stdout-stream.ts";
 
 /**
@@ -62,7 +64,7 @@ export async function runCommand(
 ): Promise<CommandResult> {
   const input = request.stdin ? "channel" : "nothing";
   const { terminal, mark, prelude = "" } = options;
-  const limit = Math.ceil(request.timeout ?? login.commandTimeout);
+  const limit = getTimeLimit(login, request);
   const outcome = deferred<CommandResult>();
   let beganAt: number | undefined;
   let timer: NodeJS.Timeout | undefined;
@@ -83,11 +85,7 @@ export async function runCommand(
         );
     },
     completed(_id, result) {
-      const stopped =
-        limit > 0 &&
-        result.status === killedStatus &&
-        performance.now() - beganAt! >= limit * 1000 - jitterMs;
-      if (stopped) outcome.reject(commandTimeoutError(login, limit));
+      if (wasStopped(result, limit, beganAt!)) outcome.reject(commandTimeoutError(login, limit));
       else outcome.resolve(terminal ? { ...result, merged: true } : result);
     },
   });
@@ -149,6 +147,43 @@ export async function runCommand(
     closeTimer = setTimeout(() => shell.close(), quietPeriodMs);
   }
 }
+
+/**
+ * Runs a built-in script in a reserved shell instead of a new channel, with the same time limit and errors.
+ * @throws HostError with code `timeout`, `too_much`, `lost` or `closed`, or PipelineAbortedError if it was skipped
+ */
+export async function runInReservedShell(
+  reservation: ShellReservation,
+  login: SshLoginSettings,
+  request: RunCommandRequest,
+  { mark, prelude }: { readonly mark: string; readonly prelude: string },
+): Promise<CommandResult> {
+  const limit = getTimeLimit(login, request);
+  let beganAt = performance.now();
+  const slow = {
+    timeout: limit > 0 ? limit + graceSeconds : 0,
+    onOutput: request.onOutput,
+    onStart() {
+      beganAt = performance.now();
+    },
+  };
+  const script = prelude + inMarkedShell(request.script, limit, mark);
+  const result = await reservation.runSlow({ script, link: request.link, slow }).catch((error: unknown) => {
+    if (!(error instanceof HostError && error.started)) throw error;
+    if (error.code === "timeout") throw noResultError(login, limit);
+    throw error.code === "lost" ? orphanedCommandError(login, error, true) : error;
+  });
+  if (wasStopped(result, limit, beganAt)) throw commandTimeoutError(login, limit);
+  return result;
+}
+
+/** Returns a command's timeout in whole seconds, or 0 for no limit. */
+const getTimeLimit = (login: SshLoginSettings, { timeout }: RunCommandRequest): number =>
+  Math.ceil(timeout ?? login.commandTimeout);
+
+/** Checks whether the timeout watcher has killed a command. */
+const wasStopped = ({ status }: CommandResult, limit: number, beganAt: number): boolean =>
+  limit > 0 && status === killedStatus && performance.now() - beganAt >= limit * 1000 - jitterMs;
 
 interface ShellCommandLineSettings {
   readonly environment: ShellEnvironmentSetup;

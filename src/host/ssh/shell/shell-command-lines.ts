@@ -145,12 +145,27 @@ export function inOwnShell(script: string, input: StdinSource, mark?: string): s
  * script runs `kill 0`.
  */
 export function withTimeLimit(script: string, input: StdinSource, seconds: number, mark?: string): string {
-  const watcher = `$conn3x_s /bin/sh -c "sleep ${seconds}; kill -9 -$$" </dev/null >/dev/null 2>&1 3<&- & conn3x_w=$!`;
-  const run = `trap : HUP INT QUIT TERM; /bin/sh -c ${quote(readAndEval)}; conn3x_r=$?`;
-  const inner = `${findSetsid}; ${watcher}; ${run}; ${endWatcher}; exit $conn3x_r`;
+  const inner = supervise(`/bin/sh -c ${quote(readAndEval)}`, seconds);
   const shell =
     mark === undefined ? `$conn3x_s /bin/sh -c ${quote(inner)}` : markedShell(mark, "$conn3x_s", inner);
   return `${findSetsid}; ${pipeScript(script, input, shell)}`;
+}
+
+/** Returns the code of the supervisor shell for {@link withTimeLimit}. */
+function supervise(command: string, seconds: number): string {
+  const watcher = `$conn3x_s /bin/sh -c "sleep ${seconds}; kill -9 -$$" </dev/null >/dev/null 2>&1 3<&- & conn3x_w=$!`;
+  const run = `trap : HUP INT QUIT TERM; ${command}; conn3x_r=$?`;
+  return `${findSetsid}; ${watcher}; ${run}; ${endWatcher}; exit $conn3x_r`;
+}
+
+/**
+ * Returns a command that runs a built-in script in a tagged shell, with a time limit unless `seconds` is 0. It starts
+ * fewer processes than {@link inOwnShell}, but the script has no input and its subshells carry the tag as well.
+ */
+export function inMarkedShell(script: string, seconds: number, mark: string): string {
+  const text = seconds > 0 ? supervise(`(\n${script}\n) </dev/null`, seconds) : `{\n${script}\n} </dev/null`;
+  const pipe = `printf %s ${quote(`unset ${markVariable}; ${text}\n`)} | ${markVariable}=${mark}`;
+  return seconds > 0 ? `${findSetsid}; ${pipe} $conn3x_s /bin/sh` : `${pipe} /bin/sh`;
 }
 
 /**

@@ -90,12 +90,12 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
 
   return {
     ...session,
-    query: (script, written, maxBytes) =>
+    query: (script, written, ...rest) =>
       traceRequest(
         "facts",
         script.text,
         written ?? {},
-        () => session.query(script, written, maxBytes),
+        () => session.query(script, written, ...rest),
         unchangedResult,
       ),
     mutate: (script, written, link) =>

@@ -7,6 +7,7 @@ import type { ChannelPool } from "../shell/channel-pool.ts";
 import { createChannelPool } from "../shell/channel-pool.ts";
 import type { FactShell, PersistentShellRequest } from "../shell/fact-shell.ts";
 import { openFactShell } from "../shell/fact-shell.ts";
+import type { BorrowedShell } from "../shell/shell-reservations.ts";
 import type { Transport } from "./transport.ts";
 
 export interface ReconnectingConnection {
@@ -20,6 +21,11 @@ export interface ReconnectingConnection {
    * @throws HostError if the connection fails or the shell cannot be started
    */
   facts(): Promise<FactShell>;
+  /**
+   * Takes the running persistent shell, so that {@link facts} starts a new one. Returns undefined if no shell is
+   * running, or if it has a terminal, which delays the output of scripts.
+   */
+  borrowFacts(): BorrowedShell | undefined;
   /** Returns whether shells on this host are opened with a terminal. */
   terminal(): boolean;
   /** Requests a terminal for all shells that are opened from now on. */
@@ -38,6 +44,10 @@ const failureCacheMs = 30_000;
 interface ActiveConnection {
   readonly channels: Promise<ChannelPool>;
   facts: Promise<FactShell> | undefined;
+  /** The value of {@link facts} once it has resolved. */
+  shared?: FactShell | undefined;
+  /** The shells that have been borrowed and are still running. */
+  readonly borrowed: Set<FactShell>;
   /** Aborts the connection attempt. */
   readonly stop: AbortController;
 }
@@ -82,21 +92,24 @@ export function createHostLink(
       return createChannelPool(login, connection, openConnection, events.channel);
     });
     channels.catch(() => setTimeout(forget, failureCacheMs).unref());
-    const created: ActiveConnection = { channels, facts: undefined, stop };
+    const created: ActiveConnection = { channels, facts: undefined, borrowed: new Set(), stop };
     return created;
   };
 
   const openFacts = async (active: ActiveConnection): Promise<FactShell> => {
     const { openPermanent } = await active.channels;
     try {
-      return await openFactShell(openPermanent, login, terminal, time, {
+      const shell: FactShell = await openFactShell(openPermanent, login, terminal, time, {
         flooded: events.flooded,
         ended(unstarted, terminalWanted) {
-          active.facts = undefined;
+          active.borrowed.delete(shell);
+          if (active.shared === shell) active.facts = active.shared = undefined;
           terminal ||= terminalWanted === true;
           if (unstarted.length > 0) events.unstarted(unstarted);
         },
       });
+      active.shared = shell;
+      return shell;
     } catch (error) {
       if (!(error instanceof TerminalRequiredError) || terminal) throw error;
       terminal = true;
@@ -122,6 +135,20 @@ export function createHostLink(
       active.facts = facts;
       return facts;
     },
+    borrowFacts() {
+      const active = line;
+      const shell = active?.shared;
+      if (active === undefined || shell === undefined || terminal) return undefined;
+      active.facts = active.shared = undefined;
+      active.borrowed.add(shell);
+      const giveBack = (): boolean => {
+        if (active.facts !== undefined || !active.borrowed.delete(shell)) return false;
+        active.facts = Promise.resolve(shell);
+        active.shared = shell;
+        return true;
+      };
+      return { shell, giveBack };
+    },
     terminal: () => terminal,
     enableTerminal() {
       terminal = true;
@@ -132,6 +159,7 @@ export function createHostLink(
       if (!old) return;
       old.stop.abort();
       old.facts?.then((shell) => shell.close(), ignore);
+      for (const shell of old.borrowed) shell.close();
       const connections = await old.channels.then(
         (channels) => channels.connections(),
         () => [],

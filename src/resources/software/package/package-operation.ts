@@ -30,6 +30,8 @@ export const packageOperation = (purpose: string, script: Script): ScriptOperati
   script,
   purpose,
   dedicatedChannel: true,
+  // `c3x_try` gives the package manager a pipe, so a daemon that it starts cannot inherit the output.
+  isContained: true,
   timeout: operationTimeout,
   work: "packages",
   showsProgress: true,
