@@ -73,10 +73,10 @@ export const packageFacts: FactQuery<PackageFacts, readonly string[], Planned<Pa
     const word = text.split("\n", 1)[0]!;
     const manager = managers.find(({ name }) => name === word);
     if (manager === undefined) return subjects.map(() => unknownManager(word));
-    const { interrupted, packages } = manager.parse(text.slice(word.length + 1), uniqueNames(subjects));
+    const { packages, ...database } = manager.parse(text.slice(word.length + 1), uniqueNames(subjects));
     return subjects.map((names) => {
       const own = new Map(names.map((name) => [name, packages.get(name)!]));
-      const facts = { manager, interrupted, packages: own };
+      const facts = { manager, ...database, packages: own };
       return withRealNames<PackageFacts>({ state: "present", facts }, collectRealNames(own));
     });
   },
@@ -114,7 +114,7 @@ const simulationPattern = /^simulation\n[\s\S]*?^simulated\n/m;
  * preceding dry run has already proved that the packages exist.
  */
 function buildDetailsQuery(
-  manager: PackageManager,
+  { manager, hasNoProviders }: PackageFacts,
   names: readonly string[],
   available: boolean,
   change: PackageChange | undefined,
@@ -122,7 +122,7 @@ function buildDetailsQuery(
   const all = manager.queryDetails(names, available);
   if (change === undefined || manager.transaction(change).guarded === undefined) return all;
   return script`if [ -n "$c3x_possible" ]; then
-${manager.queryDetails(names, false)}
+${hasNoProviders ? raw(":") : manager.queryDetails(names, false)}
 else
 ${all}
 fi`;
@@ -138,6 +138,7 @@ const needsDetailsForAll = (purpose: ReadPurpose, { needsDetailsForAutomatic }: 
 export const packageDetailsQuery: FollowUpHooks<PackageSettings, PackageFacts> = {
   buildProbe({ settings, facts, purpose }) {
     const { manager, packages } = facts;
+    if (facts.hasNoProviders && !needsDetailsForAll(purpose, manager)) return undefined;
     const missing = [...packages].filter(([, one]) => one.state !== "installed").map(([name]) => name);
     const queriedNames = isRemoval(settings)
       ? []
@@ -159,7 +160,7 @@ export const packageDetailsQuery: FollowUpHooks<PackageSettings, PackageFacts> =
             ]),
         ...(queriedNames.length === 0
           ? []
-          : [buildDetailsQuery(manager, queriedNames, isPlanRead(purpose), change)]),
+          : [buildDetailsQuery(facts, queriedNames, isPlanRead(purpose), change)]),
       ]),
     };
   },

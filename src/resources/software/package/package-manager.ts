@@ -43,6 +43,8 @@ export interface InstalledPackageSnapshot {
   /** Whether an earlier installation was interrupted and must be completed before any other change. */
   readonly interrupted: boolean;
   readonly packages: ReadonlyMap<string, PackageState>;
+  /** Set if no installed package provides any of the names, so that `queryDetails` would find no providers. */
+  readonly hasNoProviders?: true | undefined;
 }
 
 /** A package to install or remove, optionally with a specific version. */

@@ -27,14 +27,18 @@ $c3x_r" f="
 dpkg	"
 case $i in *"$f"*) i=\${i#*"$f"}; echo "\${i%%	*}";; *) dpkg --print-architecture; esac`,
     // This detects partly installed packages and pending database updates. `dpkg --audit` is avoided because it checks
-    // the files of every package.
-    script`i=whole
-if grep -Eqs '^Status: .*(reinstreq| half-| unpacked| triggers-)' /var/lib/dpkg/status; then i=interrupted; fi
+    // the files of every package. The same process finds out whether any package provides one of the names.
+    script`f=$(exec grep -Es -e '^Status: .*(reinstreq| half-| unpacked| triggers-)' -e ${providesPattern(names)} /var/lib/dpkg/status)
+case $?$f in *'Status: '*) i=interrupted ;; 1) i='whole unprovided' ;; *) i=whole ;; esac
 for f in /var/lib/dpkg/updates/[0-9]*; do if [ -e "$f" ]; then i=interrupted; fi; done
 echo "$i"`,
     script`printf '%s\n' \${c3x_r:+"$c3x_r"} "status $c3x_s"`,
     queryAutomatic(names.map(stripArchitecture)),
   ]);
+
+/** Returns an extended regular expression for the `Provides` fields that list one of the names (deb-control(5)). */
+const providesPattern = (names: readonly string[]): string =>
+  `^Provides:(.*,)? *(${names.map((name) => stripArchitecture(name).replace(/[^\w-]/g, ".")).join("|")})([ ,:(]|$)`;
 
 /**
  * Returns a script that prints one line for each automatically installed package, like `apt-mark showauto`. An empty
@@ -73,13 +77,14 @@ export function parseInstalled(output: string, names: readonly string[]): Instal
   const [native, integrity, ...rest] = output.split("\n");
   const end = rest.findLastIndex((line) => line.startsWith("status "));
   const rows = rest.slice(0, end).map(parseRow);
-  if (native === undefined || !/^(whole|interrupted)$/.test(integrity ?? "") || end < 0) {
+  if (native === undefined || !/^(whole( unprovided)?|interrupted)$/.test(integrity ?? "") || end < 0) {
     throw new ResponseError("dpkg did not list the installed packages");
   }
   const automatic = parseAutomatic(rest.slice(end).join("\n"));
   if (!["status 0", "status 1"].includes(rest[end]!)) throw new ResponseError("dpkg-query failed");
   return {
     interrupted: integrity === "interrupted",
+    ...(integrity === "whole unprovided" && { hasNoProviders: true }),
     packages: new Map(names.map((name) => [name, getPackageState(name, native, rows, automatic)])),
   };
 }
