@@ -103,6 +103,21 @@ describe("a service that a step has started", () => {
     expect(between.recentStart("a", restart)).toBeUndefined();
   });
 
+  test("needs no check by a handler within a second, unless it has a socket or the host has changed", async () => {
+    let now = 0;
+    const renewals = createRestartTracker(() => now);
+    await start(renewals);
+    now = 999;
+    expect(renewals.isRedundant("a", restart)).toBe(true);
+    now = 1000;
+    expect(renewals.isRedundant("a", restart)).toBe(false);
+    await start(renewals);
+    await renewals.track("a", undefined, done);
+    expect(renewals.isRedundant("a", restart)).toBe(false);
+    renewals.recordStart("a", { ...web, isComplete: false }, renewals.changeCount("a") - 2);
+    expect(renewals.isRedundant("a", restart)).toBe(false);
+  });
+
   test("does not count as recently started if the step ran no operation", async () => {
     const renewals = createRestartTracker();
     renewals.recordStart("a", web, renewals.changeCount("a"));

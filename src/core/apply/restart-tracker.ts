@@ -11,7 +11,10 @@ export interface RestartTracker {
    * @param renewal the restart or reload that `work` performs, or undefined for any other change
    */
   track<T>(host: string, renewal: ServiceRestart | undefined, work: () => Promise<T>): Promise<T>;
-  /** Checks whether a reload is redundant because the service was restarted after the last change to the host. */
+  /**
+   * Checks whether a handler has nothing to do. That is the case for a reload if the service was restarted after the last
+   * change to the host, and for any action if a step has started the whole service and verified it a moment ago.
+   */
   isRedundant(host: string, renewal: ServiceRestart | undefined): boolean;
   /**
    * Returns the host's change counter, which is incremented at the start and end of each change. Service restarts and
@@ -36,13 +39,20 @@ interface HostRestartHistory {
   /** For each service, the value of the host's change counter when its last restart began. */
   readonly renewed: Map<string, number>;
   /** The services that steps have started, each with the value of the host's change counter just after it started. */
-  readonly started: Map<string, { readonly start: ServiceStart; readonly changes: number }>;
+  readonly started: Map<
+    string,
+    { readonly start: ServiceStart; readonly changes: number; readonly verifiedAt: number }
+  >;
 }
 
 /** Each step increments the host's change counter twice: once when it starts and once when it ends. */
 const changesPerStep = 2;
 
-export function createRestartTracker(): RestartTracker {
+/** The time in milliseconds for which a handler relies on the verification of a start instead of checking the service. */
+const verificationValidMs = 1000;
+
+/** @param now returns the time in milliseconds */
+export function createRestartTracker(now: () => number = () => performance.now()): RestartTracker {
   const hosts = new Map<string, HostRestartHistory>();
   const getHost = (name: string): HostRestartHistory => {
     const host: HostRestartHistory = hosts.get(name) ?? {
@@ -70,14 +80,18 @@ export function createRestartTracker(): RestartTracker {
       return result;
     },
     isRedundant(name, renewal) {
-      if (renewal === undefined || renewal.isRestart) return false;
-      const { renewed, changes } = getHost(name);
-      return renewed.get(renewal.serviceKey) === changes;
+      if (renewal === undefined) return false;
+      const { renewed, started, changes } = getHost(name);
+      const last = started.get(renewal.serviceKey);
+      if (last?.changes === changes && last.start.isComplete && now() - last.verifiedAt < verificationValidMs)
+        return true;
+      return !renewal.isRestart && renewed.get(renewal.serviceKey) === changes;
     },
     changeCount: (name) => getHost(name).changes,
     recordStart(name, start, before) {
       const { changes, started } = getHost(name);
-      if (changes === before + changesPerStep) started.set(start.serviceKey, { start, changes });
+      if (changes === before + changesPerStep)
+        started.set(start.serviceKey, { start, changes, verifiedAt: now() });
     },
     recentStart(name, renewal) {
       const { changes, started } = getHost(name);
