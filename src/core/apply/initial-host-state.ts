@@ -24,6 +24,8 @@ export async function readInitialState(
 ): Promise<Pick<InitialHostState, "found" | "directories">> {
   const { session, request } = work;
   const reading = readBeforeApply(work);
+  // The session keeps the list of running commands for the actual search, which also reports any error.
+  if (work.kind.hasSlowOperations) session.findOrphanedCommand([]).catch(() => undefined);
   const mayCreateDirectories =
     isNull(request.prior) && !request.adopts && session.createdDirectories !== undefined;
   const [found, directories] = await Promise.all([

@@ -54,6 +54,8 @@ function readTimeoutError({ host }: SshLoginSettings, first?: HostError): HostEr
 /** An SSH session with additional methods for closing its connection, which only the session pool calls. */
 export interface HostSession extends Session {
   reset(): Promise<void>;
+  /** Checks whether `findOrphanedCommand` needs no request to the host. */
+  readonly hasOrphanList?: () => boolean;
   /** Closes the connection if no request is pending, and returns whether it did. The next request reconnects. */
   closeIfIdle(): Promise<boolean>;
   /** Closes all connections and rejects pending requests with code `closed`. */
@@ -224,6 +226,7 @@ export function createHostSession(
     createdDirectories,
     access: link.access,
     logWithNextChange: logLines.add,
+    hasOrphanList: leftovers.hasList,
     reserveShell: reservations.reserve,
     async query(script, _written, maxBytes, after) {
       assertOpen();

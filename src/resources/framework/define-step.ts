@@ -437,6 +437,7 @@ function executionMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   });
   return {
     batch: batch && batchMember(batch, requests, type),
+    hasSlowOperations: execution.hasSlowOperations,
     outcome:
       result &&
       ((object, responses, prior) => {

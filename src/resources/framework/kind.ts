@@ -246,6 +246,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * and volumes.
    */
   readonly dataLoss?: DataLossDeclaration<F>;
+  /** Whether a change usually runs a slow script. See `ExecutionHooks.hasSlowOperations`. */
+  readonly hasSlowOperations?: boolean;
   /** Whether a failed create is resumed instead of replaced. See `RemovalHooks.resumesFailedCreate`. */
   readonly resumesFailedCreate?: boolean;
   /** Returns the ways in which deleting a stored object makes its host less secure. See `RemovalHooks.weakens`. */

@@ -621,6 +621,11 @@ export interface ApplyResult<S, N extends string = never> {
 /** The hooks that control how the operations of an apply are batched and how their results are interpreted. */
 export interface ExecutionHooks<S, F, A, N extends string = never> {
   readonly batch?: BatchHooks<S, F>;
+  /**
+   * Whether a change usually runs a script with `dedicatedChannel`. The search for commands that an interrupted run has
+   * left running then shares a round trip with the read before the change. Defaults to false.
+   */
+  readonly hasSlowOperations?: boolean;
   /** Derives the computed attributes, and whether the host changed, from the responses to the operations. */
   readonly result?: (request: ResultRequest<S>) => ApplyResult<S, N>;
   /** Returns the service that this apply started, if any, so that a handler can skip a redundant restart. */

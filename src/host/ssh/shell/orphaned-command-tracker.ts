@@ -27,6 +27,8 @@ export interface OrphanedCommandTracker {
    * project or another one started it, or undefined if there is no match.
    */
   findOwner(requests: readonly RunCommandRequest[]): Promise<RunningCommandOrigin | undefined>;
+  /** Checks whether {@link findOwner} can use an earlier list of processes instead of querying the host. */
+  hasList(): boolean;
 }
 
 /**
@@ -55,6 +57,7 @@ export function createOrphanTracker(
 
   return {
     mark: (request) => createOperationMark(request, run),
+    hasList: () => cachedOrphans !== undefined,
     lost(mark) {
       lost.add(mark);
       forget();

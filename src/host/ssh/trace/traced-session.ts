@@ -131,13 +131,15 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
         ({ error }) => (error === undefined ? {} : { stderr: Buffer.from(describeError(error)) }),
       ),
     findOrphanedCommand: (requests) =>
-      traceRequest(
-        "facts",
-        "check whether the command is still running from an earlier run",
-        {},
-        () => session.findOrphanedCommand(requests),
-        (runs) => ({ stdout: Buffer.from(runs ? "still running" : "not running") }),
-      ),
+      session.hasOrphanList?.()
+        ? session.findOrphanedCommand(requests)
+        : traceRequest(
+            "facts",
+            "check whether a command is still running from an earlier run",
+            {},
+            () => session.findOrphanedCommand(requests),
+            (runs) => ({ stdout: Buffer.from(runs ? "still running" : "not running") }),
+          ),
   };
 }
 

@@ -109,6 +109,7 @@ export const serviceKind = defineStep({
   },
   import: nameImport,
   execution: {
+    hasSlowOperations: true,
     started: ({ settings, before, after, prior }) => detectServiceStart(settings, before, after, prior),
     explainMismatch: ({ settings, after, show }) =>
       after.state === "present" && isDown(after.facts, settings)

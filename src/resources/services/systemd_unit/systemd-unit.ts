@@ -141,6 +141,7 @@ handler "restart" {
     },
   },
   execution: {
+    hasSlowOperations: true,
     started: ({ settings, before, after, prior }) =>
       before.unit && after.unit && detectServiceStart(serviceState(settings), before.unit, after.unit, prior),
   },

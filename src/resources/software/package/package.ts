@@ -143,7 +143,7 @@ export const packageKind = defineStep({
     details: listPlanDetails,
     drift: ({ settings }) => describeUpgradeDrift(settings),
   },
-  execution: { batch: packageBatch },
+  execution: { batch: packageBatch, hasSlowOperations: true },
 });
 
 /**
