@@ -26,7 +26,7 @@ export const tryWithLock = (
   { lockTimeout }: LockWaitOptions,
   { locked, succeeded = raw("'0 '*"), errorFilter }: SuccessAndLockPatterns,
   wrapper: Script = raw(""),
-): Script => script`c3x_deadline=$(($(date +%s) + ${lockTimeout}))
+): Script => script`c3x_deadline=${lockTimeout === 0 ? 0 : script`$(($(date +%s) + ${lockTimeout}))`}
 c3x_print_output() {
   ${errorFilter === undefined ? raw("") : script`printf '%s\n' "$1" | ${errorFilter} >&2 ||`}
     printf '%s\n' "$1" >&2

@@ -3,6 +3,7 @@
 # c3x_read_only PROGRAM ARGUMENT...
 # Runs apt-get or apt-cache without writing to disk. As root, they would rebuild stale cache files, so any stale cache
 # is disabled. srcpkgcache.bin is still used if it is current, because parsing the package lists takes seconds.
+# Even a simulation would write the planner's log (/var/log/apt/eipp.log.xz), and compressing it is slow.
 c3x_read_only() {
   c3x_verb=$1
   shift
@@ -10,7 +11,7 @@ c3x_read_only() {
     set -- -o Dir::Cache::pkgcache= "$@"
     c3x_is_current srcpkgcache || set -- -o Dir::Cache::srcpkgcache= "$@"
   fi
-  LC_ALL=C "$c3x_verb" "$@"
+  LC_ALL=C "$c3x_verb" -o Dir::Log::Planner= "$@"
 }
 
 # c3x_is_current CACHE FILE...
