@@ -3,7 +3,7 @@
  * The reports of the host scripts are lost if the run is killed.
  */
 import { posix } from "node:path";
-import { script } from "../../host/shell/script.ts";
+import { script, tidy } from "../../host/shell/script.ts";
 import { type FactQuery, type ReadResult, ResponseError } from "../../resources/framework/fact-query.ts";
 import { withAncestors } from "../../values/host-path.ts";
 import type { Value } from "../../values/value.ts";
@@ -14,11 +14,12 @@ import { listPaths, type ProvenanceScope, spell } from "./created-directories.ts
 /** Counts the components at the end of a path that do not exist. */
 const missingComponentsQuery: FactQuery<number, string> = {
   subject: ({ path }) => String(path),
-  buildScript: (paths) => script`for path in ${paths}; do
+  buildScript: (paths) =>
+    tidy(script`for path in ${paths}; do
   count=0
   until [ -z "$path" ] || [ -e "$path" ] || [ -L "$path" ]; do path=\${path%/*} count=$((count + 1)); done
   echo "$count"
-done`,
+done`),
   parse(stdout, paths) {
     const counts = stdout.toString("utf8").split("\n").slice(0, -1);
     if (counts.length !== paths.length || !counts.every((count) => /^\d+$/.test(count)))

@@ -29,6 +29,13 @@ c3x_sweep() {
   done
 }
 
+# c3x_sweep_at DIR FAMILIES
+# Runs c3x_sweep in DIR, which is only entered if it contains a temporary name. It prints nothing and always succeeds.
+c3x_sweep_at() {
+  set -- "$1" "$2" "$1"/.conn3x-*
+  [ $# = 3 ] && [ "$3" = "$1/.conn3x-*" ] || (c3x_cd "$1" && c3x_sweep "$2") 2>/dev/null || :
+}
+
 # c3x_sweep_links NAME PHYSICAL_PATH
 # Empties a temporary directory of hard links that an interrupted recursive chmod or chown left behind, or the staging
 # directory of a tree, whose only entry is a directory with the same name (see tree/stage-tree.sh).

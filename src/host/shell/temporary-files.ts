@@ -68,8 +68,5 @@ const sweepDirectories = (directories: readonly (readonly [path: string, familie
   lines([
     walkFunctions,
     sweepFunction,
-    ...directories.map(
-      ([path, families]) =>
-        script`(c3x_cd ${removeExtraSlashes(path)} && c3x_sweep ${families}) 2>/dev/null || :`,
-    ),
+    ...directories.map(([path, families]) => script`c3x_sweep_at ${removeExtraSlashes(path)} ${families}`),
   ]);

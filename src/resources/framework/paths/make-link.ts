@@ -41,7 +41,7 @@ ${over === "directory" ? raw('rmdir -- "./$c3x_name"') : raw("")}
 ${over === "new" ? raw('if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then c3x_refuse "already exists"; fi') : raw("")}
 ${renameOver}
 c3x_rename "./$t" "./$c3x_name"
-rm -f -- "./$t"
+! [ -e "./$t" ] || rm -f -- "./$t"
 trap - EXIT`,
     purpose: `create the link ${path}`,
     dedicatedChannel: false,

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { FailureCause } from "../../../diagnostics/failure-cause.ts";
-import { lines } from "../../../host/shell/script.ts";
+import { lines, tidy } from "../../../host/shell/script.ts";
 import { sweepParentDirectories } from "../../../host/shell/temporary-files.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
@@ -75,10 +75,12 @@ const fileFacts: FactQuery<FileFacts, PathQueryKey, PathSettings> = {
   subject: pathSubject,
   split: useSharedQuery(pathsQuery),
   buildScript: (subjects, acts) =>
-    lines([
-      ...(acts ? [sweepParentDirectories(subjects.map(getSubjectPath))] : []),
-      buildPathsScript(subjects, true),
-    ]),
+    tidy(
+      lines([
+        ...(acts ? [sweepParentDirectories(subjects.map(getSubjectPath))] : []),
+        buildPathsScript(subjects, true),
+      ]),
+    ),
   parse: (stdout, subjects) => parsePaths(stdout, subjects, true),
 };
 

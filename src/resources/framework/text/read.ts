@@ -13,7 +13,7 @@
  * ```
  */
 
-import { lines, raw, type Script } from "../../../host/shell/script.ts";
+import { lines, raw, type Script, tidy } from "../../../host/shell/script.ts";
 import { sweepParentDirectories } from "../../../host/shell/temporary-files.ts";
 import type { Plain } from "../../../values/plain-data.ts";
 import {
@@ -42,7 +42,7 @@ export const defineTextFileQuery = <O>(
 
 const buildFilesScript = (files: readonly PathQueryKey[], isApplying?: boolean): Script =>
   isApplying
-    ? lines([sweepParentDirectories(files.map(getSubjectPath)), buildContentsScript(files)])
+    ? tidy(lines([sweepParentDirectories(files.map(getSubjectPath)), buildContentsScript(files)]))
     : buildContentsScript(files);
 
 const defineFilesQuery = (convert: typeof asTextFile): SharedFactQuery<TextFile, PathQueryKey> => ({
