@@ -7,7 +7,7 @@ import { benchmarks } from "./benchmarks.ts";
 import { type EngineWork, runEngine } from "./engine.ts";
 import { hostileServersBench } from "./hostile-servers.ts";
 import { type Candidate, formatTimingTable, measure } from "./measure.ts";
-import { budgetBench, peersBench } from "./peers/peers-bench.ts";
+import { peersBench } from "./peers/peers-bench.ts";
 import { runBenchmarks } from "./run-benchmarks.ts";
 import { scaleBench } from "./scale.ts";
 import { runSshBenchHost, sshBench } from "./ssh-bench.ts";
@@ -29,8 +29,6 @@ async function main(argv: string[]): Promise<void> {
       return scaleBench();
     case "peers":
       return peersBench(args);
-    case "budget":
-      return budgetBench();
     case "ssh":
       return sshBench();
     case "hostile":
