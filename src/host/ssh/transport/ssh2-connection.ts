@@ -2,6 +2,7 @@
  * @module Adapts an authenticated `ssh2` client to the {@link Connection} interface. A failure closes only the affected
  * connection and is reported for that host, so a misbehaving host cannot disrupt the others.
  */
+import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
 import { deferred, toTimerDelay } from "../concurrency.ts";
@@ -132,6 +133,8 @@ export function wrapClient(
       }, closeTimeoutMs);
       try {
         client.end();
+        // The kernel still delivers the disconnect message, so waiting for the host would only cost a round trip.
+        if (socket instanceof Socket) socket.destroySoon();
       } catch {
         socket.destroy();
       }
