@@ -77,7 +77,7 @@ ${steps.join("")}}
   const mark = () => must("sleep 1; touch /tmp/mark; sleep 1");
   const written = () =>
     must(
-      "find /var/lib/apt /var/lib/dpkg /var/cache/apt /etc -newer /tmp/mark ! -type l 2>/dev/null || true",
+      "find /var/lib/apt /var/lib/dpkg /var/cache/apt /var/log/apt /etc -newer /tmp/mark ! -type l 2>/dev/null || true",
     );
 
   test.each([
