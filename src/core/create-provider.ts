@@ -39,6 +39,7 @@ import { createCanonicalNames } from "./read/canonical-names.ts";
 import { createFactReader } from "./read/fact-reader.ts";
 import { listDeliveredFiles } from "./read/list-delivered-files.ts";
 import { createMachineRegistry } from "./read/machine-registry.ts";
+import { createPreflightFacts } from "./read/preflight-facts.ts";
 import { readData } from "./read/read-data-source.ts";
 import { restrictReads } from "./read/untrusted-reads.ts";
 import { createSharedResults } from "./sharing/shared-results.ts";
@@ -126,11 +127,13 @@ export function createProvider({
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
   setMaxListeners(0, stopping.signal);
   const names = createCanonicalNames(plannedChanges.runDeferred);
+  const writes = createWriteGuard();
+  const facts = createFactReader(names, createPreflightFacts(writes.hasBegunAnywhere));
   const context: ProviderContext = {
     kinds,
     sessions,
     generateRevision: createRevision,
-    facts: isCheckoutUntrusted() ? restrictReads(createFactReader(names)) : createFactReader(names),
+    facts: isCheckoutUntrusted() ? restrictReads(facts) : facts,
     names,
     shared: createSharedResults(),
     machines: createMachineRegistry(),
@@ -147,7 +150,7 @@ export function createProvider({
     rewrittenFiles: new Map(),
     guardedPaths: new Map(),
     hostsWithNewKeys: new Set(),
-    writes: createWriteGuard(),
+    writes,
     restarts: createRestartTracker(),
     stopping: stopping.signal,
     configured: { now: readProviderSettings(undefined, {}) },

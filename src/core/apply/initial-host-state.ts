@@ -5,6 +5,7 @@ import { predictDirectories } from "../claims/missing-directories.ts";
 import type { DirectoryRecords } from "../stored/directory-records.ts";
 import type { MachineId } from "../stored/machine-id.ts";
 import { readBeforeApply, type StepApplyContext } from "./converge.ts";
+import { prefetchRunningCommands } from "./still-running-commands.ts";
 
 /** The facts that were read from the host before a step's operations run. */
 export interface InitialHostState {
@@ -24,8 +25,7 @@ export async function readInitialState(
 ): Promise<Pick<InitialHostState, "found" | "directories">> {
   const { session, request } = work;
   const reading = readBeforeApply(work);
-  // The session keeps the list of running commands for the actual search, which also reports any error.
-  if (work.kind.hasSlowOperations) session.findOrphanedCommand([]).catch(() => undefined);
+  prefetchRunningCommands(session, work.kind);
   const mayCreateDirectories =
     isNull(request.prior) && !request.adopts && session.createdDirectories !== undefined;
   const [found, directories] = await Promise.all([

@@ -62,6 +62,17 @@ export async function waitForEarlierCommands(
   return true;
 }
 
+/**
+ * Lists a host's running commands in the same round trip as a pending read, if the kind will probably need them. The
+ * session keeps the list for {@link waitForEarlierCommands}, which also reports any error.
+ */
+export function prefetchRunningCommands(
+  session: Session,
+  kind: { readonly hasSlowOperations?: boolean },
+): void {
+  if (kind.hasSlowOperations) session.findOrphanedCommand([]).catch(() => undefined);
+}
+
 const getPurpose = (operation: Operation): string => ("purpose" in operation ? operation.purpose : "");
 
 /** Returns the maximum time to wait, in seconds, or undefined if any of the requests has no timeout. */

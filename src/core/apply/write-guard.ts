@@ -13,6 +13,7 @@ export interface HostWriteGuard {
    */
   begin(host: string): Diagnostic | undefined;
   hasBegun(host: string): boolean;
+  hasBegunAnywhere(): boolean;
   /** Forbids writes to the host for the rest of this run. */
   refuse(host: string, reason: Diagnostic): void;
   refusal(host: string): Diagnostic | undefined;
@@ -30,6 +31,7 @@ export function createWriteGuard(): HostWriteGuard {
       return refusal;
     },
     hasBegun: (host) => begun.has(host),
+    hasBegunAnywhere: () => begun.size > 0,
     refuse: (host, reason) => void refused.set(host, reason),
     refusal: (host) => refused.get(host),
     startOver(host) {

@@ -33,6 +33,7 @@ import {
   withAdvisorySettings,
   withExplicitSettingsOnly,
 } from "../apply/resource-hook-inputs.ts";
+import { prefetchRunningCommands } from "../apply/still-running-commands.ts";
 import { getReleasedParts } from "../claims/shared-parts.ts";
 import {
   deferError,
@@ -257,6 +258,7 @@ export async function findExistingObject(
   if (!hasHostObject || object.id instanceof Unknown) return {};
   try {
     const { facts } = concealLaterEdits(context, kind, nullValue(planned.type), planned, new Uint8Array());
+    prefetchRunningCommands(session, kind);
     const found = await facts.read(session, kind, object, "in_place");
     const { found: is, removing } = describeExistingObject(kind, config, object, found, planned);
     return { ...(is && { found: is }), ...(removing !== undefined && { removing }) };

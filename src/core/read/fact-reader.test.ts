@@ -6,6 +6,7 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import { buildHostResourceSchema } from "../../resources/framework/settings.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";
+import { createPreflightFacts } from "./preflight-facts.ts";
 
 /** Creates a test kind whose facts are the words of the response, one word for each subject. */
 function createWordKind(closer?: FollowUpFactQuery<string>): StepKind<string> {
@@ -116,5 +117,32 @@ describe("createFactReader", () => {
     };
     const found = await read(scriptedSession([{ stdout: "A" }]), createWordKind(closer), "a");
     expect(found).toEqual([{ state: "unreadable", why: "did not tell" }]);
+  });
+});
+
+describe("the read before a change", () => {
+  const plain = createWordKind();
+  const reusing = { ...plain, facts: { ...plain.facts, reusesPreflight: true as const } };
+
+  test.each([
+    ["reuses the preflight check once", reusing, { time: 999, hasWritten: false }, ["1", "2"]],
+    ["queries the host after a second", reusing, { time: 1000, hasWritten: false }, ["2", "3"]],
+    ["queries the host after any change", reusing, { time: 0, hasWritten: true }, ["2", "3"]],
+    ["queries the host unless the query allows reuse", plain, { time: 0, hasWritten: false }, ["2", "3"]],
+  ])("%s", async (_, kind, later, expected) => {
+    let [run, queries] = [{ time: 0, hasWritten: false }, 0];
+    const session = {
+      ...scriptedSession(),
+      query: async () => ({ status: 0, stdout: Buffer.from(String(++queries)), stderr: Buffer.alloc(0) }),
+    };
+    const preflight = createPreflightFacts(
+      () => run.hasWritten,
+      () => run.time,
+    );
+    const reader = createFactReader(undefined, preflight);
+    await reader.read(session, kind, { name: "a" }, "in_place");
+    run = later;
+    for (const facts of expected)
+      expect(await reader.read(session, kind, { name: "a" }, "act")).toMatchObject({ facts });
   });
 });

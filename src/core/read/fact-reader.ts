@@ -27,6 +27,7 @@ import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { hiddenFileContents, logOptions, queryHost } from "../hosts/query-host.ts";
 import { type CanonicalNameCache, createCanonicalNames, withHostIds } from "./canonical-names.ts";
 import { getEarlierFacts, recordFacts } from "./earlier-facts.ts";
+import type { PreflightFacts } from "./preflight-facts.ts";
 
 /** A reader that combines concurrent reads into batched queries. */
 export interface FactReader {
@@ -68,8 +69,12 @@ const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));
 /**
  * Creates a reader that batches queries to hosts.
  * @param names the cache in which to record canonical names, such as resolved symlink paths
+ * @param preflight the store for the queries that set `reusesPreflight`. Without it, no result is reused.
  */
-export function createFactReader(names: CanonicalNameCache = createCanonicalNames()): FactReader {
+export function createFactReader(
+  names: CanonicalNameCache = createCanonicalNames(),
+  preflight?: PreflightFacts,
+): FactReader {
   const ask = createQueryBatcher();
   return {
     async read<F, S extends Plain>(
@@ -81,10 +86,14 @@ export function createFactReader(names: CanonicalNameCache = createCanonicalName
       const subject = kind.facts.subject(object);
       const { type, facts } = kind;
       const acts = look === "act";
+      const store = facts.reusesPreflight && preflight;
+      const getKey = () => JSON.stringify([type, subject]);
       const found =
-        acts || facts.split === undefined
+        (acts ? (store?.take(session, getKey()) as ReadResult<F> | undefined) : undefined) ??
+        (acts || facts.split === undefined
           ? await ask(session, type, lookup(facts, subject), acts ? `${type} acts` : type, acts)
-          : await runSplitQuery(facts.split(subject), (part) => ask(session, type, part, part.query, false));
+          : await runSplitQuery(facts.split(subject), (part) => ask(session, type, part, part.query, false)));
+      if (look === "in_place") store?.record(session, getKey(), found);
       names.record(getHostIdentity(session), found.realNames);
       // Canonical IDs are not recorded for the whole host, because a database and a user may have the same ID.
       return runFollowUpQuery(session, kind, object, withHostIds(kind.id, object, found), look);

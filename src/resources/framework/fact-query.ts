@@ -86,6 +86,11 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
    * default limit.
    */
   readonly maxResponseBytes?: (subjects: number) => number;
+  /**
+   * Whether the run's first change may use the result of the preflight check, if that is less than a second old. The
+   * script must not depend on `isApplying`. Defaults to false.
+   */
+  readonly reusesPreflight?: true;
   /** Whether the response contains file contents and must therefore not be logged. Defaults to false. */
   readonly hidesResponse?: true;
   /**

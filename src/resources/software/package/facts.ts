@@ -62,6 +62,7 @@ ${buildCaseStatement(raw("$c3x_manager"), scripts)}`;
 
 export const packageFacts: FactQuery<PackageFacts, readonly string[], Planned<PackageSettings>> = {
   subject: getPackageNames,
+  reusesPreflight: true,
   buildScript: (subjects) =>
     tidy(
       withManager(
