@@ -98,7 +98,7 @@ systemctl restart ssh`),
       ...renderSteps({ line: (n) => ({ path: "/srv/d1/lines", line: `line ${n}`, create: true }) }, upTo(5)),
       ...renderSteps({ link: (n) => ({ path: `/srv/d1/l${n}`, target: "lines" }) }, upTo(2)),
     ]);
-    await expectAtMost({ roundTrips: 5, processes: 85, kilobytes: 132 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 4, processes: 75, kilobytes: 120 }, "apply", "-auto-approve");
   });
 
   test("a first apply of a package, a service and a handler stays within its budget", once, async () => {
@@ -108,15 +108,16 @@ systemctl restart ssh`),
       ...renderSteps({ service: () => ({ name: "lab-web", running: true, enabled: true }) }, [0]),
       'handler "web" {\nservice {\nname = "lab-web"\naction = "restart"\n}\n}\n',
     ]);
+    // The budget includes the two reads, with eight processes, that are only repeated if the controller stalls for a second.
     const programs = await expectAtMost(
-      { roundTrips: 18, processes: 168, kilobytes: 75 },
+      { roundTrips: 9, processes: 139, kilobytes: 73 },
       "apply",
       "-auto-approve",
     );
     const runs = (name: string) => programs.filter((path) => path.endsWith(`/${name}`)).length;
     // Each apt call is slow because it reads all package lists. Three are needed: simulate, update and install.
     expect([runs("apt-get"), runs("apt-cache")]).toEqual([3, 0]);
-    expect(runs("systemctl")).toBeLessThanOrEqual(11);
+    expect(runs("systemctl")).toBeLessThanOrEqual(7);
   });
 
   test("a first apply of a tree with 10 directories stays within its budget", once, async () => {
