@@ -20,7 +20,7 @@ import { createOrphanTracker } from "./shell/orphaned-command-tracker.ts";
 import { createRequestQueue } from "./shell/request-queue.ts";
 import { runCommand, runInReservedShell } from "./shell/run-command.ts";
 import type { ShellEnvironmentSetup } from "./shell/shell-command-lines.ts";
-import { createShellReservations } from "./shell/shell-reservations.ts";
+import { createShellReservations, type ShellReservation } from "./shell/shell-reservations.ts";
 import { createPendingLogLines } from "./system-log.ts";
 import type { Transport } from "./transport/transport.ts";
 
@@ -174,12 +174,15 @@ export function createHostSession(
     }
   };
 
-  const runReserved = async (request: RunCommandRequest): Promise<CommandResult> => {
+  const runReserved = async (
+    reservation: ShellReservation,
+    request: RunCommandRequest,
+  ): Promise<CommandResult> => {
     assertOpen();
     assertNoNul(request.script);
     const [mark, prelude] = [leftovers.mark(request), logLines.takeCommand()];
     try {
-      return await runInReservedShell(reservations.find(request.link)!, login, request, { mark, prelude });
+      return await runInReservedShell(reservation, login, request, { mark, prelude });
     } catch (error) {
       if (error instanceof HostError && error.started) leftovers.lost(mark);
       throw error;
@@ -248,9 +251,10 @@ export function createHostSession(
     run(request) {
       const environment = request.isBuiltIn ? "facts" : "host";
       if (request.reads) return readWithinBudget(request, environment);
+      const reservation = reservations.find(request.link);
       const send = (script: string) =>
-        request.link
-          ? runReserved({ ...request, script })
+        reservation
+          ? runReserved(reservation, { ...request, script })
           : runOnOwnChannel({ ...request, script }, environment);
       return request.isBuiltIn ? collectReports(request.script, send) : send(request.script);
     },
