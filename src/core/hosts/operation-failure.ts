@@ -1,0 +1,73 @@
+/** @module Builds the error for a script or command that failed on a host. */
+import { withFailureCause } from "../../diagnostics/failure-cause.ts";
+import { findUnknownOwnerAdvice, type Session } from "../../host/ssh/index.ts";
+import type { CommandResponse } from "../../resources/framework/operation.ts";
+import { InstanceFailure } from "../provider-context.ts";
+import {
+  type HostOperationFailure,
+  immutableFileAdvice,
+  isNotPermitted,
+  operationError,
+} from "./host-diagnostics.ts";
+
+/** Returns the standard error of a built-in script, or its standard output if standard error is empty. */
+export function getScriptOutput({ stdout, stderr }: CommandResponse): string {
+  const errorOutput = stderr.toString("utf8").trim();
+  return errorOutput === "" ? stdout.toString("utf8").trim() : errorOutput;
+}
+
+/**
+ * The maximum number of output lines in a message. The last lines are shown because they usually contain the cause of a
+ * failure.
+ */
+const maxOutputLines = 20;
+
+/** Returns the last lines of a command's output, indented for use in a message. */
+export function formatOutputTail(output: string): readonly string[] {
+  const lines = output === "" ? [] : output.split("\n");
+  const shown =
+    lines.length > maxOutputLines
+      ? [
+          `… (${lines.length - maxOutputLines} earlier lines omitted; use -v to show them)`,
+          ...lines.slice(-maxOutputLines),
+        ]
+      : lines;
+  return shown.map((line) => `  ${line}`);
+}
+
+/**
+ * Returns the exit status and machine-readable cause of a failure. The cause is omitted if the output is sensitive,
+ * because advice based on it could leak that output.
+ */
+export const getFailureStatus = ({ status, cause }: CommandResponse, isQuiet: boolean) => ({
+  status,
+  cause: isQuiet ? undefined : cause,
+});
+
+/** Returns the error for an operation that exited with an unexpected status, with any advice that its output suggests. */
+export function operationFailure(
+  { login }: Session,
+  operation: Pick<HostOperationFailure, "purpose" | "subject" | "hasStarted">,
+  { status, cause }: ReturnType<typeof getFailureStatus>,
+  shown: readonly string[],
+  advice: string | undefined,
+): InstanceFailure {
+  const ownerAdvice = findUnknownOwnerAdvice(shown.join("\n"));
+  const hints = [
+    ...(advice === undefined ? [] : [advice]),
+    ...(shown.some(isNotPermitted) ? [immutableFileAdvice] : []),
+    // A user's command has no "owner" setting, so the advice applies only to built-in operations.
+    ...(ownerAdvice === undefined || operation.subject !== undefined ? [] : [ownerAdvice]),
+  ];
+  const error = operationError({ host: login.host, ...operation, status, output: shown, advice: hints });
+  return new InstanceFailure(withFailureCause(error, cause));
+}
+
+/**
+ * Formats both output streams of a failed command. Either may contain the cause, so a warning on standard error must
+ * not hide a failed test on standard output.
+ */
+export function formatStreams(stdout: string, stderr: string): readonly string[] {
+  if (stdout === "" || stderr === "" || stdout === stderr) return formatOutputTail(stderr || stdout);
+  return ["Standard output:", ...formatOutputTail(stdout), "Standard error:", ...formatOutputTail(stderr)];
+}
