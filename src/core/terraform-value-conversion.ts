@@ -16,7 +16,7 @@ import type { Value } from "../values/value.ts";
 const plainLogin = memoize(toPlain);
 
 /** Converts one attribute or block of an object to a plain value. */
-export const plainField = (value: Value, name: string): Plain =>
+const plainField = (value: Value, name: string): Plain =>
   name === "ssh" ? plainLogin(value) : toPlain(value);
 
 /** Converts an object value to a plain object. The object itself must be known, but its attributes may be unknown. */
@@ -68,4 +68,16 @@ export function withPlain(schema: ResourceSchema, object: Value, plain: PlainObj
       return value;
     return fromPlain(plain[name], attribute.type);
   });
+}
+
+/** Returns a plain object with some attributes taken from `fields`, or the same object if it already has those values. */
+export function withConfiguredValues(
+  object: PlainObject,
+  names: readonly string[],
+  fields: ReadonlyMap<string, Value>,
+): PlainObject {
+  if (names.every((name) => object[name] === fields.get(name)!.data)) return object;
+  const updated = { ...object };
+  for (const name of names) updated[name] = toPlain(fields.get(name)!);
+  return updated;
 }

@@ -5,7 +5,8 @@ export const removeExtraSlashes = (path: string): string => path.replace(/\/(?=\
 
 /** Checks whether a normalised absolute path is the given directory or lies below it. */
 export const isWithin = (path: string, directory: string): boolean =>
-  path === directory || path.startsWith(directory === "/" ? "/" : `${directory}/`);
+  (path.length === directory.length || path[directory.length] === "/" || directory === "/") &&
+  path.startsWith(directory);
 
 /** Returns a normalised absolute path and its ancestors below the root directory, starting with the outermost one. */
 export function withAncestors(path: string): readonly string[] {

@@ -26,9 +26,12 @@ export function isEntries(data: ValuePayload): data is ReadonlyMap<string, Value
 
 /** Checks whether a value contains no unknown values at any depth. */
 export function isWhollyKnown(value: Value): boolean {
-  if (value.data === null || typeof value.data !== "object") return true;
-  if (isUnknown(value)) return false;
-  for (const child of children(value)) if (!isWhollyKnown(child)) return false;
+  const { data } = value;
+  if (data === null || typeof data !== "object") return true;
+  if (isElements(data)) return data.every(isWhollyKnown);
+  if (!isEntries(data)) return !isUnknown(value);
+  // Most settings are null, so testing for that here saves most of the calls.
+  for (const child of data.values()) if (child.data !== null && !isWhollyKnown(child)) return false;
   return true;
 }
 

@@ -3,7 +3,7 @@
  * attributes uses about a kilobyte, whereas an array of their values uses a fifth of that.
  */
 import { memoize } from "./memoize.ts";
-import { isEntries } from "./nested-values.ts";
+import { isEntries, isWhollyKnown } from "./nested-values.ts";
 import type { Type } from "./type.ts";
 import type { Value } from "./value.ts";
 
@@ -45,3 +45,7 @@ export function unpack(packed: PackedValue): Value {
   const { type, names, values } = packed;
   return { type, data: new Map(names.map((name, i) => [name, values[i]!])) };
 }
+
+/** Checks whether a packed value contains no unknown values, without unpacking it. */
+export const isPackedValueKnown = (packed: PackedValue): boolean =>
+  "data" in packed ? isWhollyKnown(packed) : packed.values.every(isWhollyKnown);

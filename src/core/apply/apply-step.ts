@@ -6,8 +6,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
-import { type PlainObject, plainEntries } from "../../values/plain-data.ts";
+import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
 import { recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
@@ -30,7 +30,7 @@ import {
   setsWriteOnly,
   withWriteOnly,
 } from "../stored/write-only-settings.ts";
-import { plainField, plainObject, withPlain } from "../terraform-value-conversion.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import {
   assignRevision,
@@ -280,9 +280,10 @@ async function mayExistOnHost(work: StepApplyContext): Promise<boolean> {
  * settings and flags that only permit an operation are taken from the configuration instead.
  */
 function desiredSettings(kind: AnyStepImplementation, { planned, config }: ApplyRequest): PlainObject {
-  const known = plainEntries(getFields(planned)!, (value, name) =>
-    isWhollyKnown(value) ? plainField(value, name) : null,
-  );
+  const known = { ...plainObject(planned) };
+  getFields(planned)!.forEach((value, name) => {
+    if (!isWhollyKnown(value)) known[name] = null;
+  });
   return withAdvisorySettings(kind, withWriteOnly(kind.schema, known, config), config);
 }
 
@@ -292,13 +293,14 @@ function fillUnknownValues(
   planned: Value,
   { observed, outcome }: ConvergeResult,
 ): Value {
-  const plain = plainObject(planned);
-  const filled = plainEntries(getFields(planned)!, (value, name) => {
-    if (name === "id") return resolveId(kind, plain);
-    if (!isUnknown(value) || name === "revision") return plain[name]!;
-    return (kind.schema.attributes[name]?.observed ? observed[name] : outcome?.attributes[name]) ?? null;
+  return rebuild(planned, (value, step) => {
+    if (!isUnknown(value) || !("attribute" in step) || step.attribute === "revision") return value;
+    const name = step.attribute;
+    const attribute = kind.schema.attributes[name];
+    if (attribute === undefined) return value;
+    const result = attribute.observed ? observed[name] : outcome?.attributes[name];
+    return fromPlain(name === "id" ? resolveId(kind, plainObject(planned)) : result, attribute.type);
   });
-  return withPlain(kind.schema, planned, filled);
 }
 
 /** Returns the step's prior revision if the apply did not change its object, so that handlers are not triggered. */

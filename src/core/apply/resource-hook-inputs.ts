@@ -3,12 +3,13 @@
 import type { SharedParts } from "../../resources/framework/claim.ts";
 import type { PlannedRemovals } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { type PlainObject, toPlain } from "../../values/plain-data.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { PlannedPrivateData } from "../stored/planned-private-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
+import { withConfiguredValues } from "../terraform-value-conversion.ts";
 
 /**
  * Sets each `StepKind.explicitOnly` setting to null unless the user configured it. This keeps a value that was merely
@@ -51,7 +52,7 @@ export function withAdvisorySettings(
 ): PlainObject {
   const fields = getFields(config);
   if (advice.length === 0 || fields === undefined) return object;
-  return { ...object, ...Object.fromEntries(advice.map((name) => [name, toPlain(fields.get(name)!)])) };
+  return withConfiguredValues(object, advice, fields);
 }
 
 /**

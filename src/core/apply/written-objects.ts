@@ -5,6 +5,7 @@
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
+import { attributeEntries } from "../../values/schema/schema.ts";
 import { canonicalId } from "../objects/object-identity.ts";
 import { type CanonicalNameCache, createCanonicalNames } from "../read/canonical-names.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -60,7 +61,7 @@ function objectKey(
   object: PlainObject,
   names: RealNames,
 ): string | undefined {
-  const isObject = Object.values(kind.schema.attributes).some(({ identity }) => identity);
+  const isObject = attributeEntries(kind.schema).some(([, { identity }]) => identity);
   if (!isObject) return undefined;
   const id = typeof object.id === "string" ? object.id : kind.id.of(object);
   // Use `join` to save memory when there are thousands of keys. It produces a flat string, whereas V8 keeps the parts

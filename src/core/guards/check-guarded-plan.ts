@@ -77,12 +77,13 @@ export async function checkGuardedPlan(
       withWriteOnly(kind.schema, plainObject(planned), config),
       config,
     );
-    const desired = Object.fromEntries(
-      Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
-    );
+    const getDesired = () =>
+      Object.fromEntries(
+        Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
+      );
     const before = stored && withExplicitSettingsOnly(kind, stored, data);
     const operate: Proposal["operate"] = (found) =>
-      isWhollyKnown(config) ? kind.operate(desired, found, before) : undefined;
+      isWhollyKnown(config) ? kind.operate(getDesired(), found, before) : undefined;
     if (!(object.id instanceof Unknown)) checks.push(check(getSshBlock(planned), { object, operate }));
   }
   const isReported = reported.some(({ code }) => code === "login-access-removed");

@@ -89,10 +89,16 @@ export function listStepPaths(
   operations: readonly Operation[],
 ): readonly string[] {
   const host = getHostIdentity(session);
-  const paths = [...listDeclaredPaths(kind.schema, object), ...operations.flatMap(listWrittenPaths)]
-    .filter((path) => path.startsWith("/"))
-    .flatMap((path) => [path, context.names.resolve(host, path)]);
-  return [...new Set(paths.map(normalizePath))];
+  const paths = new Set<string>();
+  const add = (path: string): void => {
+    if (!path.startsWith("/")) return;
+    const real = context.names.resolve(host, path);
+    paths.add(normalizePath(path));
+    if (real !== path) paths.add(normalizePath(real));
+  };
+  listDeclaredPaths(kind.schema, object).forEach(add);
+  for (const operation of operations) listWrittenPaths(operation).forEach(add);
+  return [...paths];
 }
 
 function listWrittenPaths(operation: Operation): readonly string[] {

@@ -9,18 +9,26 @@ import type { RunLogin } from "../../resources/framework/plan-context.ts";
 import { buildSectionsScript } from "../../resources/framework/query-output-sections.ts";
 import { allGuards, buildGuardDefinitions, type GuardedPaths } from "../../resources/index.ts";
 import { isWithin } from "../../values/host-path.ts";
+import { memoizeByString } from "../../values/memoize.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { querySections } from "./query-sections.ts";
 
 /** Removes redundant slashes and dot segments from an absolute path. */
-export const normalizePath = (path: string): string => posix.normalize(path).replace(/(?<=.)\/$/, "");
+export const normalizePath = (path: string): string =>
+  /^(?!\/)|\/(?:[./]|$)/.test(path) ? posix.normalize(path).replace(/(?<=.)\/$/, "") : path;
 
 const fixedPaths = allGuards.flatMap(({ paths }) => paths);
 
+/** Checks the part of {@link mayBeGuarded} that is the same on all hosts. Each step needs it several times per host. */
+const classifyPath = memoizeByString(4096, (path) => ({
+  isCandidate:
+    /ssh|sudo|keys\b|fstab|\.bashrc|\.zshenv|\.pam_environment/i.test(path) ||
+    fixedPaths.some((fixed) => isWithin(fixed, path) || isWithin(path, fixed)),
+}));
+
 /** Checks, without a query, whether a path can belong to a guarded object or contain one. */
 export const mayBeGuarded = (path: string, login: RunLogin | undefined): boolean =>
-  /ssh|sudo|keys\b|fstab|\.bashrc|\.zshenv|\.pam_environment/i.test(path) ||
-  fixedPaths.some((fixed) => isWithin(fixed, path) || isWithin(path, fixed)) ||
+  classifyPath(path).isCandidate ||
   (login !== undefined &&
     (posix.basename(path) === login.user || isWithin(conventionalHome(login.user), path)));
 

@@ -27,6 +27,7 @@ import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { pinnedAttributes } from "../../values/schema/attribute-flags.ts";
+import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, isUnknown, nullValue, Unknown, type Value } from "../../values/value.ts";
 import {
   getPlannedRemovals,
@@ -311,7 +312,7 @@ const readNeed = (
 
 /** Checks whether a resource type has any attribute that can be read back from the host. */
 const readsHost = (kind: AnyStepImplementation): boolean =>
-  Object.values(kind.schema.attributes).some(({ observed }) => observed);
+  attributeEntries(kind.schema).some(([, { observed }]) => observed);
 
 const lacksPinnedValue = ({ schema }: AnyStepImplementation, object: PlainObject): boolean =>
   pinnedAttributes(schema).some((name) => object[name] instanceof Unknown);

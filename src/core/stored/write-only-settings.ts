@@ -8,6 +8,7 @@ import type { Kind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
+import { memoize } from "../../values/memoize.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { type PlainObject, toPlain } from "../../values/plain-data.ts";
@@ -16,6 +17,7 @@ import { ignoreSecretChangesName } from "../../values/schema/credential-settings
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { withConfiguredValues } from "../terraform-value-conversion.ts";
 import type { PrivateData } from "./private-data.ts";
 import { computeFingerprint, readFingerprint } from "./secret-fingerprint.ts";
 import type { SecretHasher } from "./secret-hash.ts";
@@ -36,12 +38,13 @@ const hostHashKey = (name: string): string => `${name} on host`;
 export function withWriteOnly(schema: ResourceSchema, object: PlainObject, config: Value): PlainObject {
   const fields = getFields(config);
   if (fields === undefined || !hasWriteOnly(schema)) return object;
-  const names = [
-    ...writeOnlySettings(schema).map(({ name }) => name),
-    ...Object.keys(schema.blocks).filter((name) => hasWriteOnly(schema.blocks[name]!)),
-  ];
-  return { ...object, ...Object.fromEntries(names.map((name) => [name, toPlain(fields.get(name)!)])) };
+  return withConfiguredValues(object, listWriteOnlyFields(schema), fields);
 }
+
+const listWriteOnlyFields = memoize((schema: ResourceSchema): readonly string[] => [
+  ...writeOnlySettings(schema).map(({ name }) => name),
+  ...Object.keys(schema.blocks).filter((name) => hasWriteOnly(schema.blocks[name]!)),
+]);
 
 /** Checks whether a configuration sets any write-only setting other than a credential, which its kind masks. */
 export function setsWriteOnly({ schema }: Pick<Kind, "schema">, config: Value): boolean {

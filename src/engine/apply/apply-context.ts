@@ -126,15 +126,13 @@ export function journalUpdate(
 }
 
 /** Returns a copy of an object in which every attribute that is not fully known is null. */
-export const withUnknownsAsNull = (object: Value): Value => ({
-  type: object.type,
-  data: new Map(
-    [...(object.data as ReadonlyMap<string, Value>)].map(([name, value]) => [
-      name,
-      isWhollyKnown(value) ? value : nullValue(value.type),
-    ]),
-  ),
-});
+export function withUnknownsAsNull({ type, data }: Value): Value {
+  const fields = new Map<string, Value>();
+  (data as ReadonlyMap<string, Value>).forEach((value, name) => {
+    fields.set(name, isWhollyKnown(value) ? value : nullValue(value.type));
+  });
+  return { type, data: fields };
+}
 
 /**
  * Returns the reason why the whole apply must stop (an interrupt, or a failure to save the state), or undefined if it

@@ -149,9 +149,15 @@ export class TypedSettingsConverter<S> {
    */
   known(object: PlainObject): Settings<S> | undefined {
     if (object.when instanceof Unknown) return undefined;
-    const unknown = Object.keys(this.#attributes).filter((name) => hasUnknown(object[name]));
-    if (unknown.some((name) => this.#attributes[name]!.computed !== true)) return undefined;
-    return this.typed({ ...object, ...Object.fromEntries(unknown.map((name) => [name, null])) });
+    let known: Record<string, Plain> | undefined;
+    for (const name in object) {
+      if (object[name] === null || !Object.hasOwn(this.#attributes, name) || !hasUnknown(object[name]))
+        continue;
+      if (this.#attributes[name]!.computed !== true) return undefined;
+      known ??= { ...object };
+      known[name] = null;
+    }
+    return this.typed(known ?? object);
   }
 
   /**
@@ -161,6 +167,7 @@ export class TypedSettingsConverter<S> {
    */
   desired(object: PlainObject, isUpdate: boolean): Desired<S> {
     const names = isUpdate ? ignoredSettings(object).filter((name) => this.#isMarkedWhenIgnored(name)) : [];
+    if (names.length === 0) return this.#withDefaults(object) as Desired<S>;
     const marks = Object.fromEntries(names.map((name) => [name, ignored]));
     return { ...this.#withDefaults(object), ...marks } as Desired<S>;
   }

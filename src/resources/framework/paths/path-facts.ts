@@ -12,6 +12,8 @@ import { lines, raw, type Script, script, tidy } from "../../../host/shell/scrip
 import { walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
+import { RecentResults } from "../../../values/sharing/recent-results.ts";
+import { isSameData } from "../../../values/sharing/same-data.ts";
 import {
   type ReadResult,
   type RealNames,
@@ -106,6 +108,17 @@ export const pathsQuery: SharedFactQuery<PathFacts | DanglingLink, PathQueryKey>
  * @param hash whether to compute the SHA-256 of regular files
  */
 export function buildPathsScript(subjects: readonly PathQueryKey[], hash: boolean): Script {
+  return recentScripts.get(`${subjects.length} ${hash}`, { subjects, hash }, () =>
+    composePathsScript(subjects, hash),
+  );
+}
+
+/** The hosts of a circuit usually receive the same queries at about the same time. */
+const recentScripts = new RecentResults<{ subjects: readonly PathQueryKey[]; hash: boolean }, Script>(
+  isSameData,
+);
+
+function composePathsScript(subjects: readonly PathQueryKey[], hash: boolean): Script {
   return tidy(
     lines([
       walkFunctions,
