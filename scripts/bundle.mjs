@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { chmod } from "node:fs/promises";
 import { join } from "node:path";
 import { build } from "esbuild";
+import { esbuildObjectSpread } from "./object-spread.mjs";
 import { shellStart } from "./shell-start.mjs";
 import { esbuildShellText } from "./shell-text.mjs";
 
@@ -140,6 +141,7 @@ export const bundleOptions = (version) => ({
     withPluginThread,
     withAgeLibrary,
     esbuildShellText,
+    esbuildObjectSpread,
   ],
   legalComments: "none",
   logLevel: "warning",

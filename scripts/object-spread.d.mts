@@ -1,0 +1,1 @@
+export function insertEmptySpreads(source: string, value?: string): string;
