@@ -21,6 +21,9 @@ import { checkAccess } from "./file-access-boundary.ts";
 /** The flags for opening a file. `O_NONBLOCK` prevents `open` from waiting for a writer if the path is a pipe. */
 const flags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
 
+/** The size of each read from a streamed file. Every read has a fixed cost, which dominates at the default of 64 KiB. */
+const streamChunkBytes = 512 * 1024;
+
 export interface ReadRegularOptions {
   /** Whether to accept pipes. This is intended for command-line arguments such as `<(program)`. */
   readonly pipes?: boolean;
@@ -61,7 +64,7 @@ export async function getRegularFileSize(path: string): Promise<number> {
  */
 export function streamFile(path: string): ReadStream {
   checkAccess(path, "read");
-  return createReadStream(path);
+  return createReadStream(path, { highWaterMark: streamChunkBytes });
 }
 
 /** Like {@link readRegular}, but synchronous. */

@@ -3,6 +3,7 @@
  * steadily and finish soon afterwards. A user's command may read as slowly as it needs to.
  */
 
+import { releaseBuffers } from "../../../platform/v8/release-buffers.ts";
 import { toTimerDelay } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
@@ -49,6 +50,7 @@ export function feedStdin(
         shell.drained().then(resolve, reject);
       });
       if (isOver) return;
+      releaseBuffers(chunk.length);
       sentBytes += chunk.length;
       onUpload?.({ sentBytes, totalBytes });
     }

@@ -171,7 +171,9 @@ export function wrapStream(
   };
   return {
     write(data) {
-      if (usable()) attempt(() => stream.write(data));
+      if (!usable()) return;
+      coalesceWrites(context.socket);
+      attempt(() => stream.write(data));
     },
     async drained() {
       while (usable()) {
@@ -191,6 +193,15 @@ export function wrapStream(
       if (!context.getCloseError()) attempt(() => stream.close());
     },
   };
+}
+
+/**
+ * Sends everything that is written to a socket in the current tick with one system call. `ssh2` writes each packet in
+ * three parts, which would otherwise become three TCP segments.
+ */
+export function coalesceWrites(socket: Duplex): void {
+  socket.cork();
+  process.nextTick(() => socket.uncork());
 }
 
 /** Resolves when a full stream can accept more data, or when the channel has closed. */

@@ -10,6 +10,7 @@ import type { EffectiveLoginSettings } from "../config/effective-login-settings.
 import { excessOutputError, HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
 import {
   type BufferedStream,
+  coalesceWrites,
   hasTinyPacketSize,
   openStream,
   type Ssh2ChannelDependencies,
@@ -48,6 +49,8 @@ export function wrapClient(
   login: EffectiveLoginSettings,
 ): Ssh2Connection {
   const { socket, traffic } = wire;
+  // `ssh2` sends the queued part of an upload when the host enlarges the flow control window.
+  socket.prependListener("data", () => coalesceWrites(socket));
   const ended = deferred<HostError | undefined>();
   /** Rejects when the connection ends, which interrupts pending attempts to open a channel. */
   const dead = deferred<never>();
