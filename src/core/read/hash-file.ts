@@ -2,8 +2,9 @@
 import { createHash } from "node:crypto";
 import type { Stats } from "node:fs";
 import { stat } from "node:fs/promises";
+import { setImmediate } from "node:timers/promises";
 import { checkAccess } from "../../platform/files/file-access-boundary.ts";
-import { readChunksSync, streamFile } from "../../platform/files/read-regular.ts";
+import { readChunksSync } from "../../platform/files/read-regular.ts";
 
 /**
  * The minimum age, in milliseconds, of a file whose hash is kept. File timestamps are coarse, so a newer file could
@@ -26,7 +27,7 @@ export async function hashFile(path: string, stats?: Stats): Promise<string> {
   const known = hashes.get(path);
   if (known?.version === version) return known.sha256;
   let isKept = Date.now() - ctimeMs > minCacheAgeMs;
-  const entry = { version, sha256: readHash(path, size) };
+  const entry = { version, sha256: readHash(path) };
   hashes.set(path, entry);
   try {
     return await entry.sha256;
@@ -38,13 +39,18 @@ export async function hashFile(path: string, stats?: Stats): Promise<string> {
   }
 }
 
-/** A file that fits into this buffer is read synchronously, because a stream would cost more than the hash. */
-const smallFileBuffer = Buffer.allocUnsafeSlow(256 * 1024);
+/** The memory for all reads. Concurrent calls can share it, because each chunk is hashed as soon as it is read. */
+const buffer = Buffer.allocUnsafeSlow(256 * 1024);
 
-async function readHash(path: string, size: number): Promise<string> {
+/** The number of chunks after which the event loop serves the connections. They take a few milliseconds. */
+const chunksPerTurn = 16;
+
+async function readHash(path: string): Promise<string> {
   const hash = createHash("sha256");
-  if (size <= smallFileBuffer.length)
-    for (const chunk of readChunksSync(path, smallFileBuffer)) hash.update(chunk);
-  else for await (const chunk of streamFile(path)) hash.update(chunk as Buffer);
+  let chunks = 0;
+  for (const chunk of readChunksSync(path, buffer)) {
+    hash.update(chunk);
+    if (++chunks % chunksPerTurn === 0) await setImmediate();
+  }
   return hash.digest("hex");
 }
