@@ -6,6 +6,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { capabilities } from "./capabilities.ts";
 import inspectOldFile from "./inspect-old-file.sh";
+import { largeFileBytes, largeFileHashFunctions } from "./large-file-hashes.ts";
 import {
   copyAclToBackup,
   copyAttributes,
@@ -41,8 +42,8 @@ export const invalidStatus = 73;
 /** The default permission bits of a new file, regardless of the host's umask. */
 export const newFileMode = 0o644;
 
-/** The expected file content, as bytes or as a SHA-256 hash. It is used to verify the upload. */
-type ExpectedFileContent = Buffer | { readonly sha256: string };
+/** The expected file content, as bytes or as a SHA-256 hash and a size in bytes. It is used to verify the upload. */
+type ExpectedFileContent = Buffer | { readonly sha256: string; readonly size?: number };
 
 const writeFunctions = registerFragment(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
 
@@ -56,22 +57,42 @@ export const putScript: typeof putCommands = (request, source, run) =>
 /**
  * Returns the shell commands that write a file and verify its hash. The script must include {@link putFunctions} first.
  *
- * @param source a shell command that writes the content to standard output
+ * @param source a shell command that writes the content to standard output, or undefined to read standard input
  * @param run the identifier of the current run, which is used in temporary file names
  */
 export function putCommands(
   request: PutFileRequest & { readonly content: ExpectedFileContent },
-  source: Script,
+  source: Script | undefined,
   run: string,
 ): Script {
-  const sha256 = hashContent(request.content);
+  const { content } = request;
+  const sha256 = hashContent(content);
+  const write = writeTemporary(source, temporaryName(request.path, run), request);
+  const size = Buffer.isBuffer(content) ? content.length : (content.size ?? 0);
+  if (size >= largeFileBytes) return replaceLargeFile(request, write, sha256);
   return replaceFile(
     request,
-    script`${writeTemporary(source, temporaryName(request.path, run), request)}
+    script`${write}
 sum=$(c3x_sha256 exec <"$held") || refuse 'the host needs sha256sum, shasum or openssl'
 [ "\${sum%%[ *]*}" = ${sha256} ] || exit ${damagedStatus}`,
   );
 }
+
+/**
+ * Returns the commands that write and verify a large file, and then report its hash so that the next read need not
+ * compute it again. The report is omitted if the file was written to after it was hashed, for example by `validate`.
+ */
+const replaceLargeFile = (request: PutFileRequest, write: Script, sha256: string): Script =>
+  script`${largeFileHashFunctions}
+${replaceFile(
+  request,
+  script`${write}
+hashed=$(c3x_print_version <&3)
+c3x_read_hash <"$held" || refuse 'the host needs sha256sum, shasum or openssl'
+[ "$c3x_hash" = ${sha256} ] || exit ${damagedStatus}`,
+)}
+renamed=$(c3x_print_version <&3)
+[ "\${renamed%/*}" != "\${hashed%/*}" ] || c3x_report_hash "$renamed"`;
 
 /**
  * Returns a subshell command that writes a file whose content is produced on the host, such as a download or a private
@@ -150,7 +171,7 @@ const refuseInPlace = raw(
  * the directory.
  */
 const writeTemporary = (
-  source: Script,
+  source: Script | undefined,
   temporary: Script,
   { mode }: PutFileRequest,
 ): Script => script`temp=./${temporary}
@@ -163,7 +184,7 @@ if ! [ -e "$held" ]; then
   held=$temp
 fi
 case $c3x_shared:${mode === undefined ? raw("$like_mode") : octal(mode)} in : | :*[4-7]) ;; *) c3x_make_private "$temp" "$held"; esac
-${source} | cat >&4 || exit 1
+${source === undefined ? raw("") : script`${source} | `}cat >&4 || exit 1
 exec 3<"$held" 4>&- || exit 1
 [ "$held" = "$temp" ] || held=/proc/self/fd/3`;
 

@@ -3,6 +3,7 @@
  * user command or large upload runs on a separate SSH channel.
  */
 
+import { createKnownHashExchange } from "../shell/large-file-hashes.ts";
 import { collectCreatedDirectories } from "../shell/walk/created-directory-reports.ts";
 import { deferred, toTimerDelay } from "./concurrency.ts";
 import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files/put-file.ts";
@@ -220,8 +221,9 @@ export function createHostSession(
   };
 
   const createdDirectories = new Set<string>();
+  const withKnownHashes = createKnownHashExchange();
   const collectReports = (text: string, send: (text: string) => Promise<CommandResult>) =>
-    collectCreatedDirectories(text, createdDirectories, send);
+    collectCreatedDirectories(text, createdDirectories, (marked) => withKnownHashes(marked, send));
 
   const session: HostSession = {
     login,
@@ -237,7 +239,9 @@ export function createHostSession(
       assertNoNul(script.text);
       try {
         const target = reservations.find(after) ?? queue;
-        return await target.queryOnce(script.text, { maxBytes, isTidy: script.isTidy });
+        return await withKnownHashes(script.text, (text) =>
+          target.queryOnce(text, { maxBytes, isTidy: script.isTidy }),
+        );
       } catch (error) {
         const isLate = error instanceof HostError && error.code === "timeout" && time.isExhausted();
         throw isLate ? readTimeoutError(login, error) : error;

@@ -59,7 +59,7 @@ export function createPutJob(login: SshLoginSettings, request: FileUploadRequest
     return { script: putScript(request, inlineSource(content), processNonce).text };
   const size = Buffer.isBuffer(content) ? content.length : content.size;
   return {
-    script: putScript(request, raw("cat"), processNonce).text,
+    script: putScript(request, undefined, processNonce).text,
     ...(request.validate === undefined ? { afterInput: getWriteTimeout(size) } : {}),
     ...(Buffer.isBuffer(content)
       ? { stdin: content, stdinSize: content.length }

@@ -1,5 +1,5 @@
 # Safely inspects one path that other users may be able to modify. Requires safe-walk.sh, safety-checks.sh and
-# squatting-check.sh. The caller sets:
+# squatting-check.sh, and for hashes also large-file-hashes.sh. The caller sets:
 #   c3x_follow       "y" to follow a trusted symbolic link at the path.
 #   c3x_hashes       "y" to print the hash of a readable file, and "n" otherwise.
 #   c3x_print_up_to  The maximum size in bytes of a file whose content is printed. If empty, no content is printed.
@@ -98,10 +98,11 @@ c3x_describe_fd() {
   set -- $r
   c3x_is_fd_safe_to touch "$@" || { c3x_print_unreadable; return; }
   if c3x_is_safe_to read "$1" "$2" "$3" "$4"; then h=; else h=h; fi
-  s=
   # Warn the controller that hashing may be slow if the file is 10 MB or larger (eight digits). See slow-command-signal.ts.
-  case $c3x_hashes$9 in y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
-  [ "$c3x_hashes" = n ] || s=$(c3x_sha256 <&5) || return
+  case $c3x_hashes$9 in
+    y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow; c3x_hash_large <&5 && s=$c3x_hash ;;
+    y*) s=$(c3x_sha256 <&5) ;;
+  esac || return
   printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}${c3x_enclosed:+e}$h$c3x_squatted" "${r#* * * * * }"
   [ "$c3x_hashes" = n ] || echo "${s%%[ *]*}"
   # Read one byte more than the expected size, so that the controller can detect a file that has grown.

@@ -1,5 +1,5 @@
 # Reports the type, metadata and hash of many paths, using a single stat(1) call and usually a single sha256sum call.
-# Requires safe-walk.sh, path-survey.sh and inspect-path.sh.
+# Requires safe-walk.sh, path-survey.sh and inspect-path.sh, and for hashes also large-file-hashes.sh.
 # Call the three functions in order with the same arguments. Each WORD is a path with a prefix (see c3x_needs_walk).
 
 # c3x_print_types WORD...
@@ -49,9 +49,28 @@ c3x_hash_all() {
     if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
   done
   [ $# -gt 0 ] || return 0
-  # Warn the controller that hashing may be slow if any file is 10 MB or larger (eight digits). See slow-command-signal.ts.
-  case $c3x_stats in *' '[1-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
-  if command -v sha256sum >/dev/null; then
+  # A file is large if it has 10 MB or more (eight digits).
+  case $c3x_stats in *' '[1-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]*) ;; *) c3x_hash_files "$@"; return ;; esac
+  # Warn the controller that hashing may be slow. See slow-command-signal.ts.
+  ! command -v conn3x_slow >/dev/null || conn3x_slow
+  c3x_sizes=$(c3x_exec_stat "$c3x_f_size" "$@")$c3x_nl c3x_count=$#
+  # The loop iterates over the original arguments, while "$@" collects the small files before each large one.
+  for p do
+    shift "$c3x_count"
+    case ${c3x_sizes%%"$c3x_nl"*} in
+      ????????*) c3x_hash_files "$@"; set --; c3x_hash_large <"$p" && echo "$c3x_hash" ;;
+      *) set -- "$@" "$p" ;;
+    esac
+    c3x_sizes=${c3x_sizes#*"$c3x_nl"} c3x_count=0
+  done
+  c3x_hash_files "$@"
+}
+
+# c3x_hash_files PATH...
+# Prints one line that begins with the SHA-256 hash for each file.
+c3x_hash_files() {
+  if [ $# -eq 0 ]; then :
+  elif command -v sha256sum >/dev/null; then
     if [ $# -eq 1 ]; then sha256sum <"$1"; else sha256sum -- "$@"; fi
   elif command -v shasum >/dev/null; then shasum -a 256 -- "$@"
   elif command -v openssl >/dev/null; then for p do openssl dgst -sha256 -r <"$p"; done

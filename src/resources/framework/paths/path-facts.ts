@@ -8,6 +8,7 @@
  */
 
 import { parseFailureCause } from "../../../diagnostics/failure-cause.ts";
+import { largeFileHashFunctions } from "../../../host/shell/large-file-hashes.ts";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
 import { walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
@@ -123,6 +124,7 @@ function composePathsScript(subjects: readonly PathQueryKey[], hash: boolean): S
     lines([
       walkFunctions,
       safetyCheckFunctions,
+      ...(hash ? [largeFileHashFunctions] : []),
       raw(pathFactsLibrary),
       inspectPathFunction,
       buildSurveyScript(subjects.map(getSubjectPath)),
