@@ -67,4 +67,5 @@ find tree ! -type d -links +1 -exec stat -c '%i %h' {} + | awk '{ seen[$1]++; li
   c3x_fail 'the archive was rejected: it contains a hard link to a file outside the archive'
 [ -z "$(find tree -name '*
 *')" ] || c3x_fail 'the archive was rejected: a file name contains a line break'
-find tree -type d ! -perm -700 -exec chmod u+rwx {} \; && find tree ! -type l -exec chmod ug-s,go-w {} + || exit
+find tree -type d ! -perm -700 -exec chmod u+rwx {} \; &&
+  find tree ! -type l \( -perm -4000 -o -perm -2000 -o -perm -020 -o -perm -002 \) -exec chmod ug-s,go-w {} + || exit
