@@ -168,7 +168,7 @@ function parseSection(
  */
 function measureNameList(output: Buffer): number {
   let position = 0;
-  while (output.subarray(position, position + 2).toString() === "./") {
+  while (output.toString("latin1", position, position + 2) === "./") {
     const end = output.indexOf(0, position);
     if (end < 0) return -1;
     position = end + 1;
@@ -362,7 +362,8 @@ function splitNames(names: Buffer): readonly string[] {
 
 /** Sorts names in byte order. A list that exceeds the limit is truncated and ends with the number of omitted names. */
 export function sortAndTruncateNames(names: readonly string[]): readonly string[] {
-  const sorted = names.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
-  if (sorted.length <= maxNamesStored) return sorted;
-  return [...sorted.slice(0, maxNamesStored), `(and ${sorted.length - maxNamesStored} more)`];
+  // Latin-1 maps each byte to one character, so the default string order becomes the byte order.
+  const sorted = names.map((name) => Buffer.from(name).toString("latin1")).sort();
+  const stored = sorted.slice(0, maxNamesStored).map((name) => Buffer.from(name, "latin1").toString());
+  return names.length <= maxNamesStored ? stored : [...stored, `(and ${names.length - maxNamesStored} more)`];
 }

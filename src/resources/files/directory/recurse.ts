@@ -19,6 +19,7 @@ import {
   temporaryFamily,
   temporaryNamePattern,
 } from "../../framework/index.ts";
+import changeByLevelLibrary from "./change-by-level.sh";
 import { buildSearchScript, type DirectorySearchSettings } from "./find-filters.ts";
 import { printPrivilegedFiles } from "./privileged-files.ts";
 import type { DirectorySettings } from "./schema.ts";
@@ -89,25 +90,12 @@ function defineChangeFunction(metadata: RecursiveOwnerAndMode): Script {
   if (mode === undefined) return script`c3x_act() { ${chown} "$@"; }`;
   const { executable } = deriveFileModes(mode);
   const owners = buildDifferenceTests({ ...metadata, mode: undefined });
-  return script`c3x_dirs() { ${runOnFileType("-d", script`chmod -- ${formatMode(mode).padStart(5, "0")} "$@"`)}
-}
-c3x_files() { ${runOnFileType("-f", script`chmod -- ${formatSymbolicMode(executable)} "$@"`)}
-}
-c3x_act() {
+  // The type tests skip symbolic links, because chmod would change their targets.
+  return script`c3x_act() {
   ${setsOwnership ? script`find "$@" -prune ${anyOf(owners)} -exec ${chown} {} + || return` : raw("")}
-  c3x_dirs "$@" && c3x_files "$@"
+  find "$@" -prune -type d -exec chmod -- ${formatMode(mode).padStart(5, "0")} {} + -o -type f -exec chmod -- ${formatSymbolicMode(executable)} {} +
 }`;
 }
-
-/**
- * Returns a script that filters its arguments to only directories (`-d`) or only regular files (`-f`), and runs a
- * command on them. Symbolic links are skipped, because `chmod` would change their targets.
- */
-const runOnFileType = (test: "-d" | "-f", change: Script): Script => script`for f do
-    shift
-    if [ ${raw(test)} "$f" ] && ! [ -L "$f" ]; then set -- "$@" "$f"; fi
-  done
-  [ $# -eq 0 ] || ${change}`;
 
 /**
  * Formats a mode symbolically, such as `u=rwX,g=rX,o=`. Assigning with `=` clears the set-ID bits, and `X` keeps
@@ -146,17 +134,24 @@ c3x_act() { c3x_check_ancestors "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}
 
 /**
  * Returns a script that recursively fixes the owner, group and mode. It processes a directory's contents before the
- * directory itself, so that the new owner cannot tamper with files that are still being changed.
+ * directory itself, so that the new owner cannot tamper with files that are still being changed. It only visits each
+ * directory separately if other users can modify the tree, or if the change in bulk has failed.
  */
 export const setMetadataRecursively = (settings: RecursiveChownChmodSettings): Script => {
   const metadata = selectMetadata(settings);
   const { owner, group, mode } = metadata;
   const operation = classifyOperation(owner, group, mode === undefined ? undefined : formatMode(mode));
-  const each = forEachPinnedEntry(settings.path, defineChangeFunction(metadata), operation);
+  const change = defineChangeFunction(metadata);
+  const differs = anyOf(buildDifferenceTests(metadata));
   return buildSearchScript(
     settings,
     "recurse",
     script`${removeLeftovers(settings.path)}
-find . -mindepth 1 -xdev -depth "$@" ${anyOf(buildDifferenceTests(metadata))} -print0 | ${each} || exit`,
+${raw(changeByLevelLibrary)}
+# The function is passed in the environment, because find would replace the braces in it.
+export c3x_change=${change.text}
+# shellcheck disable=SC2016 # The inner shell expands the variables.
+c3x_change_by_level "$@" ${differs} -exec sh -c 'eval "$c3x_change"; c3x_act "$@"' sh {} + 2>/dev/null ||
+  find . -mindepth 1 -xdev -depth "$@" ${differs} -print0 | ${forEachPinnedEntry(settings.path, change, operation)} || exit`,
   );
 };

@@ -43,7 +43,7 @@ export const forEachPinnedEntry = (tree: string, action: Script, operation: stri
   ]);
 
 const buildVisitScript = (parts: readonly Script[]): Script =>
-  script`xargs -0 -n 200 sh -c ${lines([...parts, raw('c3x_visit_all "$@"')]).text} sh`;
+  script`xargs -0 -n 1000 sh -c ${lines([...parts, raw('c3x_visit_all "$@"')]).text} sh`;
 
 const visitByName = raw('c3x_visit_entries() { c3x_act "$@"; }');
 

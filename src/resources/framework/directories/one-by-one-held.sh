@@ -13,7 +13,7 @@ c3x_visit_entries() {
   c3x_check_ancestors "$PWD" || [ -n "$c3x_unsafe" ] || { printf '%s %s\n' "$c3x_here" "$c3x_reason" >&2; return 1; }
   if [ -z "$c3x_writer_uid" ]; then c3x_act "$@"; return; fi
   c3x_status=0
-  for f do
+  ! c3x_has_directory "$@" || for f do
     shift
     if [ -d "$f" ] && ! [ -L "$f" ]; then c3x_act_inside "$f" || c3x_merge_status $?; else set -- "$@" "$f"; fi
   done
@@ -23,6 +23,13 @@ c3x_visit_entries() {
   ( c3x_act_on_links "$@" ) 8<. || c3x_merge_status $?
   rmdir -- "./$c3x_private" 2>/dev/null
   return "$c3x_status"
+}
+
+# c3x_has_directory NAME...
+# Succeeds if a NAME is a directory or a link to one. It is much faster than rebuilding the list.
+c3x_has_directory() {
+  for f do ! [ -d "$f" ] || return 0; done
+  return 1
 }
 
 # c3x_merge_status STATUS
@@ -60,23 +67,14 @@ c3x_act_on_links() {
   [ $((0x${1#* } & 0x3f)) -eq 0 ] || c3x_fail_changed "$c3x_here"
   shift
   trap 'rm -f -- ./* ./.[!.]* ./..?*' EXIT
-  for f do
-    shift
-    set -- "$@" "/proc/self/fd/8/${f#./}"
-  done
-  ln -- "$@" . || c3x_fail_changed "$c3x_here"
   # Verify that the original names still refer to the same inodes. Otherwise, the link counts below would be wrong.
-  set -- "$(c3x_stat '%d:%i' "$@")" "$@"
-  c3x_seen=$1
-  shift
-  for f do
-    shift
-    set -- "$@" "./${f#/proc/self/fd/8/}"
-  done
-  [ "$c3x_seen" = "$(c3x_stat '%d:%i' "$@")" ] || c3x_fail_changed "$c3x_here"
+  c3x_seen=$(exec 9<. && cd -P /proc/self/fd/8 && [ "$PWD" = "$c3x_here" ] &&
+    ln -- "$@" /proc/self/fd/9/ && c3x_exec_stat '%d:%i' "$@") || c3x_fail_changed "$c3x_here"
+  [ "$c3x_seen" = "$(c3x_exec_stat '%d:%i' "$@")" ] || c3x_fail_changed "$c3x_here"
   # shellcheck disable=SC2015 # The error branch is meant to run if either command fails.
-  c3x_seen=$(c3x_stat "$c3x_f_mode:%u:$c3x_f_links:%g" "$@") && [ -n "$c3x_seen" ] || c3x_fail_changed "$c3x_here"
-  for c3x_one in $c3x_seen; do
+  c3x_seen=$(c3x_exec_stat "$c3x_f_mode:%u:$c3x_f_links:%g" "$@") && [ -n "$c3x_seen" ] || c3x_fail_changed "$c3x_here"
+  # shellcheck disable=SC2086 # Each line of the stat output is an argument.
+  c3x_are_linked_safe $c3x_seen || for c3x_one in $c3x_seen; do
     f=$1
     shift
     if c3x_is_linked_safe_to "$c3x_operation" "$c3x_one"; then
@@ -88,6 +86,16 @@ c3x_act_on_links() {
   done
   [ $# -eq 0 ] || c3x_act "$@" || exit 1
   exit "$c3x_status"
+}
+
+# c3x_are_linked_safe MODE:UID:LINKS:GID...
+# Succeeds if $c3x_operation is safe on all of the files. Most files have the same values as the previous one.
+c3x_are_linked_safe() {
+  c3x_checked=
+  for c3x_one do
+    [ "$c3x_one" = "$c3x_checked" ] || c3x_is_linked_safe_to "$c3x_operation" "$c3x_one" || return 1
+    c3x_checked=$c3x_one
+  done
 }
 
 # c3x_is_linked_safe_to OPERATION MODE:UID:LINKS:GID

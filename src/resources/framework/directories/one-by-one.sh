@@ -27,18 +27,16 @@ c3x_visit_all() {
 # exist are skipped. Sets $c3x_here to the physical path of the directory. Exits with 1 if the directory or one of its
 # ancestors has been replaced with a symbolic link.
 c3x_visit_directory() {
-  c3x_i=0
-  for f do
-    shift
-    if [ $c3x_i -lt "$c3x_batch" ]; then set -- "$@" "./${f##*/}"; fi
-    c3x_i=$((c3x_i + 1))
-  done
   [ -d "$c3x_dir" ] || return 0
   c3x_here=$c3x_tree${c3x_dir#.}
   # shellcheck disable=SC2015 # The error branch is meant to run if either command fails.
   cd -P -- "$c3x_dir" && [ "$PWD" = "${c3x_here:-/}" ] || c3x_fail_changed "$c3x_here"
+  # The loop iterates over the original arguments. Each "set" copies the list, so the list is only built once.
+  c3x_count=$#
   for f do
-    shift
+    shift "$c3x_count"
+    [ "$c3x_batch" -gt 0 ] || break
+    f=./${f##*/} c3x_count=0 c3x_batch=$((c3x_batch - 1))
     if [ -e "$f" ] || [ -L "$f" ]; then set -- "$@" "$f"; fi
   done
   [ $# -eq 0 ] || c3x_visit_entries "$@"
