@@ -191,6 +191,7 @@ test("ShellCheck accepts the scripts that write files", () => {
   const source = raw("printf a");
   const scripts = [
     ...requests.map((request) => putScript(request, source, "0")),
+    putScript({ ...requests[0]!, content: { sha256: "0".repeat(64), size: 2 ** 30 } }, undefined, "0"),
     ...requests.map((request) => putScript({ ...request, inPlace: true }, source, "0")),
     putNewScript(
       requests.map((request) => ({ ...request, source })),

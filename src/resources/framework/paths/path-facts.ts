@@ -10,6 +10,7 @@
 import { parseFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { largeFileHashFunctions } from "../../../host/shell/large-file-hashes.ts";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
+import { registerFragment } from "../../../host/shell/shared-script-fragments.ts";
 import { walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
@@ -103,6 +104,8 @@ export const pathsQuery: SharedFactQuery<PathFacts | DanglingLink, PathQueryKey>
   parse: (stdout, subjects) => parsePaths(stdout, subjects, true),
 };
 
+const pathFactsFunctions = registerFragment(raw(pathFactsLibrary));
+
 /**
  * Returns a script that prints the type and metadata of paths for {@link parsePaths}.
  *
@@ -125,7 +128,7 @@ function composePathsScript(subjects: readonly PathQueryKey[], hash: boolean): S
       walkFunctions,
       safetyCheckFunctions,
       ...(hash ? [largeFileHashFunctions] : []),
-      raw(pathFactsLibrary),
+      pathFactsFunctions,
       inspectPathFunction,
       buildSurveyScript(subjects.map(getSubjectPath)),
       script`c3x_hashes=${hash ? "y" : "n"}`,
