@@ -1,5 +1,6 @@
 # Prints the contents of small files, without separators. Requires safe-walk.sh, safety-checks.sh and path-survey.sh.
-# The caller sets $c3x_max_size to the size in bytes above which a file is skipped.
+# The caller sets $c3x_max_size to the size in bytes above which a file is skipped. It must be at least 1 MB, because
+# the sizes are only checked if c3x_stat_all (path-facts.sh) has set $c3x_has_large.
 
 # c3x_print_content PATH
 # Prints the content of a file while guarding against symlink attacks. Set $c3x_follow to "y" to follow a trusted
@@ -29,7 +30,8 @@ c3x_print_contents() {
     elif [ ! -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
   done
   [ $# -gt 0 ] || return 0
-  for size in $(c3x_exec_stat "$c3x_f_size" -L "$@"); do
+  # shellcheck disable=SC2154 # c3x_stat_all sets the variable.
+  [ -z "$c3x_has_large" ] || for size in $(c3x_exec_stat "$c3x_f_size" -L "$@"); do
     p=$1
     shift
     if [ "$size" -le "$c3x_max_size" ]; then set -- "$@" "$p"; fi

@@ -30,6 +30,7 @@ c3x_print_types() {
 # c3x_stat_all WORD...
 # Prints the mode, owner, size and link count of all existing paths with one stat call, and saves the output in
 # $c3x_stats. Symlinks and paths that c3x_inspect_path has already reported are skipped.
+# Sets $c3x_has_large if a file may be 1 MB or larger (seven digits).
 c3x_stat_all() {
   for p do
     shift
@@ -38,6 +39,7 @@ c3x_stat_all() {
   [ $# -gt 0 ] || return 0
   c3x_stats=$(c3x_exec_stat "$c3x_f_details" "$@")
   [ -z "$c3x_stats" ] || printf '%s\n' "$c3x_stats"
+  case $c3x_stats in *' '[1-9][0-9][0-9][0-9][0-9][0-9][0-9]*) c3x_has_large=y ;; esac
 }
 
 # c3x_hash_all WORD...
