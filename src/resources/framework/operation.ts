@@ -264,7 +264,7 @@ export type Probe =
       readonly written?: string;
     };
 
-type ScriptOperationOptions = Pick<ScriptOperation, "advice" | "warns" | "work">;
+type ScriptOperationOptions = Pick<ScriptOperation, "advice" | "warns" | "work" | "isContained">;
 
 /**
  * Returns an operation for a script that finishes quickly. It reuses the shell that is already open on the host instead

@@ -61,18 +61,26 @@ case $messages in
     printf '%s\n' "$messages" | sed "s|$d/||" >&2; exit 1 ;;
   *"$d/"*) printf '%s\n' "$messages" | sed -n "s|^$d/||p" >&2 ;;
 esac`,
-    { warns: "systemd reported problems in the unit file", advice: "No unit file was changed." },
+    {
+      warns: "systemd reported problems in the unit file",
+      advice: "No unit file was changed.",
+      isContained: true,
+    },
   );
 }
 
-export const reloadUnits = slowScript("reload the systemd configuration", script`systemctl daemon-reload`);
+export const reloadUnits = slowScript("reload the systemd configuration", script`systemctl daemon-reload`, {
+  isContained: true,
+});
 
 /**
  * Returns an operation that reloads systemd if it has outdated unit files, for example because an interrupted run wrote
  * them but did not reload.
  */
 export const reloadIfStale = (unit: string): Operation =>
-  slowScript("reload the systemd configuration", reloadUnitsIfChanged(loadableName(unit)));
+  slowScript("reload the systemd configuration", reloadUnitsIfChanged(loadableName(unit)), {
+    isContained: true,
+  });
 
 /**
  * Returns an operation that stops and disables units, and then removes their files. A unit that a package also provides
