@@ -121,7 +121,7 @@ describeLab("step batches", () => {
 printf '[Service]\\nExecStart=/bin/sleep 600\\n' >first.service
 printf '[Service]\\nType=oneshot\\nExecStart=systemctl kill -s KILL first\\n' >second.service
 printf '#!/bin/sh\\nfor i in $(seq 600); do systemctl is-failed -q first && break; /bin/sleep 0.1; done\\n' >/usr/local/bin/sleep
-sed -i '1a[ "$1" = 0.1 ] || exec /bin/sleep "$1"' /usr/local/bin/sleep
+sed -i '1a[ "$1" = 1 ] || exec /bin/sleep "$1"' /usr/local/bin/sleep
 chmod +x /usr/local/bin/sleep`);
     const restart = (name: string) =>
       `handler "${name}" {\nservice {\nname = "${name}"\naction = "restart"\n}\n}\n`;

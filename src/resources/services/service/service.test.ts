@@ -300,3 +300,35 @@ test.each([
     expect(check(instance, (text) => text)).toBeUndefined();
   }
 });
+
+describe("starting a unit", () => {
+  const unit = {
+    Id: "web.service",
+    LoadState: "loaded",
+    ActiveState: "inactive",
+    UnitFileState: "disabled",
+    Result: "success",
+    InactiveEnterTimestampMonotonic: "0",
+    NeedDaemonReload: "no",
+  };
+
+  test.each([
+    ["a new unit", {}, true, ["enable", "start", "show"]],
+    ["a unit that stays disabled", {}, null, ["daemon-reload", "start", "show"]],
+    [
+      "a unit that ran before",
+      { InactiveEnterTimestampMonotonic: "5" },
+      true,
+      ["enable", "reset-failed", "start", "show"],
+    ],
+    ["a failed unit", { ActiveState: "failed" }, true, ["enable", "reset-failed", "start", "show"]],
+    ["an alias", { Id: "real.service" }, true, ["show", "daemon-reload", "show", "enable", "start", "show"]],
+    ["an edited unit", { NeedDaemonReload: "yes" }, null, ["show", "daemon-reload", "start", "show"]],
+  ])("includes only the necessary systemctl calls for %s", (_, changes, enabled, expected) => {
+    const show = Object.entries({ ...unit, ...changes }).map(([name, value]) => `${name}=${value}\n`);
+    const [found] = parse(Buffer.from(`systemd\nlinks\n\n${show.join("")}`), ["web"]);
+    const operations = serviceKind.operate(want({ running: true, enabled }), found!) as ScriptOperation[];
+    const scripts = operations.map(({ script }) => script.text).join("\n");
+    expect(scripts.match(/(?<=systemctl )[a-z-]+/g)).toEqual(expected);
+  });
+});
