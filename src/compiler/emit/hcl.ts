@@ -3,7 +3,7 @@
 import { basename } from "node:path";
 import { formatText } from "../../lang/hcl/format/format.ts";
 import type { Comment } from "../../lang/hcl/parse/parse.ts";
-import { printBody } from "../../lang/hcl/print/print.ts";
+import { printBody, printBodyForFormatting } from "../../lang/hcl/print/print.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { buildProviderBlock } from "../lower/provider-settings.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
@@ -121,7 +121,9 @@ const printSyntaxTree = (source: ParsedFile, configuration: Configuration): stri
     .join("\n\n")}\n`;
 
 const printBlock = (block: Block, configuration: Configuration): string =>
-  printBody(wrapInBody(prepareBlock(withSecretsProvider(block, configuration), configuration))).trimEnd();
+  printBodyForFormatting(
+    wrapInBody(prepareBlock(withSecretsProvider(block, configuration), configuration)),
+  ).trimEnd();
 
 function emitCircuit(block: Block, configuration: Configuration, comments: readonly Comment[]): string {
   const compiled = listCompiledBlocks(block, configuration);
@@ -131,7 +133,7 @@ function emitCircuit(block: Block, configuration: Configuration, comments: reado
     comments,
   );
   const printed = blocks.map(
-    (one, index) => `# ${compiled[index]!.origin}\n${printBody(wrapInBody(one)).trimEnd()}`,
+    (one, index) => `# ${compiled[index]!.origin}\n${printBodyForFormatting(wrapInBody(one)).trimEnd()}`,
   );
   return [...(general.length === 0 ? [] : [general.join("\n")]), ...printed].join("\n\n");
 }

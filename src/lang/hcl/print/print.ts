@@ -13,10 +13,18 @@ import { quote } from "./quote.ts";
  * Parsing the output yields an equal tree, with two exceptions. As with `tofu fmt`, labels are quoted and an attribute
  * value `"${x}"` becomes `x`. In addition, parentheses are inserted where the structure of the tree requires them.
  */
-export function printBody(body: HclBody): string {
+export const printBody = (body: HclBody): string => formatPrinted(printItems(body));
+
+/**
+ * Like {@link printBody}, for a caller that formats the result as part of a larger file. The text is formatted here only
+ * if it may contain a heredoc, because formatting a file does not indent heredocs.
+ */
+export function printBodyForFormatting(body: HclBody): string {
   const text = printItems(body);
-  return finish(canonicalTokens(text) ?? scanAndLayOut(text));
+  return text.includes("<<") ? formatPrinted(text) : text;
 }
+
+const formatPrinted = (text: string): string => finish(canonicalTokens(text) ?? scanAndLayOut(text));
 
 /**
  * Prints an expression without a trailing newline. If the result ends with a heredoc, the caller must append a newline.
