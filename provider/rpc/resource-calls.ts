@@ -17,7 +17,7 @@ import { isNull, type Value } from "../../src/values/value.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
 import { inLoginForm, inPlannedLoginForm, toSentPath, withSentPaths } from "../wire/login-form.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
-import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";
+import { fromKnownWireValue, fromWireValue, toWireResult, toWireValue } from "../wire/values.ts";
 import { dataSourceType, diagnosticsResponse, resourceType, rpc } from "./rpc.ts";
 
 /** Validates a resource's configuration, which may contain unknown values. */
@@ -102,7 +102,7 @@ export const readResource = rpc(Provider.method.readResource, {
       private: request.private,
     });
     return {
-      newState: toWireValue(inLoginForm(current, read.state), type),
+      newState: toWireResult(inLoginForm(current, read.state), type, current, request.currentState),
       diagnostics: toWireDiagnostics(withSentPaths(current, read.diagnostics)),
       private: read.private,
     };
@@ -125,7 +125,12 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
       mayFollow: true,
     });
     return {
-      plannedState: toWireValue(inPlannedLoginForm(config, prior, plan.planned), type),
+      plannedState: toWireResult(
+        inPlannedLoginForm(config, prior, plan.planned),
+        type,
+        prior,
+        request.priorState,
+      ),
       requiresReplace: plan.requiresReplace.map((path) => toWirePath(toSentPath(config, path))),
       plannedPrivate: plan.private,
       diagnostics: toWireDiagnostics(withSentPaths(config, plan.diagnostics)),

@@ -7,6 +7,7 @@ import { isElements, isEntries, isWhollyKnown } from "../../src/values/nested-va
 import { formatPath, type Path } from "../../src/values/path.ts";
 import type { Type } from "../../src/values/type.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";
+import { valuesEqual } from "../../src/values/value-equality.ts";
 import { shareLogin } from "./share-login.ts";
 import { type DynamicValue, DynamicValueSchema } from "./tfplugin6.generated.ts";
 
@@ -18,6 +19,21 @@ import { type DynamicValue, DynamicValueSchema } from "./tfplugin6.generated.ts"
 export function toWireValue(value: Value, type: Type): DynamicValue {
   return create(DynamicValueSchema, { msgpack: encodeMsgpack(value, type) });
 }
+
+/**
+ * Encodes the result of a call. Most reads and plans return the object that they received, whose message is then reused.
+ *
+ * @param sent the decoded form of `message`, which must be wholly known
+ */
+export const toWireResult = (
+  result: Value,
+  type: Type,
+  sent: Value,
+  message: DynamicValue | undefined,
+): DynamicValue =>
+  message !== undefined && message.msgpack.length > 0 && valuesEqual(result, sent)
+    ? message
+    : toWireValue(result, type);
 
 /** The error for a request that contains an invalid value. */
 export class WireValueError extends Error {
