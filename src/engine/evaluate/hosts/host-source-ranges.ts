@@ -6,6 +6,7 @@
 import { literalKey, type NamedExpression } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Expression, ObjectExpression } from "../../../lang/hcl/syntax-tree.ts";
+import { memoize } from "../../../values/memoize.ts";
 
 /** Looks up where each host in a `hosts` argument is defined in the source, for use in error messages. */
 export interface HostSourceRanges {
@@ -44,7 +45,7 @@ export function createHostRanges(
       case "parentheses":
         return findItem(object.inner, key, seen);
       case "object":
-        return object.items.findLast((item) => literalKey(item.key) === key);
+        return indexItems(object.items).get(key);
       case "attributeAccess": {
         if (object.object.kind !== "variable" || object.object.name !== "local") return undefined;
         if (seen.has(object.name) || seen.size === maxLocalChainLength) return undefined;
@@ -73,6 +74,11 @@ export function createHostRanges(
     setting: (host, setting) => settingItem(host, setting)?.value ?? value(host),
   };
 }
+
+/** Indexes the items of an object literal by key, so that locating every host takes linear time. The last item wins. */
+const indexItems = memoize(
+  (items: readonly ObjectExpressionItem[]) => new Map(items.map((item) => [literalKey(item.key), item])),
+);
 
 /**
  * Returns the last defined result of `find`. The search runs backwards because later arguments of `merge` take
