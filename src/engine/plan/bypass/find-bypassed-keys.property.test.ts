@@ -1,5 +1,5 @@
 /** @module Compares runs with `-limit` to the same runs without the bypass, in which every instance is loaded. */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -144,4 +144,30 @@ test("bypasses every instance of the other hosts, whether or not they have been 
       { chosen: 1, all: 5 },
     ]);
   }
+});
+
+test("bypasses the steps of a module, which store their login in another attribute", async () => {
+  const project = memoryProject(machines);
+  project.write(`circuit "inner" {\n${thingStep("a", "", '"x"')}}\n`, "inner/main.circuit.hcl");
+  const steps = ['module "inner" {\nsource = "./inner"\n}\n'];
+  project.write(format({ hosts: ["own", "own"], steps, extras: [], setting: "", v: "a" }));
+  expect((await project.apply("a")).problems).toEqual([]);
+  const { plan, hosts } = await project.apply("b", { limit: ["h0"] });
+  expect(new Set(hosts)).toEqual(new Set(["m0"]));
+  const bypassed = plan!.listBypassed!().filter(({ host }) => host === "h4");
+  expect(bypassed.map(({ member }) => member).sort()).toEqual(["first", "inner/a"]);
+});
+
+test("preserves an invalid object of a bypassed host, which a full run reports", async () => {
+  const project = memoryProject(machines);
+  project.write(format({ hosts: ["own", "own"], steps: [], extras: [], setting: "", v: "a" }));
+  await project.apply("a");
+  const path = join(project.directory, "terraform.tfstate");
+  const findLine = () => readFileSync(path, "utf8").match(/.*"index_key":"h4".*/)![0];
+  const invalid = findLine().replace('"content":"a"', '"content":[]');
+  writeFileSync(path, readFileSync(path, "utf8").replace(findLine(), invalid));
+  const limited = await project.apply("b", { limit: ["h0"] });
+  expect([limited.hosts, findLine()]).toEqual([["m0"], invalid]);
+  expect(() => listLeftOut(limited.plan!)).toThrow("cannot be loaded");
+  expect((await project.apply("b")).problems.join()).toContain("Invalid resource in the state");
 });
