@@ -3,7 +3,7 @@
  * the clear text, so a journal or a saved plan stays valid if another program only encrypts the state again.
  */
 import { asObject } from "../../values/json/json-tree.ts";
-import { joinTextParts, type Utf8Chunks } from "../state/encode-text.ts";
+import { joinTextParts, type LazyTextChunk, type Utf8Chunks } from "../state/encode-text.ts";
 import type { StateBackend } from "../state/state-backend.ts";
 import { createEncryptedJournal } from "./encrypted-journal.ts";
 import { decryptionError } from "./encryption-error.ts";
@@ -30,7 +30,7 @@ export function createEncryptedBackend(backend: StateBackend, keyring: Keyring):
     return key;
   }
 
-  function encode(parts: Iterable<string>): Utf8Chunks {
+  function encode(parts: Iterable<LazyTextChunk>): Utf8Chunks {
     const current = requireKey();
     if (current === undefined) return backend.encode(parts);
     const text = joinTextParts(parts);

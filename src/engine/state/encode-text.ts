@@ -3,10 +3,20 @@
  */
 import { createHash } from "node:crypto";
 
-export const joinTextParts = (parts: Iterable<string>): string => [...parts].join("");
+/**
+ * A piece of output text: either a string, or a deterministic function that generates the string on demand to save
+ * memory.
+ */
+export type LazyTextChunk = string | (() => string);
+
+const resolvePart = (part: LazyTextChunk): string => (typeof part === "string" ? part : part());
+
+export const joinTextParts = (parts: Iterable<LazyTextChunk>): string =>
+  Array.from(parts, resolvePart).join("");
 
 export interface Utf8Chunks {
-  readonly bytes: readonly Uint8Array[];
+  /** The UTF-8 chunks, which can be iterated more than once. */
+  readonly bytes: Iterable<Uint8Array>;
   /** The total size in bytes. */
   readonly size: number;
   /** The hash that identifies the content, in hexadecimal. */
@@ -16,22 +26,26 @@ export interface Utf8Chunks {
 /** The number of characters to collect before a chunk is encoded. */
 const chunkLength = 1 << 18;
 
-/** Encodes text as UTF-8 chunks and computes its SHA-256 hash. */
-export function encodeText(parts: Iterable<string>): Utf8Chunks {
-  const bytes = [...encodeChunks(parts)];
+/**
+ * Encodes text as UTF-8 chunks and computes its SHA-256 hash. To save memory, the encoded bytes are not kept, but are
+ * generated again each time `bytes` is iterated.
+ */
+export function encodeText(parts: Iterable<LazyTextChunk>): Utf8Chunks {
+  const taken = [...parts];
+  const bytes = { [Symbol.iterator]: () => encodeChunks(taken) };
   const hash = createHash("sha256");
   let size = 0;
-  for (const chunk of bytes) {
-    hash.update(chunk);
-    size += chunk.length;
+  for (const next of bytes) {
+    hash.update(next);
+    size += next.length;
   }
   return { bytes, size, hash: hash.digest("hex") };
 }
 
-function* encodeChunks(parts: Iterable<string>): Generator<Uint8Array> {
+function* encodeChunks(parts: readonly LazyTextChunk[]): Generator<Uint8Array> {
   let waiting = "";
   for (const part of parts) {
-    waiting += part;
+    waiting += resolvePart(part);
     if (waiting.length < chunkLength) continue;
     yield Buffer.from(waiting);
     waiting = "";

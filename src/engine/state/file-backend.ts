@@ -41,8 +41,9 @@ export function fileBackend(path: string): StateBackend {
     encode: encodeText,
     readCurrentHash: async () => (await hashFileIfExists(path)) ?? "none",
     async backUp(content) {
-      const old = content?.bytes ?? [(await readBytesIfExists(path)) ?? new Uint8Array()];
-      if (old.some((chunk) => chunk.length > 0)) await backUp(path, old);
+      if (content !== undefined) return backUp(path, content.bytes);
+      const old = await readBytesIfExists(path);
+      if (old !== undefined && old.length > 0) await backUp(path, [old]);
     },
     write: ({ bytes }) => locked?.write(bytes) ?? replaceFile(path, bytes, { newFileMode: 0o600 }),
     close: async () => undefined,

@@ -8,7 +8,7 @@ import {
   errorDiagnostic,
 } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import type { Utf8Chunks } from "./encode-text.ts";
+import type { LazyTextChunk, Utf8Chunks } from "./encode-text.ts";
 import type { JournalStorage } from "./journal/journal-storage.ts";
 import type { StateFileLockResult, StateLockParameters } from "./lock.ts";
 import type { ReadStateTextResult } from "./state-file-text.ts";
@@ -42,7 +42,7 @@ export interface StateBackend {
   /** Returns a hexadecimal hash of a state's content, or `none` for a missing or empty state. */
   computeHash(text: string | undefined): string;
   /** Encodes a serialised state for writing, and computes its size and hash. */
-  encode(parts: Iterable<string>): Utf8Chunks;
+  encode(parts: Iterable<LazyTextChunk>): Utf8Chunks;
   /** Returns the hash of the currently stored state. Throws the same errors as {@link read}. */
   readCurrentHash(): Promise<string>;
   /**

@@ -7,7 +7,7 @@ import { providerSource } from "../../compiler/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { memoize } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
-import { joinTextParts } from "./encode-text.ts";
+import { joinTextParts, type LazyTextChunk } from "./encode-text.ts";
 import { escapeLikeGo, indentJson, jsonString } from "./json-layout.ts";
 import type {
   StateFile,
@@ -25,7 +25,10 @@ export const formatState = (state: StateFile): string =>
  * Serialises a state as a sequence of text chunks. By default, each instance is written on one line, because
  * indentation would double the file size.
  */
-export function* serializeState(state: StateFile, instanceText = serializeInstance): Generator<string> {
+export function* serializeState(
+  state: StateFile,
+  instanceText = serializeInstance,
+): Generator<LazyTextChunk> {
   yield `{\n  "version": 4,\n  "terraform_version": ${jsonString(state.toolVersion)},\n`;
   yield `  "serial": ${state.serial},\n  "lineage": ${jsonString(state.lineage)},\n`;
   yield `  "outputs": ${serializeOutputs(state.outputs)},\n  "resources": `;
@@ -49,8 +52,9 @@ const outputMembers = ({ value, type, sensitive }: StateOutput): string[] => [
   ...(sensitive ? ['"sensitive": true'] : []),
 ];
 
-function* resourcesParts(state: StateFile, instanceText: typeof serializeInstance): Generator<string> {
-  const found: { readonly sortKey: ResourceAddressFields; readonly parts: () => Iterable<string> }[] = [];
+function* resourcesParts(state: StateFile, instanceText: typeof serializeInstance): Generator<LazyTextChunk> {
+  const found: { readonly sortKey: ResourceAddressFields; readonly parts: () => Iterable<LazyTextChunk> }[] =
+    [];
   const provider = `provider["${state.providerSource ?? providerSource}"]`;
   for (const resource of state.resources.values()) {
     const sortKey = { ...resource, mode: "managed" };
@@ -83,7 +87,7 @@ function* resourceParts(
   { module, type, name, instances, deposed }: StateResource,
   provider: string,
   instanceText: typeof serializeInstance,
-): Generator<string> {
+): Generator<LazyTextChunk> {
   const all = deposed === undefined ? instances.values() : [...instances.values(), ...deposed.values()];
   const sorted = [...all].sort(
     (a, b) => compareKeys(a.key, b.key) || compareText(a.deposed ?? "", b.deposed ?? ""),
@@ -98,7 +102,7 @@ function* resourceParts(
   ];
   yield `{\n      ${head.join(",\n      ")}\n`;
   for (const [index, instance] of sorted.entries())
-    yield `${index === 0 ? "" : ",\n"}        ${instanceText(instance)}`;
+    yield () => `${index === 0 ? "" : ",\n"}        ${instanceText(instance)}`;
   yield "\n      ]\n    }";
 }
 
