@@ -31,7 +31,6 @@ export {
 export type { StepProgress } from "../core/index.ts";
 export type { Event, EventSink, EventSubject } from "./event.ts";
 export {
-  listLeftOut,
   type OutputChange,
   type Plan,
   type PlannedChange,

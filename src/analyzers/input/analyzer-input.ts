@@ -9,7 +9,6 @@ import { maskExcerpt } from "../../diagnostics/source-masking.ts";
 import { createStringMasker, type StringMasker } from "../../diagnostics/string-masker.ts";
 import {
   createRootEvaluator,
-  listLeftOut,
   type Plan,
   type PlannedChange,
   planHasChanges,
@@ -23,6 +22,7 @@ import {
   collectDeclarations,
   exactJson,
   getProviderLogin,
+  listLeftOut,
   outputChangesJson,
   planJson,
   runData,

@@ -3,26 +3,32 @@ import { DisplayableError } from "../../../diagnostics/internal-error.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import type { Value } from "../../../values/value.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
-import type { LoadedResource } from "../../evaluate/load-configuration.ts";
+import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-configuration.ts";
 import type { ValueLoader } from "../../evaluate/names/resource-value-store.ts";
 import { getInstanceBindings, type InstanceExpansion } from "../../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject } from "../../evaluate/resources/instance-identity.ts";
 import type { PlannedChange } from "../../plan.ts";
-import type { StateInstance, StateResource } from "../../state/state.ts";
+import type { InstanceSelection } from "../../select/selection.ts";
+import type { MutableState, StateInstance, StateResource } from "../../state/state.ts";
 import { parseHostKey } from "../../step-address.ts";
 import { type InstanceToPlan, planUnselectedInstance } from "../plan-instance.ts";
 import { markedObject, type PlannedInstance, toPlannedChange } from "../planned-instance.ts";
-import type { PlanningOptions } from "../planning-state.ts";
 import { isStoredFormOutdated, type RefreshedInstance } from "../stored/refresh.ts";
+import type { BypassedKeys } from "./find-bypassed-keys.ts";
 
 /** Decodes a stored instance without reading its host. It returns undefined after reporting an invalid object. */
-export type StoredInstanceLoader = (
+type StoredInstanceLoader = (
   resource: LoadedResource,
   stored: StateInstance,
   problems: DiagnosticCollector,
 ) => RefreshedInstance | undefined;
 
-type BypassOptions = Pick<PlanningOptions, "loaded" | "state" | "selection" | "bypassedKeys">;
+interface BypassOptions {
+  readonly loaded: LoadedConfiguration;
+  readonly state: MutableState;
+  readonly selection: InstanceSelection;
+  readonly bypassedKeys: BypassedKeys;
+}
 
 /** The instances that the planner neither refreshes nor plans. See `find-bypassed-keys.ts` for the conditions. */
 export class BypassedInstances {

@@ -12,12 +12,11 @@ import { at } from "../../../values/path.ts";
 import { isHostSelected } from "../../evaluate/hosts/host-pattern.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-configuration.ts";
-import { listInstanceKeys } from "../../evaluate/resources/instance-expansion.ts";
+import { type InstanceExpansion, listInstanceKeys } from "../../evaluate/resources/instance-expansion.ts";
 import { expandBeforePlanning } from "../../select/configured-instances.ts";
 import { normalizeSelection, type RunFilterOptions } from "../../select/selection-options.ts";
 import type { MutableState, StateInstance } from "../../state/state.ts";
 import { parseHostKey } from "../../step-address.ts";
-import type { InstanceFilter } from "../../validate.ts";
 import { createLoginLookup } from "../ssh-settings-lookup.ts";
 
 /** The keys of the bypassed instances by resource address. Each key is configured, but it may not be in the state. */
@@ -31,7 +30,7 @@ export function findBypassedKeys(
   options: RunFilterOptions,
   loaded: LoadedConfiguration,
   state: MutableState,
-  isSelected: InstanceFilter,
+  isSelected: (resource: string, key: InstanceKey, expansion: InstanceExpansion) => boolean,
 ): BypassedKeys {
   const { limit } = normalizeSelection(options);
   if (limit.length === 0) return new Map();
