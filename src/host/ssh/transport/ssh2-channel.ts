@@ -204,16 +204,31 @@ export function coalesceWrites(socket: Duplex): void {
   process.nextTick(() => socket.uncork());
 }
 
+/** The functions that wait for each full stream. All channels of a connection share one pair of listeners on its socket. */
+const drainWaiters = new WeakMap<Duplex, Set<() => void>>();
+
+function getDrainWaiters(full: Duplex): Set<() => void> {
+  const existing = drainWaiters.get(full);
+  if (existing !== undefined) return existing;
+  const waiters = new Set<() => void>();
+  const wake = (): void => {
+    for (const done of [...waiters]) done();
+  };
+  drainWaiters.set(full.on("drain", wake).on("close", wake), waiters);
+  return waiters;
+}
+
 /** Resolves when a full stream can accept more data, or when the channel has closed. */
 function waitForDrain(full: Duplex, channel: Duplex): Promise<void> {
   return new Promise((resolve) => {
+    const waiters = getDrainWaiters(full);
     const done = (): void => {
-      full.off("drain", done).off("close", done);
+      waiters.delete(done);
       channel.off("close", done);
       resolve();
     };
-    full.on("drain", done).on("close", done);
-    if (channel !== full) channel.on("close", done);
+    waiters.add(done);
+    channel.on("close", done);
   });
 }
 
