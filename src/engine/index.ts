@@ -28,7 +28,6 @@ export {
   type InstanceIdentity,
   getInstanceSubject,
 } from "./evaluate/resources/instance-identity.ts";
-export type { StepProgress } from "../core/index.ts";
 export type { Event, EventSink, EventSubject } from "./event.ts";
 export {
   type OutputChange,

@@ -25,7 +25,7 @@ const layers = parseTable({
   "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
   "lang/decryption": "values diagnostics platform/files platform/process lang/regexp values/schema",
   "host/shell": "values",
-  "host/ssh": "values diagnostics platform/files platform/process lang/regexp host/shell",
+  "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
   "host/inventory": "values diagnostics platform/files lang/decryption host/ssh host/login",
   revision: "values values/schema diagnostics",

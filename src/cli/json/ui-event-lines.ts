@@ -1,5 +1,6 @@
 /** @module Formats refresh and apply events as lines of OpenTofu's machine-readable UI. */
-import type { Event, EventSubject, StepProgress } from "../../engine/index.ts";
+import type { StepProgress } from "../../core/index.ts";
+import type { Event, EventSubject } from "../../engine/index.ts";
 import { plainJson, type reasonData } from "../../engine/json/index.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { formatStepProgress } from "../render/progress.ts";

@@ -3,9 +3,10 @@
  * current step of each host.
  */
 import type { Colors } from "picocolors/types";
+import type { StepProgress } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, graphemes, sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { Event, EventSubject, Plan, StepProgress } from "../../engine/index.ts";
+import type { Event, EventSubject, Plan } from "../../engine/index.ts";
 import { displayName } from "../../values/step-name.ts";
 import { formatElapsed, formatStepProgress } from "./progress.ts";
 

@@ -1,8 +1,9 @@
 /** @module Formats the events of a run as progress lines. */
 
 import type { Colors } from "picocolors/types";
+import type { StepProgress } from "../../core/index.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { Event, EventSubject, StepProgress } from "../../engine/index.ts";
+import type { Event, EventSubject } from "../../engine/index.ts";
 import type { ChangeEffect } from "../../engine/json/index.ts";
 import { parseAddress } from "../../values/address.ts";
 import { displayName } from "../../values/step-name.ts";

@@ -2,7 +2,8 @@
  * @module Periodically reports the instances that are still being applied. This shows progress in output that has no
  * live display, such as a CI log.
  */
-import type { Event, EventSink, StepProgress } from "../../engine/index.ts";
+import type { StepProgress } from "../../core/index.ts";
+import type { Event, EventSink } from "../../engine/index.ts";
 
 export type ApplyStartEvent = Extract<Event, { kind: "apply_start" }>;
 

@@ -1,13 +1,14 @@
+/** Tests how often the controller reads a file for its hash. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { readChunksSync } from "../../platform/files/read-regular.ts";
-import { hashFile } from "./hash-file.ts";
+import { hashFile } from "../../../src/core/read/hash-file.ts";
+import { readChunksSync } from "../../../src/platform/files/read-regular.ts";
 
-vi.mock("../../platform/files/read-regular.ts", { spy: true });
+vi.mock("../../../src/platform/files/read-regular.ts", { spy: true });
 
 let path: string;
 beforeEach(() => {
