@@ -7,6 +7,8 @@ import { withDerivedMarks } from "../values/schema/sensitive-paths.ts";
 import type { Value } from "../values/value.ts";
 import type { ResourceTypeInfo } from "./evaluate/load-configuration.ts";
 
+const idPath = at("id");
+
 /**
  * Returns the `id` attribute of an object, or undefined if the ID is missing, unknown or derived from a sensitive
  * value.
@@ -18,5 +20,5 @@ export function getEventId(
 ): string | undefined {
   const id = object !== undefined && isEntries(object.data) ? object.data.get("id")?.data : undefined;
   if (typeof id !== "string") return undefined;
-  return withDerivedMarks(schema, marks).some(({ path }) => isWithinPath(at("id"), path)) ? undefined : id;
+  return withDerivedMarks(schema, marks).some(({ path }) => isWithinPath(idPath, path)) ? undefined : id;
 }

@@ -46,10 +46,10 @@ import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import type { RecordedResourceReference } from "./evaluate/resources/resource-values.ts";
 import { checkRootVariables } from "./evaluate/variables/early-validation.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
+import { type EvaluatedInstanceConfig, evaluateInstanceConfig } from "./plan/instance-config.ts";
 import { createInstanceReporter } from "./plan/instance-diagnostics.ts";
 import { createValueInterner, internLogin, type ValueInterner } from "./plan/objects/value-interner.ts";
 import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
-import { type EvaluatedInstanceConfig, evaluateInstanceConfig } from "./plan/plan-instance.ts";
 import { checkImports } from "./plan/stored/imports.ts";
 
 export interface ValidateOptions {

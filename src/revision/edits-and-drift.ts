@@ -70,7 +70,7 @@ const noDifference: ConfigEditsAndDrift = {
 };
 
 function areFieldsEqual(a: ResourceAttributesAndBlocks, b: ResourceAttributesAndBlocks): boolean {
-  for (const [name, value] of a) if (!valuesEqual(value, b.get(name)!)) return false;
+  for (const name of a.keys()) if (!valuesEqual(a.get(name)!, b.get(name)!)) return false;
   return true;
 }
 

@@ -7,7 +7,12 @@ import { isDeepStrictEqual } from "node:util";
 import { isWhollyKnown } from "../values/nested-values.ts";
 import { toPlain } from "../values/plain-data.ts";
 import { withoutWriteOnly } from "../values/schema/attribute-flags.ts";
-import { type AttributeSchema, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
+import {
+  type AttributeSchema,
+  attributeEntries,
+  type BlockSchema,
+  blockEntries,
+} from "../values/schema/schema.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 
 /** A resource's attributes and nested blocks, keyed by name. The map has an entry for every name in the schema. */
@@ -39,7 +44,7 @@ export function proposeFields(
   for (const [name, attribute] of attributeEntries(schema)) {
     proposed.set(name, proposeAttribute(attribute, config.get(name)!, prior?.get(name), isOnAnotherHost));
   }
-  for (const [name, block] of Object.entries(schema.blocks))
+  for (const [name, block] of blockEntries(schema))
     proposed.set(name, withoutWriteOnly(block, config.get(name)!));
   return proposed;
 }
@@ -52,7 +57,9 @@ function proposeAttribute(
 ): Value {
   if (schema.writeOnly !== undefined) return nullValue(schema.type);
   if (!isNull(config)) {
-    return prior !== undefined && isEquivalentValue(schema, config, prior) ? prior : config;
+    if (prior === undefined) return config;
+    const isSameString = typeof config.data === "string" && config.data === prior.data;
+    return isSameString || isEquivalentValue(schema, config, prior) ? prior : config;
   }
   if (!schema.computed) return nullValue(schema.type);
   return isOnAnotherHost ? unknownValue(schema.type) : (prior ?? unknownValue(schema.type));

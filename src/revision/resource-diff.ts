@@ -167,7 +167,7 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
 
   /** Checks whether the planned value is fully known. */
   isKnown(target: AttributePath<S>): boolean {
-    const value = this.#value(this.#planned, toPath(target));
+    const value = this.#value(this.#planned, target);
     return value === undefined || isWhollyKnown(value);
   }
 
@@ -211,11 +211,14 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
   }
 
   #plain(fields: ResourceAttributesAndBlocks, target: AttributePath): Plain {
-    const value = this.#value(fields, toPath(target));
+    const value = this.#value(fields, target);
     return value === undefined ? null : toPlain(value);
   }
 
-  #value(fields: ResourceAttributesAndBlocks, path: Path): Value | undefined {
+  #value(fields: ResourceAttributesAndBlocks, target: AttributePath): Value | undefined {
+    const named = typeof target === "string" ? fields.get(target) : undefined;
+    if (named !== undefined) return named;
+    const path = toPath(target);
     const [first, ...rest] = path;
     const name = first !== undefined && "attribute" in first ? first.attribute : undefined;
     const value = name === undefined ? undefined : fields.get(name);

@@ -64,12 +64,12 @@ export function rebuild(value: Value, change: (child: Value, step: PathStep) => 
   }
   if (!isEntries(data)) return value;
   let updated: Map<string, Value> | undefined;
-  for (const [name, child] of data) {
+  data.forEach((child, name) => {
     const replacement = change(child, type.kind === "object" ? { attribute: name } : { key: name });
-    if (replacement === child) continue;
+    if (replacement === child) return;
     updated ??= new Map(data);
     updated.set(name, replacement);
-  }
+  });
   return updated === undefined ? value : withEntries(value, updated);
 }
 

@@ -25,7 +25,9 @@ export function formatPath(path: Path): string {
 
 /** Checks whether `path` is equal to `ancestor` or nested inside it. */
 export function isWithinPath(path: Path, ancestor: Path): boolean {
-  return ancestor.length <= path.length && ancestor.every((step, i) => stepEquals(step, path[i]!));
+  if (ancestor.length > path.length) return false;
+  for (let i = 0; i < ancestor.length; i++) if (!stepEquals(ancestor[i]!, path[i]!)) return false;
+  return true;
 }
 
 /** Checks whether two attribute paths are equal. */

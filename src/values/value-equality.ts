@@ -23,9 +23,9 @@ function dataEqual(a: ValuePayload, b: ValuePayload): boolean {
   }
   if (a instanceof Map) {
     if (!(b instanceof Map) || a.size !== b.size) return false;
-    for (const [key, value] of a) {
+    for (const key of a.keys()) {
       const other: Value | undefined = b.get(key);
-      if (other === undefined || !valuesEqual(value, other)) return false;
+      if (other === undefined || !valuesEqual(a.get(key), other)) return false;
     }
     return true;
   }

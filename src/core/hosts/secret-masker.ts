@@ -100,6 +100,7 @@ export function createSecretMasker(
         if (isWithinPath(path, loginPath)) registerSensitiveSettings(collectStrings(value));
       }
       collectSensitiveValues(sensitivePart(schema), object, values);
+      if (values.length === 0 && !lacksSensitivePaths) return [];
       const texts = [
         ...values.flatMap(collectStrings),
         ...(lacksSensitivePaths ? findRegisteredSecrets(collectStrings(object)) : []),
@@ -147,13 +148,10 @@ const sensitivePart = memoize(
 );
 
 /** Appends the values of a block's sensitive attributes to `found`. For a repeated block, it visits each element. */
-function collectSensitiveValues(
-  { names, blocks }: SensitiveSchemaFields,
-  { data }: Value,
-  found: Value[],
-): void {
+function collectSensitiveValues(fields: SensitiveSchemaFields, { data }: Value, found: Value[]): void {
+  const { names, blocks } = fields;
   if (isElements(data)) {
-    for (const element of data) collectSensitiveValues({ names, blocks }, element, found);
+    for (const element of data) collectSensitiveValues(fields, element, found);
     return;
   }
   if (!isEntries(data)) return;

@@ -2,12 +2,14 @@
  * @module Detects resources that manage the same object on a host with conflicting settings, even if they refer to it
  * by different names.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { getFields, isEquivalentValue } from "../../revision/proposed-new-state.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
+import { memoize } from "../../values/memoize.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import { at, type PathStep } from "../../values/path.ts";
 import { fromPlain, toPlain } from "../../values/plain-data.ts";
@@ -48,8 +50,7 @@ function getObjectNames({
   const fields = getFields(planned);
   const endpoint = fields && getEndpoint(fields.get("ssh"));
   const id = fields?.get("id")?.data;
-  const isObject = Object.values(schema.attributes).some(({ identity }) => identity) || isSingleton(schema);
-  if (!isObject || endpoint === undefined || typeof id !== "string") return [];
+  if (!managesObject(schema) || endpoint === undefined || typeof id !== "string") return [];
   const lists = nameListSettings(schema).map((list) => fields!.get(list));
   const list = lists.find((value) => value !== undefined && isElements(value.data) && isWhollyKnown(value));
   const ids = list === undefined ? [id] : (toPlain(list) as readonly unknown[]).map(String);
@@ -58,6 +59,11 @@ function getObjectNames({
     identity: JSON.stringify([name, normalizeId(canonicalId(one, realNames)), endpoint]),
   }));
 }
+
+const managesObject = memoize(
+  (schema: ResourceSchema): boolean =>
+    Object.values(schema.attributes).some(({ identity }) => identity) || isSingleton(schema),
+);
 
 /**
  * Returns a comparison key for each object that an instance manages on its host. The keys include the host's address
@@ -153,7 +159,7 @@ export function findObjectConflicts(instances: readonly PlannedInstance[]): read
   const conflictsByObject = new Map<string, ObjectConflict>();
   for (const instance of instances) {
     if (isSkipped(instance.planned)) continue;
-    const jumpPath = getJumpPathKey(getPath(instance.planned, at("ssh")));
+    const jumpPath = getJumpPathKey(getFields(instance.planned)?.get("ssh"));
     for (const { written, identity } of getObjectNames(instance)) {
       const object = `${identity} ${jumpPath}`;
       const before = holders.get(object) ?? [];

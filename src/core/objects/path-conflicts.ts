@@ -11,7 +11,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
-import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { fillPath, settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
@@ -220,7 +220,7 @@ export function getPathClaims(instance: PlannedInstance): readonly PathRequireme
   const [occupying, declared] = [getPathSettings(type.schema), getDeclaredPathClaims(instance)];
   const fields = occupying.length + declared.length === 0 ? undefined : getFields(planned);
   if (fields === undefined || isSkipped(planned)) return [];
-  const ssh = getPath(planned, at("ssh"));
+  const ssh = fields.get("ssh");
   const endpoint = getEndpoint(ssh);
   if (endpoint === undefined) return [];
   const host = `${endpoint} ${getJumpPathKey(ssh)}`;
@@ -235,7 +235,7 @@ export function getPathClaims(instance: PlannedInstance): readonly PathRequireme
   });
   return [
     ...listOccupiedPaths(type.schema, planned).flatMap(({ setting, path, occupant }) =>
-      occupant === undefined ? [] : [{ ...locate(path, setting), ...occupant }],
+      occupant === undefined ? [] : [Object.assign(locate(path, setting), occupant)],
     ),
     ...declared.map((claim) => ({
       ...locate(claim.path, claim.setting),

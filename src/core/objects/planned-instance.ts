@@ -6,8 +6,7 @@ import type { EditedFiles } from "../../resources/framework/text/file-diffs.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
-import { getPath } from "../../values/nested-values.ts";
-import { at } from "../../values/path.ts";
+import { memoize } from "../../values/memoize.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
 import { displayName, type StepIdentity, stepName } from "../../values/step-name.ts";
@@ -55,10 +54,10 @@ export interface PlannedInstance {
 }
 
 /**
- * Deduplicates sets of setting names to save memory. There may be thousands of instances, but each resource type has
- * only a few distinct sets.
+ * Returns the results of {@link enforcedSettings}, by the names of the ignored and the configured settings. There may be
+ * thousands of instances, but each resource type has only a few distinct sets.
  */
-const settingSetCache = new WeakMap<ResourceSchema, Map<string, ReadonlySet<string>>>();
+const getSettingSets = memoize((_: ResourceSchema) => new Map<string, ReadonlySet<string>>());
 
 /**
  * Returns the names of the settings that an apply enforces on the host: those that are configured or have a default,
@@ -69,6 +68,13 @@ export function enforcedSettings(schema: ResourceSchema, config: Value): Readonl
   if (fields === undefined) return new Set();
   const { mode, ignore } = parseDriftPolicy(fields);
   if (mode !== "enabled") return new Set();
+  const sets = getSettingSets(schema);
+  let key = ignore.size === 0 ? "" : JSON.stringify([...ignore]);
+  fields.forEach((value, name) => {
+    if (!isNull(value)) key += ` ${name}`;
+  });
+  const known = sets.get(key);
+  if (known !== undefined) return known;
   const isEnforced = (name: string): boolean => {
     const value = fields.get(name);
     const defaultValue = schema.attributes[name]?.default;
@@ -77,10 +83,7 @@ export function enforcedSettings(schema: ResourceSchema, config: Value): Readonl
   const names = attributeEntries(schema)
     .filter(([name, { follows }]) => isEnforced(name) || follows?.some(isEnforced))
     .map(([name]) => name);
-  const sets = settingSetCache.get(schema) ?? new Map<string, ReadonlySet<string>>();
-  settingSetCache.set(schema, sets);
-  const key = names.join(" ");
-  const set = sets.get(key) ?? new Set(names);
+  const set = new Set(names);
   sets.set(key, set);
   return set;
 }
@@ -89,7 +92,7 @@ export function enforcedSettings(schema: ResourceSchema, config: Value): Readonl
 export const areUnchanged = (a: PlannedInstance, b: PlannedInstance): boolean =>
   a.decision?.action === "none" && b.decision?.action === "none";
 
-export const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
+export const isSkipped = (object: Value): boolean => getFields(object)?.get("skipped")?.data === true;
 
 /** Checks whether the plan creates the object of an instance. That includes a step whose `when` has become true. */
 export function createsObject({ decision, existing }: PlannedInstance): boolean {

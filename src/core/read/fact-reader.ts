@@ -12,13 +12,13 @@ import { HostError, type Session } from "../../host/ssh/index.ts";
 import {
   type CompositeFactQuery,
   isResponseError,
-  lookup,
   type ReadPurpose,
   type ReadResult,
   ResponseError,
   type SharedFactLookup,
   type SharedFactQuery,
   unreadable,
+  useSharedQuery,
   withRealNames,
 } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -75,7 +75,7 @@ export function createFactReader(
   names: CanonicalNameCache = createCanonicalNames(),
   preflight?: PreflightFacts,
 ): FactReader {
-  const ask = createQueryBatcher();
+  const enqueue = createQueryBatcher();
   return {
     async read<F, S extends Plain>(
       session: Session,
@@ -88,22 +88,37 @@ export function createFactReader(
       const acts = look === "act";
       const store = facts.reusesPreflight && preflight;
       const getKey = () => JSON.stringify([type, subject]);
-      const found =
-        (acts ? (store?.take(session, getKey()) as ReadResult<F> | undefined) : undefined) ??
-        (acts || facts.split === undefined
-          ? await ask(session, type, lookup(facts, subject), acts ? `${type} acts` : type, acts)
-          : await runSplitQuery(facts.split(subject), (part) => ask(session, type, part, part.query, false)));
+      let found = acts ? (store?.take(session, getKey()) as ReadResult<F> | undefined) : undefined;
+      if (found === undefined) {
+        const split = acts ? undefined : facts.split?.(subject);
+        const query = split ?? useSharedQuery(facts)(subject);
+        const ownKey = acts ? `${type} acts` : type;
+        const items = query.lookups.map((part) =>
+          enqueue(session, type, part, split ? part.query : ownKey, acts),
+        );
+        const responses =
+          items.length === 1
+            ? [await items[0]!.results]
+            : await Promise.all(items.map(({ results }) => results));
+        found = joinResults(
+          query,
+          items.map(({ key }, i) => responses[i]!.get(key)!),
+        );
+      }
       if (look === "in_place") store?.record(session, getKey(), found);
       names.record(getHostIdentity(session), found.realNames);
       // Canonical IDs are not recorded for the whole host, because a database and a user may have the same ID.
-      return runFollowUpQuery(session, kind, object, withHostIds(kind.id, object, found), look);
+      const named = withHostIds(kind.id, object, found);
+      if (named.state !== "present") return named;
+      const probe = kind.followUp?.buildProbe(named.facts, object, look);
+      return probe === undefined ? named : runFollowUpQuery(session, kind, probe, named);
     },
   };
 }
 
 /**
  * Creates a function that queues an item to read, such as a path or package name. Items with the same batch key are
- * sent as one query in the next event loop tick.
+ * sent as one query in the next event loop tick. The function returns the results of the batch and the key of the item.
  */
 function createQueryBatcher() {
   const open = new Map<Session, Map<unknown, QueryBatch>>();
@@ -122,26 +137,25 @@ function createQueryBatcher() {
     bySession.set(key, batch);
     return batch;
   };
-  return async <F>(
+  return (
     session: Session,
     type: string,
-    { query, subject }: SharedFactLookup<F>,
-    key: unknown,
+    { query, subject }: SharedFactLookup<unknown>,
+    batchKey: unknown,
     acts: boolean,
   ) => {
-    const batch = batchFor(session, key, query, acts);
-    const text = JSON.stringify(subject);
-    batch.types.add(type);
-    batch.subjects.set(text, subject);
-    return (await batch.results).get(text) as ReadResult<F>;
+    const { types, subjects, results } = batchFor(session, batchKey, query, acts);
+    const key = JSON.stringify(subject);
+    types.add(type);
+    subjects.set(key, subject);
+    return { key, results };
   };
 }
 
-async function runSplitQuery<F>(
+function joinResults<F>(
   { lookups, join }: CompositeFactQuery<F>,
-  ask: (part: SharedFactLookup<unknown>) => Promise<ReadResult<unknown>>,
-): Promise<ReadResult<F>> {
-  const results = await Promise.all(lookups.map(ask));
+  results: readonly ReadResult<unknown>[],
+): ReadResult<F> {
   try {
     return join(<A>(part: SharedFactLookup<A>) => results[lookups.indexOf(part)] as ReadResult<A>);
   } catch (error) {
@@ -256,21 +270,17 @@ const emptyResponse: CommandResponse = { status: 0, stdout: Buffer.alloc(0), std
 
 async function runFollowUpQuery<F, S extends Plain>(
   session: Session,
-  { type, followUp: closer }: ReadableResourceType<F, S>,
-  object: PlainObject,
-  found: ReadResult<F>,
-  look: ReadPurpose,
+  { type, followUp }: ReadableResourceType<F, S>,
+  probe: Parameters<typeof queryHost>[1],
+  found: Extract<ReadResult<F>, { readonly state: "present" }>,
 ): Promise<ReadResult<F>> {
-  if (closer === undefined || found.state !== "present") return found;
-  const probe = closer.buildProbe(found.facts, object, look);
-  if (probe === undefined) return found;
   let answer: CommandResponse | undefined;
   try {
     answer = await queryHost(session, probe, {
       written: { purpose: `read details of ${type}` },
       reads: true,
     });
-    const facts = closer.parse(answer, found.facts);
+    const facts = followUp!.parse(answer, found.facts);
     return withRealNames({ state: "present", facts }, found.realNames);
   } catch (thrown) {
     const error = timeoutAsResponseError(thrown);

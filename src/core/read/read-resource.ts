@@ -121,24 +121,16 @@ async function readFromHost(
     ]);
     const loginFiles = context.configured.now.loginFiles.findEntry(request.login ?? stored, data.loginFiles);
     const host = { machine, loginFiles, readAt: getReadEndpoint(request) };
-    const observed = isAnotherMachine(data.machine, machine, mayBeClone(stored, request.login, data.readAt))
+    const response = isAnotherMachine(data.machine, machine, mayBeClone(stored, request.login, data.readAt))
       ? replacedMachineResponse(request, [machineChangedWarning(session)])
       : (buildUnchangedResponse(request, kind, shared, host, found) ??
-        (await buildConcealedResponse(
+        (await buildConfirmedResponse(
           context,
           request,
           kind,
           { applied, data: withRefreshedFields(data, host), session },
           found,
         )));
-    // The state must not record an unconfirmed change. A rollback would restore a revoked key that nothing manages any more.
-    const isTransient =
-      !observed.rebuilt &&
-      !valuesEqual(observed.state, request.current) &&
-      (await mayBeRolledBack({ context, session, kind }, plainObject(applied)));
-    const response = isTransient
-      ? withWarning(unchangedResponse(request), unconfirmedChangeWarning)
-      : observed;
     if (why === "refresh")
       recordPeer(context, kind, { state: response.state, private: response.private, isApplied: false });
     // A missing object leaves the state, but its directories must pass to the instance that creates it again.
@@ -151,8 +143,9 @@ async function readFromHost(
 
 /** Returns the address and port that the refresh connects to, if they differ from the values in the state. */
 function getReadEndpoint({ login, current }: ReadRequest): string | undefined {
-  const endpoint = login && getEndpoint(login);
-  return endpoint === getEndpoint(getSshBlock(current)) ? undefined : endpoint;
+  const stored = getSshBlock(current);
+  const endpoint = login === stored ? undefined : getEndpoint(login);
+  return endpoint === undefined || endpoint === getEndpoint(stored) ? undefined : endpoint;
 }
 
 /**
@@ -267,6 +260,24 @@ const isPartlyCreated = (
   data.holderMade === true &&
   found.state === "present" &&
   kind.createsContainer?.(found) === false;
+
+/**
+ * Builds the refresh response, unless the host has an unconfirmed change. The state must not record such a change,
+ * because a rollback would restore a revoked key that nothing manages any more.
+ */
+async function buildConfirmedResponse(
+  context: ProviderContext,
+  request: ReadRequest,
+  kind: AnyStepImplementation,
+  known: { readonly applied: Value; readonly data: PrivateData; readonly session: Session },
+  found: ReadResult<unknown>,
+): Promise<ReadResponse> {
+  const observed = await buildConcealedResponse(context, request, kind, known, found);
+  const isTransient =
+    !valuesEqual(observed.state, request.current) &&
+    (await mayBeRolledBack({ context, session: known.session, kind }, plainObject(known.applied)));
+  return isTransient ? withWarning(unchangedResponse(request), unconfirmedChangeWarning) : observed;
+}
 
 /** Builds the refresh response without reporting the later edits of delivered files as drift. */
 async function buildConcealedResponse(

@@ -18,21 +18,30 @@ export type DecisionCache = RecentResults<DecisionKey, PlannedValuesAndAction>;
 
 export const createDecisionCache = (): DecisionCache => new RecentResults(isSameKey);
 
-/** Compares every field of the inputs, so that a new field cannot be forgotten. */
-function isSameKey({ input: a, local }: DecisionKey, { input: b, local: otherLocal }: DecisionKey): boolean {
-  if (!haveSameSettings(a.config, b.config) || !haveSameSettings(a.prior, b.prior)) return false;
-  const haveNoDrift = a.lastApplied === a.prior && b.lastApplied === b.prior;
-  if (!haveNoDrift && !haveSameSettings(a.lastApplied, b.lastApplied)) return false;
-  const names = Object.keys(a) as (keyof InstancePlanInput)[];
-  return (
-    names.length === Object.keys(b).length &&
-    names.every(
-      (name) =>
-        name === "config" || name === "prior" || name === "lastApplied" || isSameData(a[name], b[name]),
-    ) &&
-    isSameData(local, otherLocal)
-  );
-}
+type InputCheck = (a: InstancePlanInput, b: InstancePlanInput) => boolean;
+
+/** The type requires a comparison for every field of the input. */
+const checksByField: Record<keyof InstancePlanInput, InputCheck> = {
+  config: (a, b) => haveSameSettings(a.config, b.config),
+  prior: (a, b) => haveSameSettings(a.prior, b.prior),
+  lastApplied: (a, b) =>
+    (a.lastApplied === a.prior && b.lastApplied === b.prior) ||
+    haveSameSettings(a.lastApplied, b.lastApplied),
+  unsettled: (a, b) => a.unsettled === b.unsettled,
+  imported: (a, b) => a.imported === b.imported,
+  elsewhere: (a, b) => a.elsewhere === b.elsewhere,
+  hasNewHostId: (a, b) => a.hasNewHostId === b.hasNewHostId,
+  exact: (a, b) => isSameData(a.exact, b.exact),
+  dependencies: (a, b) => isSameData(a.dependencies, b.dependencies),
+  sensitive: (a, b) => isSameData(a.sensitive, b.sensitive),
+  writeOnlyEdits: (a, b) => isSameData(a.writeOnlyEdits, b.writeOnlyEdits),
+  sameSecrets: (a, b) => isSameData(a.sameSecrets, b.sameSecrets),
+};
+
+const inputChecks = Object.values(checksByField);
+
+const isSameKey = (a: DecisionKey, b: DecisionKey): boolean =>
+  inputChecks.every((check) => check(a.input, b.input)) && isSameData(a.local, b.local);
 
 /**
  * Returns the outcome of `decide`, or that of an earlier instance whose inputs differ only in their host.

@@ -15,7 +15,7 @@ import { valuesEqual } from "../../values/value-equality.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
-import { evaluateInstanceConfig } from "../plan/plan-instance.ts";
+import { evaluateInstanceConfig } from "../plan/instance-config.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export interface ApplyTimePlan extends Pick<PlannedInstance, "marks" | "planned" | "plannedPrivate"> {

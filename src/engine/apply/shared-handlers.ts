@@ -14,7 +14,7 @@ import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createProgressReporter, now } from "../event.ts";
 import { getRevision, getSeenRevisions } from "../plan/idle-revisions.ts";
-import { evaluateInstanceConfig } from "../plan/plan-instance.ts";
+import { evaluateInstanceConfig } from "../plan/instance-config.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import {
   type ApplyContext,

@@ -6,6 +6,7 @@
 import { isChanging, mayCause, withCauses } from "../../revision/changes-caused-by-dependencies.ts";
 import type { DependencyChange } from "../../revision/plan-decision.ts";
 import type { InstanceKey } from "../../values/address.ts";
+import { once } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
@@ -17,6 +18,7 @@ export function changingDependencies(
   instance: Pick<PlannedInstance, "accesses" | "subject">,
   planned: ReadonlyMap<string, readonly PlannedInstance[]>,
 ): readonly DependencyChange[] {
+  if (instance.accesses.length === 0) return [];
   const among = new Map<string, Map<InstanceKey, PlannedInstance>>();
   for (const { resource } of instance.accesses) {
     if (!among.has(resource)) among.set(resource, indexChangingInstances(planned.get(resource) ?? []));
@@ -52,12 +54,12 @@ export function withReasons(
   instances: readonly PlannedInstance[],
   others = instances,
 ): readonly PlannedInstance[] {
-  const all = indexByResource(others);
-  const changing = indexByResource(others.filter(isChanging));
+  const all = once(() => indexByResource(others));
+  const changing = once(() => indexByResource(others.filter(isChanging)));
   return instances.map((instance) => {
     const dependent = { role: instance.subject.role, planned: instance.planned };
-    const among = (index: PlannedInstancesByResource) => () =>
-      findReferencedInstances(instance, index)
+    const among = (getIndex: () => PlannedInstancesByResource) => () =>
+      findReferencedInstances(instance, getIndex())
         .filter(({ subject }) => mayCause(subject, dependent))
         .map(({ subject, decision, planned }) => ({
           address: subject.address,

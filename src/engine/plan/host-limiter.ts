@@ -15,6 +15,30 @@ export interface HostConcurrencyLimiter {
   run<T>(host: string | undefined, work: () => Promise<T>): Promise<T>;
 }
 
+/** The number of tasks that {@link startInGroups} starts together. */
+const groupSize = 8;
+
+/**
+ * Starts a task for each item within the current turn of the event loop, and returns the results in order.
+ *
+ * Each group of tasks runs until it has finished or waits for I/O before the next group starts. If thousands of tasks
+ * advanced together, their temporary data would outlive the garbage collector's young generation.
+ */
+export async function startInGroups<I, T>(items: Iterable<I>, start: (item: I) => Promise<T>): Promise<T[]> {
+  const tasks: Promise<T>[] = [];
+  for (const item of items) {
+    if (tasks.length > 0 && tasks.length % groupSize === 0)
+      await new Promise((resolve) => process.nextTick(resolve));
+    const task = start(item);
+    // The caller receives the rejection, but only after the last group has started.
+    task.catch(ignore);
+    tasks.push(task);
+  }
+  return Promise.all(tasks);
+}
+
+const ignore = (): void => undefined;
+
 export function createHostLimiter(size: number = defaultMaxHosts): HostConcurrencyLimiter {
   const running = new Map<string, number>();
   const waiting = new Map<string, (() => void)[]>();

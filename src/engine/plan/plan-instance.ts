@@ -15,18 +15,16 @@ import type { Decision, DependencyChange, Reason } from "../../revision/plan-dec
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import { containsAnyMark, unmarkDeep, type ValuePathWithMarks } from "../../values/marks.ts";
+import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { pack } from "../../values/packed-value.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
-import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
-import type { SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
 import {
   conditionErrors,
   plannedCheckResult,
@@ -34,7 +32,7 @@ import {
   unmetPreconditions,
 } from "./checks/instance-conditions.ts";
 import { chooseAction, forcedReplacement } from "./choose-action.ts";
-import { applyIgnoreChanges } from "./ignored-changes.ts";
+import { type EvaluatedInstanceConfig, evaluateSharedConfig } from "./instance-config.ts";
 import { createInstanceReporter, instanceLocation } from "./instance-diagnostics.ts";
 import { internLogin, type ValueInterner } from "./objects/value-interner.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
@@ -43,14 +41,6 @@ import { withRequestedRun } from "./requested-handlers.ts";
 import { hostAddressChangedWarning } from "./stored/host-address-changes.ts";
 import { destroyPreventedError } from "./stored/plan-instance-deletion.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
-
-/** The evaluated configuration of one instance. */
-export interface EvaluatedInstanceConfig {
-  /** The configured values, with their sensitive and ephemeral marks removed. */
-  readonly config: Value;
-  /** The paths in `config` that were marked as sensitive or ephemeral. */
-  readonly marks: readonly ValuePathWithMarks[];
-}
 
 /** The inputs for planning one resource instance. */
 export interface InstanceToPlan {
@@ -99,7 +89,7 @@ export async function planInstance(
   const before = unmetPreconditions(loaded, self, scopes);
   if (!report(withLocation(conditionErrors(before)))) return undefined;
   const accesses: RecordedResourceReference[] = [];
-  const configured = instance.validated ?? evaluateInstanceConfig(instance, evaluator, accesses, report);
+  const configured = instance.validated ?? evaluateSharedConfig(instance, evaluator, accesses, report);
   if (configured === undefined) return undefined;
   const { marks } = configured;
   const existing = refreshed === undefined || isNull(refreshed.object) ? undefined : refreshed;
@@ -121,8 +111,7 @@ export async function planInstance(
     return undefined;
   }
   const planned = toPlannedInstance(responses, { instance, config, marks, existing, decision, accesses });
-  const object = markedObject(type, planned.planned, planned.marks);
-  const after = unmetPostconditions(loaded, self, object, scopes);
+  const after = unmetPostconditions(loaded, self, markedObject(type, planned.planned, planned.marks), scopes);
   if (!report(withLocation(conditionErrors(after)))) return undefined;
   const conditions = plannedCheckResult(loaded, subject.address, [...before, ...after]);
   return conditions === undefined ? planned : { ...planned, conditions };
@@ -177,8 +166,6 @@ function toPlannedInstance(
     existing,
     priorPrivate: priorPrivateData(existing, interruptedCreate),
     unsettled,
-    ...(interruptedCreate && { hasInterruptedCreate: true }),
-    ...(interruptedCreate && !isNull(interruptedCreate.object) && { resumesCreate: true }),
     self,
     config: unchanged ?? pack(config),
     planned,
@@ -187,14 +174,16 @@ function toPlannedInstance(
     decision,
     accesses,
     wanted: enforcedSettings(type.schema, config),
-    ...(realNames === undefined ? {} : { realNames }),
+    ...(interruptedCreate && { hasInterruptedCreate: true }),
+    ...(interruptedCreate && !isNull(interruptedCreate.object) && { resumesCreate: true }),
+    ...(realNames && { realNames }),
     ...((first.currentFiles ?? final.currentFiles) && {
       currentFiles: { ...first.currentFiles, ...final.currentFiles },
     }),
     ...(final.addSecrets && { addSecrets: final.addSecrets }),
     ...(final.deferredErrors && { deferredErrors: final.deferredErrors }),
     ...(first.removalErrors && { removalErrors: first.removalErrors }),
-    ...(existing === undefined && final.unseen ? { unseen: true } : {}),
+    ...(existing === undefined && final.unseen && { unseen: true }),
   };
 }
 
@@ -241,40 +230,6 @@ export function planUnselectedInstance({
     decision: { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] },
     accesses: [],
   };
-}
-
-/**
- * Evaluates an instance's configuration and returns the plain value together with its sensitive and ephemeral paths.
- * Returns undefined if evaluation fails.
- */
-export function evaluateInstanceConfig(
-  { loaded, self, refreshed }: Pick<InstanceToPlan, "loaded" | "self" | "refreshed">,
-  scopes: ScopeFactory | SharedEvaluator,
-  accesses: RecordedResourceReference[],
-  report: (diagnostics: readonly Diagnostic[]) => boolean,
-): EvaluatedInstanceConfig | undefined {
-  const reported: Diagnostic[] = [];
-  const collect = (diagnostic: Diagnostic) => void reported.push(diagnostic);
-  const value =
-    "decode" in scopes
-      ? scopes.decode(loaded, self, accesses, collect)
-      : loaded.decoder.decode(scopes.scope(self, accesses, loaded.module), collect);
-  if (!report(reported)) return undefined;
-  const { value: plain, paths } = containsAnyMark(value) ? unmarkDeep(value) : { value, paths: [] };
-  return { config: withIgnoredChanges(loaded, plain, refreshed), marks: paths };
-}
-
-/** Applies `ignore_changes` by copying the ignored values from the existing object into the configuration. */
-function withIgnoredChanges(
-  { lifecycle, type }: LoadedResource,
-  config: Value,
-  refreshed: RefreshedInstance | undefined,
-): Value {
-  const { ignoreChanges } = lifecycle;
-  if (ignoreChanges.length === 0 || refreshed === undefined || isNull(refreshed.object)) return config;
-  // A tainted object is replaced, and its replacement must use the configured values.
-  if (refreshed.stored.tainted) return config;
-  return applyIgnoreChanges(type.schema, config, refreshed.object, ignoreChanges);
 }
 
 interface ProviderPlanResponses {
@@ -354,10 +309,11 @@ function buildDecision(
   { existing, forced }: Pick<ProviderPlanInput, "existing"> & { readonly forced: Reason | undefined },
   dependencies: readonly DependencyChange[],
 ): Decision {
-  const { needsNoOperation: _, ...decision } = {
-    ...first.decision,
-    ...chooseAction(first, existing, refreshed, forced),
-  };
+  const chosen = chooseAction(first, existing, refreshed, forced);
+  // The instances of a step can then share one decision.
+  if (chosen.action === "none" && first.decision.action === "none" && first.decision.reasons.length === 0)
+    return withRequestedRun(first.decision, loaded.resource.origin, final.planned);
+  const { needsNoOperation: _, ...decision } = { ...first.decision, ...chosen };
   const { action } = decision;
   const { needsNoOperation } = final.decision;
   return {

@@ -17,6 +17,7 @@ import {
 } from "../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import { changingDependencies } from "./change-reasons.ts";
+import { startInGroups } from "./host-limiter.ts";
 import { createOrphanedEditFinder, type OrphanedEditFinder } from "./orphaned-edits.ts";
 import { planData } from "./plan-data-sources.ts";
 import { type InstanceToPlan, planInstance, planUnselectedInstance } from "./plan-instance.ts";
@@ -69,7 +70,7 @@ function isUnsettled(
   resource: string,
   key: InstanceKey,
 ): boolean {
-  const from = moves.get(instanceAddress(resource, key))?.from;
+  const from = moves.size === 0 ? undefined : moves.get(instanceAddress(resource, key))?.from;
   return isUnsettled(from?.resource ?? resource, from === undefined ? key : from.key);
 }
 
@@ -85,7 +86,7 @@ function findReplaceReason(
 ): Reason | undefined {
   const triggered = evaluateReplaceTriggers(loaded, self, planning, (problem) => problems.report(problem));
   if (triggered !== undefined) return triggered;
-  return planning.replace.has(instanceAddress(loaded.resource.address, key))
+  return planning.replace.size > 0 && planning.replace.has(instanceAddress(loaded.resource.address, key))
     ? { kind: "requested" }
     : undefined;
 }
@@ -109,10 +110,8 @@ async function planResource(
   }
   const selected = selectInstances(planning, loaded, instances, problems);
   if (selected === undefined) return;
-  const planned = await Promise.all(
-    [...selected].map((instance) =>
-      planning.window.run(instance.subject.host, () => planInstance(instance, planning, problems)),
-    ),
+  const planned = await startInGroups(selected, (instance) =>
+    planning.window.run(instance.subject.host, () => planInstance(instance, planning, problems)),
   );
   if (planned.includes(undefined)) return;
   const missingFacts = planning.selection.isPartial
@@ -189,17 +188,21 @@ function expandInstances(
   const load = planning.bypassed.createValueLoader(address, problems);
   planning.values.declare(address, expansion, type.objectType, loaded.decoder.usesSshSettings, load);
   const stored = planning.refreshed.get(address);
+  const dependencies: InstanceToPlan["dependencies"] = (referring) =>
+    changingDependencies(referring, planning.planned);
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
   return planning.bypassed.omit(address, listInstanceKeys(expansion)).map((key) => {
-    const [self, refreshed] = [getInstanceBindings(expansion, key), stored?.get(key)];
+    const self = getInstanceBindings(expansion, key);
+    const refreshed = stored?.get(key);
+    const subject = refreshed?.subject ?? getInstanceSubject(resource, address, key, expansion);
     return {
       loaded,
       key,
-      subject: refreshed?.subject ?? getInstanceSubject(resource, address, key, expansion),
+      subject,
       self,
-      validated: planning.validated.get(instanceAddress(address, key)),
+      validated: planning.validated.get(subject.address),
       share: planning.share,
-      dependencies: (referring) => changingDependencies(referring, planning.planned),
+      dependencies,
       refreshed,
       interruptedCreate: planning.interruptedCreates.get(address)?.get(key),
       unsettled: isUnsettled(planning, address, key),

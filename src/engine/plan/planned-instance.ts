@@ -128,8 +128,6 @@ export function toPlannedChange(
 ): PlannedChange {
   const { subject, type, existing, key, loaded, resource, decision } = instance;
   const { address, circuit, member, role, host, ownKey, sharesStepName, isShared } = subject;
-  const marks = withDerivedMarks(type.schema, instance.marks);
-  const oldMarks = withDerivedMarks(type.schema, existing?.marks ?? []);
   const before =
     existing === undefined ? nullValue(type.objectType) : markedObject(type, existing.object, existing.marks);
   const after =
@@ -147,20 +145,20 @@ export function toPlannedChange(
     member,
     role,
     host,
-    ...(ownKey === undefined ? {} : { ownKey }),
-    ...(sharesStepName && { sharesStepName }),
-    ...(isShared && { isShared }),
-    ...(instance.deposed === undefined ? {} : { deposed: instance.deposed }),
-    ...(loaded === undefined ? {} : { repetition: repetitionKind(loaded) }),
-    decision: markDecision(decision, [...marks, ...oldMarks]),
-    ...(existing?.differences && { differences: existing.differences }),
-    ...(existing?.unread || instance.unseen ? { unread: true } : {}),
-    ...(existing?.unreached || instance.unseen ? { unreached: true } : {}),
-    ...(existing?.importing === undefined ? {} : { importing: existing.importing }),
-    ...(moved === undefined ? {} : { movedFrom: instanceAddress(moved.from.resource, moved.from.key) }),
-    ...(read === undefined ? {} : storedFields(read)),
+    decision: markDecision(decision, type, instance.marks, existing?.marks ?? []),
     before,
     after,
+    ...(ownKey !== undefined && { ownKey }),
+    ...(sharesStepName && { sharesStepName }),
+    ...(isShared && { isShared }),
+    ...(instance.deposed !== undefined && { deposed: instance.deposed }),
+    ...(loaded && { repetition: repetitionKind(loaded) }),
+    ...(existing?.differences && { differences: existing.differences }),
+    ...((existing?.unread || instance.unseen) && { unread: true }),
+    ...((existing?.unreached || instance.unseen) && { unreached: true }),
+    ...(existing?.importing !== undefined && { importing: existing.importing }),
+    ...(moved && { movedFrom: instanceAddress(moved.from.resource, moved.from.key) }),
+    ...(read && storedFields(read)),
   };
 }
 
@@ -177,7 +175,7 @@ const repetitionKind = ({ resource: { forEach, count } }: LoadedResource) =>
 
 const storedFields = ({ type, stored, before, object, marks }: RefreshedInstance) => ({
   prior: stored,
-  ...(before === object ? {} : { stored: markedObject(type, before, marks) }),
+  ...(before !== object && { stored: markedObject(type, before, marks) }),
 });
 
 /** Checks whether two lists of marks cover the same paths. */
@@ -191,8 +189,15 @@ const pathList = (marks: readonly ValuePathWithMarks[]): string =>
     .join("\n");
 
 /** Marks the sensitive values in the provider's diff (edits and drift), because the provider returns them unmarked. */
-function markDecision(decision: Decision, marks: readonly ValuePathWithMarks[]): Decision {
-  if (marks.length === 0 || decision.edits.length + decision.drift.length === 0) return decision;
+function markDecision(
+  decision: Decision,
+  { schema }: ResourceTypeInfo,
+  planned: readonly ValuePathWithMarks[],
+  stored: readonly ValuePathWithMarks[],
+): Decision {
+  if (decision.edits.length + decision.drift.length === 0) return decision;
+  const marks = [...withDerivedMarks(schema, planned), ...withDerivedMarks(schema, stored)];
+  if (marks.length === 0) return decision;
   const mask = (change: Decision["edits"][number]) => ({
     ...change,
     before: change.before && applyMarksAtPath(change.before, change.path, marks),

@@ -7,7 +7,8 @@ import type { Value } from "../../values/value.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { failedPostconditions, failedPreconditions } from "./checks/instance-conditions.ts";
-import { evaluateInstanceConfig, type InstanceToPlan } from "./plan-instance.ts";
+import { evaluateInstanceConfig } from "./instance-config.ts";
+import type { InstanceToPlan } from "./plan-instance.ts";
 import { markedObject } from "./planned-instance.ts";
 
 /**

@@ -13,7 +13,8 @@ import type { ResourceValueStore } from "../evaluate/names/resource-value-store.
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { PlannedChange } from "../plan.ts";
 import { subjectFromAddress } from "../step-address.ts";
-import { evaluateInstanceConfig, type InstanceToPlan } from "./plan-instance.ts";
+import { evaluateInstanceConfig } from "./instance-config.ts";
+import type { InstanceToPlan } from "./plan-instance.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
 
 /**

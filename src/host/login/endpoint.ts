@@ -43,6 +43,7 @@ export function hasEndpointChanged(
   desired: Value | undefined,
   readAt: SshEndpoint | undefined,
 ): boolean {
+  if (stored === desired) return false;
   const before = getEndpoint(stored);
   if (before === undefined || desired === undefined) return false;
   const now = getEndpoint(desired);

@@ -6,6 +6,9 @@ import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { hasEndpointChanged, type SshEndpoint } from "./endpoint.ts";
 
+const hostIdPath = at("host_id");
+const hostKeyPath = at("host_key");
+
 /**
  * Compares the stored `host_id` with the configured one. A configured value that is unknown counts as different.
  * @returns undefined if either block has no `host_id`, so that adding or removing the setting changes nothing
@@ -14,7 +17,8 @@ export function compareHostIds(
   stored: Value | undefined,
   configured: Value | undefined,
 ): "same" | "different" | undefined {
-  const [before, now] = [stored, configured].map((ssh) => ssh && getPath(ssh, at("host_id")));
+  const before = stored && getPath(stored, hostIdPath);
+  const now = configured && getPath(configured, hostIdPath);
   if (before === undefined || now === undefined || isNull(before) || isNull(now)) return undefined;
   return valuesEqual(before, now) ? "same" : "different";
 }
@@ -33,6 +37,7 @@ export const mayBeClone = (
 
 /** Checks whether the apply may replace the machine, because its `host_key` or `host_id` is known only after apply. */
 export function hasUnknownIdentity(ssh: Value | undefined): boolean {
-  const [id, key] = ["host_id", "host_key"].map((name) => ssh && getPath(ssh, at(name)));
+  const id = ssh && getPath(ssh, hostIdPath);
+  const key = ssh && getPath(ssh, hostKeyPath);
   return (id !== undefined && isUnknown(id)) || (key !== undefined && isUnknown(key));
 }

@@ -12,6 +12,7 @@
  * In each of them, an unset setting has its default. Null means that the step does not manage the setting, or that a computed
  * attribute has no value yet.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import { listSecretForms } from "../../values/schema/attribute-flags.ts";
@@ -118,6 +119,7 @@ export function definiteValue<T extends Plain | Ignored | undefined>(value: T): 
 export class TypedSettingsConverter<S> {
   readonly #attributes: Readonly<Record<string, AttributeSchema>>;
   readonly #defaults = new Map<string, Plain>();
+  #latest: { readonly object: PlainObject; readonly filled: PlainObject } | undefined;
 
   constructor(attributes: Readonly<Record<string, AttributeSchema>>) {
     this.#attributes = attributes;
@@ -187,6 +189,12 @@ export class TypedSettingsConverter<S> {
 
   /** Fills in the defaults, and passes the value of each secret form as that of its regular setting. */
   #withDefaults(object: PlainObject): PlainObject {
+    // Several hooks in a row receive the same object.
+    if (this.#latest?.object !== object) this.#latest = { object, filled: this.#fillDefaults(object) };
+    return this.#latest.filled;
+  }
+
+  #fillDefaults(object: PlainObject): PlainObject {
     let filled: Record<string, Plain> | undefined;
     for (const { name, intact, regular } of listSecretForms(this.#attributes)) {
       // A planned flag is false only if the drift of the secret is tolerated.

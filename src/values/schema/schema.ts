@@ -466,6 +466,11 @@ export const attributeEntries = memoize(
   (schema: BlockSchema): readonly (readonly [string, AttributeSchema])[] => Object.entries(schema.attributes),
 );
 
+/** Returns the nested blocks of a schema as pairs of name and declaration. */
+export const blockEntries = memoize((schema: BlockSchema): readonly (readonly [string, BlockSchema])[] =>
+  Object.entries(schema.blocks),
+);
+
 /** Returns the type of a nested block, which is an object or, for a repeatable block, a list of objects. */
 export const blockType = (block: BlockSchema): Type =>
   block.repeated ? listOf(schemaType(block)) : schemaType(block);

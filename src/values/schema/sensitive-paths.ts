@@ -9,7 +9,7 @@ import { isElements, isEntries } from "../nested-values.ts";
 import type { Path } from "../path.ts";
 import type { Value } from "../value.ts";
 import { writeOnlySettings } from "./attribute-flags.ts";
-import type { BlockSchema } from "./schema.ts";
+import { type BlockSchema, blockEntries } from "./schema.ts";
 
 const sensitive: ValuePathWithMarks["marks"] = new Set(["sensitive"]);
 
@@ -46,10 +46,11 @@ export function findSensitivePaths(
 function elementMarks(schema: BlockSchema, object: Value, at: Path): readonly ValuePathWithMarks[] {
   if (!isEntries(object.data)) return [];
   const found: ValuePathWithMarks[] = [];
-  for (const [name, block] of Object.entries(schema.blocks)) {
+  for (const [name, block] of blockEntries(schema)) {
     const value = object.data.get(name);
+    if (value === undefined || value.data === null || (isElements(value.data) && value.data.length === 0))
+      continue;
     const full = [...at, { attribute: name }];
-    if (value === undefined) continue;
     if (!block.repeated) found.push(...elementMarks(block, value, full));
     else if (isElements(value.data)) {
       for (const [index, element] of value.data.entries()) {
@@ -104,7 +105,17 @@ export function withoutConcealedMarks(
  * Use the result only for display and references. If these marks were stored in the state, OpenTofu would report a
  * change. A concealed attribute is marked only by this rule, whether or not it is marked in `recorded`.
  */
-export function withDerivedMarks(
+export const withDerivedMarks = (
+  schema: BlockSchema,
+  recorded: readonly ValuePathWithMarks[],
+): readonly ValuePathWithMarks[] => (recorded.length === 0 ? recorded : getMarkDeriver(schema)(recorded));
+
+/** Most instances of a type share one list of marks. */
+const getMarkDeriver = memoize((schema: BlockSchema) =>
+  memoize((recorded: readonly ValuePathWithMarks[]) => deriveMarks(schema, recorded)),
+);
+
+function deriveMarks(
   schema: BlockSchema,
   recorded: readonly ValuePathWithMarks[],
 ): readonly ValuePathWithMarks[] {

@@ -4,8 +4,11 @@
  * Use it only during planning. Impure functions such as `uuid()` then return unknown values, and the resources that a
  * step refers to are complete before its first instance is evaluated.
  */
+
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
+import { getFields } from "../../../revision/proposed-new-state.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { isSharingEnabled } from "../../../values/sharing/sharing-switch.ts";
 import type { Value } from "../../../values/value.ts";
@@ -36,6 +39,18 @@ interface SharedFields {
 /** The reference prefixes whose values differ between the instances of a resource. */
 const instanceRoots = new Set(["each", "count", "self"]);
 
+/** Checks whether a shared value contains a mark. */
+const isMarked = memoize(containsAnyMark);
+
+/** Checks whether an evaluated configuration contains a mark, without searching its login again. */
+export function hasMarkedSetting(config: Value): boolean {
+  const fields = getFields(config)!;
+  const login = fields.get("ssh");
+  for (const value of fields.values())
+    if (value === login ? isMarked(value) : containsAnyMark(value)) return true;
+  return false;
+}
+
 /** Evaluates the bodies of resources in the scopes of one plan. */
 export class SharedEvaluator {
   readonly #scopes: ScopeFactory;
@@ -52,18 +67,26 @@ export class SharedEvaluator {
     this.#scopes = scopes;
   }
 
-  /** Returns the same value as `loaded.decoder.decode`, with the same diagnostics and accesses. */
+  /**
+   * Returns the same value as `loaded.decoder.decode`, with the same diagnostics and accesses.
+   *
+   * @param internLogin may replace an `ssh` block that has no marks with an equal one
+   */
   decode(
     loaded: LoadedResource,
     self: InstanceBindings,
     accesses: RecordedResourceReference[],
     report: DiagnosticCallback,
+    internLogin: (login: Value) => Value,
   ): Value {
     const scope = this.#scopes.scope(self, accesses, loaded.module);
     if (!isSharingEnabled()) return loaded.decoder.decode(scope, report);
     const { fields, logins } = this.#getShared(loaded);
     return loaded.decoder.decodeFields((name, read, position) => {
-      if (name === "ssh" && logins !== undefined) return this.decodeLogin(loaded, self, accesses, report);
+      if (name === "ssh" && logins !== undefined) {
+        const login = this.decodeLogin(loaded, self, accesses, report);
+        return isMarked(login) ? login : internLogin(login);
+      }
       const known = fields[position];
       if (known === "varies") return read(scope, report);
       if (known !== undefined) {

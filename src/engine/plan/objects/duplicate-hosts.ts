@@ -2,10 +2,11 @@
  * @module Detects a machine that appears in a `hosts` list under several names, which would make every step and handler
  * run on it more than once.
  */
+
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../../host/login/index.ts";
-import { getPath } from "../../../values/nested-values.ts";
-import { at } from "../../../values/path.ts";
+import { getFields } from "../../../revision/proposed-new-state.ts";
+import type { Value } from "../../../values/value.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
 /**
@@ -17,10 +18,15 @@ export function findDuplicateHosts(instances: readonly PlannedInstance[]): reado
     string,
     { readonly endpoint: string; readonly circuit: string; readonly names: Set<string> }
   >();
+  /** The instance that each `ssh` block was last seen with. The steps on a host share one block. */
+  const seen = new Map<Value | undefined, PlannedInstance["subject"]>();
   for (const { planned, subject, loaded } of instances) {
     if (loaded?.resource.origin?.runOn !== undefined) continue;
     const { circuit, host } = subject;
-    const ssh = getPath(planned, at("ssh"));
+    const ssh = getFields(planned)?.get("ssh");
+    const last = seen.get(ssh);
+    if (last?.circuit === circuit && last?.host === host) continue;
+    seen.set(ssh, subject);
     const endpoint = getEndpoint(ssh);
     if (circuit === undefined || host === undefined || endpoint === undefined) continue;
     const key = JSON.stringify([circuit, endpoint, getJumpPathKey(ssh)]);

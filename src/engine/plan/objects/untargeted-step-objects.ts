@@ -5,7 +5,7 @@
 import { configuredWithId, type ManagedObject, removalDeletesData } from "../../../core/index.ts";
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
-import { evaluateInstanceConfig } from "../plan-instance.ts";
+import { evaluateInstanceConfig } from "../instance-config.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { PlannerWorkingState } from "../planning-state.ts";
 

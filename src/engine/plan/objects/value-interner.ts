@@ -16,16 +16,21 @@ export type ValueInterner = (key: string, value: Value) => Value;
 
 export function createValueInterner(): ValueInterner {
   const lastByKey = new Map<string, Value>();
+  const duplicates = new WeakMap<Value, Value>();
   return (key, value) => {
     const last = lastByKey.get(key);
-    if (last !== undefined && valuesEqual(last, value)) return last;
+    if (last !== undefined && (last === value || duplicates.get(value) === last)) return last;
+    if (last !== undefined && valuesEqual(last, value)) {
+      duplicates.set(value, last);
+      return last;
+    }
     lastByKey.set(key, value);
     return value;
   };
 }
 
 /** Returns the cache key for deduplicating a host's SSH settings. */
-export const loginKey = (host: string | undefined): string => `ssh ${host ?? ""}`;
+export const loginKey = (host: string | undefined): string => host ?? "";
 
 /**
  * Replaces an object's `ssh` block with an identical copy that is shared by the host's other resources, to save memory.

@@ -3,8 +3,7 @@
  * tick, so that they can be batched into one request per host.
  */
 
-import { isDeepStrictEqual } from "node:util";
-import type { DriftDescriptionsByAttribute, Provider, RealNames } from "../../../core/index.ts";
+import type { DriftDescriptionsByAttribute, Provider, ReadResponse, RealNames } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { SshEndpoint } from "../../../host/login/index.ts";
 import { storesSshSettings } from "../../../host/login/index.ts";
@@ -16,6 +15,7 @@ import { formatPath } from "../../../values/path.ts";
 import { storesCredentials } from "../../../values/schema/credential-settings.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { findSensitivePaths, withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
+import { isSameData } from "../../../values/sharing/same-data.ts";
 import type { StepIdentity } from "../../../values/step-name.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valuesEqual } from "../../../values/value-equality.ts";
@@ -236,11 +236,13 @@ export const isStoredFormOutdated = (
 const hasStaleOrdering = (stored: StateInstance, configured: LoadedResource | undefined): boolean =>
   configured !== undefined &&
   (stored.createBeforeDestroy !== configured.createBeforeDestroy ||
-    !isDeepStrictEqual(stored.dependencies, configured.dependencies));
+    !isSameData(stored.dependencies, configured.dependencies));
 
 /** Checks whether only one of the state and the configuration has the login in `ssh_settings`. */
 const hasStaleLoginForm = (stored: StateInstance, configured: LoadedResource | undefined): boolean =>
   configured !== undefined && configured.decoder.usesSshSettings !== storesSshSettings(stored.attributes);
+
+const listPaths = memoize((marks: readonly ValuePathWithMarks[]) => marks.map(({ path }) => path));
 
 const formatMarkedPaths = memoize((marks: readonly ValuePathWithMarks[]) =>
   marks.map(({ path }) => formatPath(path)),
@@ -275,13 +277,22 @@ async function readInstance(
     type: type.name,
     current: before,
     private: unread.private,
-    ...(login === undefined ? {} : { login }),
-    sensitivePaths: unread.marks.map(({ path }) => path),
+    sensitivePaths: listPaths(unread.marks),
+    ...(login && { login }),
     ...((ends || !loaded.resources.has(unread.resource)) && { isEnding: true }),
     ...(isFinal && { isFinal }),
   });
-  const reported = withoutSecrets(response.diagnostics, before, unread.marks);
   events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });
+  return withReadResponse(unread, response, problems);
+}
+
+function withReadResponse(
+  unread: RefreshedInstance,
+  response: ReadResponse,
+  problems: DiagnosticCollector,
+): RefreshedInstance | undefined {
+  const { subject, before } = unread;
+  const reported = withoutSecrets(response.diagnostics, before, unread.marks);
   // Suppress the "host was rebuilt" warning if the user changed the host's address, because that change has its own
   // warning.
   if (response.rebuilt !== true || unread.movedFrom === undefined)
@@ -300,16 +311,16 @@ async function readInstance(
   }
   return {
     ...unread,
-    ...(response.rebuilt === true ? { rebuilt: true } : {}),
     // If nothing changed, reuse the object from the state. This saves memory when there are thousands of instances.
     object: same ? before : response.state,
     unread: response.unread === true,
-    ...(response.unread === true ? { unreached: true } : {}),
-    ...(response.isHostUnreachable && { isHostUnreachable: true }),
-    ...(response.differences && { differences: response.differences }),
-    ...(response.realNames === undefined ? {} : { realNames: response.realNames }),
     private: samePrivate || isNull(response.state) ? unread.private : response.private,
     changed: unread.changed || !same || !samePrivate,
+    ...(response.rebuilt === true && { rebuilt: true }),
+    ...(response.unread === true && { unreached: true }),
+    ...(response.isHostUnreachable && { isHostUnreachable: true }),
+    ...(response.differences && { differences: response.differences }),
+    ...(response.realNames && { realNames: response.realNames }),
   };
 }
 
@@ -323,7 +334,7 @@ export function attributeToHost(diagnostic: Diagnostic, subject: StepIdentity): 
   return { ...(diagnostic.code === "host-read-failed" && instance), host, ...diagnostic };
 }
 
-const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
+const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => a === b || Buffer.compare(a, b) === 0;
 
 const importNotFoundError = ({ address }: InstanceIdentity, id: string): Diagnostic =>
   errorDiagnostic(

@@ -10,7 +10,7 @@
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { registerFragment } from "../../../host/shell/shared-script-fragments.ts";
 import { squattingCheckFunctions } from "../../../host/shell/walk/squatting-check.ts";
-import { removeExtraSlashes } from "../../../values/host-path.ts";
+import { removeExtraSlashes, withAncestors } from "../../../values/host-path.ts";
 import inspectPathLibrary from "./inspect-path.sh";
 import type { PathQueryKey } from "./path-query-key.ts";
 import surveyLibrary from "./path-survey.sh";
@@ -32,10 +32,8 @@ export const buildSurveyScript = (paths: readonly string[]): Script =>
 /** Returns the ancestor directories of all paths, with each parent before its children. */
 function listAncestors(paths: readonly string[]): readonly string[] {
   const all = new Set(["/"]);
-  for (const path of paths) {
-    const parts = removeExtraSlashes(path).split("/").slice(1, -1);
-    for (const i of parts.keys()) all.add(`/${parts.slice(0, i + 1).join("/")}`);
-  }
+  for (const path of paths)
+    for (const ancestor of withAncestors(removeExtraSlashes(path)).slice(0, -1)) all.add(ancestor);
   return [...all];
 }
 

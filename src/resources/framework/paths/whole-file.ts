@@ -2,7 +2,7 @@
  * @module Reads, checks and removes a regular file that a step manages as a whole, such as a `file` or a `download`.
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { FailureCause } from "../../../diagnostics/failure-cause.ts";
 import { lines, tidy } from "../../../host/shell/script.ts";
@@ -59,7 +59,7 @@ export function hasDesiredHash(
 }
 
 /** Returns the SHA-256 of the bytes in lower-case hexadecimal. */
-export const computeSha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
+export const computeSha256 = (bytes: Buffer): string => hash("sha256", bytes);
 
 /** The content or line count of a file, which a second query fetches after the file's hash has been read. */
 export interface FetchedContent {
