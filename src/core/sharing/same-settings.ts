@@ -21,12 +21,18 @@ export function haveSameSettings(a: Value, b: Value): boolean {
   const first = getFields(a);
   const second = getFields(b);
   if (first === undefined || second === undefined) return a.data === b.data;
-  for (const name of first.keys()) {
-    const one = first.get(name)!;
-    const other = second.get(name);
-    if (one !== other && (other === undefined || !isSameSetting(name, one, other))) return false;
+  if (first.size !== second.size) return false;
+  // Objects with the same origin list their attributes in the same order, and copying is faster than looking them up.
+  const names = [...first.keys()];
+  const otherNames = [...second.keys()];
+  const values = [...first.values()];
+  const otherValues = [...second.values()];
+  for (let i = 0; i < names.length; i++) {
+    const other = names[i] === otherNames[i] ? otherValues[i] : second.get(names[i]!);
+    if (values[i] !== other && (other === undefined || !isSameSetting(names[i]!, values[i]!, other)))
+      return false;
   }
-  return first.size === second.size;
+  return true;
 }
 
 function isSameSetting(name: string, a: Value, b: Value): boolean {

@@ -107,6 +107,8 @@ export interface MemoryHost {
   fails?: string;
   /** The password that logins must provide. If it is undefined, every login succeeds. */
   password?: string;
+  /** The content of `/etc/machine-id`, which has 32 hexadecimal digits. */
+  machineId?: string;
 }
 
 export interface MemoryHosts {
@@ -127,7 +129,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
   const done: string[] = [];
   const reads: string[] = [];
   const execute = (address: string, command: string): string => {
-    const { things } = hosts.get(address)!;
+    const { things, machineId } = hosts.get(address)!;
     const [verb, name, content] = command.split(" ");
     switch (verb) {
       case "look":
@@ -149,7 +151,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
         if (command.includes("systemctl show")) return simulateSystemctlShow(command);
         if (command === factsScript.text) return `uname ${address} 6.1 x86_64\nreboot no\n`;
         if (!command.includes("/etc/machine-id")) throw new Error(`Unexpected command: ${command}`);
-        return "";
+        return machineId === undefined ? "" : `machine ${machineId},,\n`;
     }
   };
   const session = (login: SshLoginSettings): Session => {

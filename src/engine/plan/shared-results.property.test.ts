@@ -1,0 +1,118 @@
+/** @module Compares runs in which instances share their results to runs that compute everything for each instance. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { loadConfiguration } from "../../compiler/source/load-configuration.ts";
+import { withoutSharing } from "../../values/sharing/sharing-switch.ts";
+import { describeRun, readStateText } from "../testing/describe-run.ts";
+import { memoryKinds } from "../testing/memory-hosts.ts";
+import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
+
+const machines = ["m0", "m1", "m2", "m3"];
+
+const steps = {
+  uniform: thingStep("uniform"),
+  twin: 'step "twin" {\nthing {\nname = "uniform"\ncontent = var.v\n}\n}\n',
+  named: thingStep("named", "", '"${var.v}-${host.name}"'),
+  zoned: thingStep("zoned", "", 'try(host.vars.zone, "none")'),
+  secret: thingStep("secret", "", 'host.name == "h1" ? sensitive(var.v) : var.v'),
+  notifying: `${thingStep("notifying", "notify = [handler.restart]")}${unitHandler("restart", 0)}`,
+  reader: `${thingStep("source")}${thingStep("reader", "", "substr(step.source.revision, 0, 0)")}`,
+  keyed:
+    'step "keyed" {\nfor_each = toset(["x", var.v])\nthing {\nname = "k-${each.key}"\ncontent = "k"\n}\n}\n',
+  conditional: thingStep("conditional", 'when = host.name != "h2" || var.v == "a"'),
+  tolerant: thingStep("tolerant", 'drift {\nmode = host.name == "h0" ? "enabled" : "warn"\n}'),
+  privileged: thingStep("privileged", "ssh {\nbecome = true\n}"),
+  impure: thingStep("impure", "", '"${var.v}${substr(uuid(), 0, 0)}"'),
+  runner: 'step "runner" {\nrunner {\nname = "runner"\ntriggers = { v = var.v }\n}\n}\n',
+};
+
+/** Steps that fail on some of the hosts. */
+const mistakes = [
+  thingStep("null", "", 'host.name == "h2" ? null : "x"'),
+  thingStep("nul", "", 'host.name == "h3" ? "\\u0000" : "x"'),
+  'step "rival" {\nthing {\nname = "uniform"\ncontent = host.name == "h2" ? "other" : var.v\n}\n}\n',
+];
+
+const mostly = <T>(usual: T, ...others: readonly T[]) =>
+  fc.constantFrom(usual, usual, usual, usual, ...others);
+
+const round = fc.record({
+  v: mostly("a", "b"),
+  omitted: fc.subarray(Object.keys(steps), { maxLength: 2 }),
+  mistake: mostly("", "", "", "", "", ...mistakes),
+  lastHost: mostly('h3 = "m3"', "", 'h3 = "m0"', 'h3 = { address = "m3", user = "deploy" }'),
+  zone: mostly("east", "west"),
+  events: fc.array(
+    fc.record({
+      machine: fc.constantFrom(...machines),
+      thing: fc.constantFrom("uniform", "named", "notifying", "tolerant", "source", "secret"),
+      change: fc.constantFrom("edit", "edit", "revert", "delete", "down", "reinstall"),
+    }),
+    { maxLength: 3 },
+  ),
+  options: mostly<object>({}, {}, { refresh: false }, { limit: ["h1,h2"] }, { mode: "destroy" }),
+});
+
+type Round = typeof round extends fc.Arbitrary<infer T> ? T : never;
+type Project = ReturnType<typeof memoryProject>;
+
+function prepare({ write, hosts }: Project, { v, omitted, mistake, lastHost, zone, events }: Round): void {
+  const blocks = Object.entries(steps).flatMap(([name, text]) => (omitted.includes(name) ? [] : text));
+  write(`variable "v" {\ndefault = "${v}"\n}\n`, "variables.tf");
+  write(`circuit "c" {
+hosts = {\nh0 = "m0"\nh1 = { address = "m1", vars = { zone = "${zone}" } }\nh2 = "m2"\n${lastHost}\n}
+${blocks.join("")}${mistake}}\n`);
+  for (const host of hosts.values()) host.isDown = false;
+  for (const { machine, thing, change } of events) {
+    const host = hosts.get(machine)!;
+    if (change === "down") host.isDown = true;
+    else if (change === "reinstall") host.machineId = `f${host.machineId!.slice(0, -1)}`;
+    else if (change === "delete") host.things.delete(thing);
+    else host.things.set(thing, change === "edit" ? "edited" : "a");
+  }
+}
+
+/** Runs the engine with and without sharing from the same starting point, and returns the planned actions. */
+async function compareRuns({ directory, hosts, provider }: Project, { options }: Round) {
+  const statePath = join(directory, "terraform.tfstate");
+  const state = readStateText(statePath);
+  const things = [...hosts.values()].map((host) => [host, new Map(host.things)] as const);
+  const configuration = await loadConfiguration(directory, { kinds: memoryKinds });
+  expect(configuration.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+  const run = async () => {
+    writeFileSync(statePath, state);
+    for (const [host, before] of things) {
+      host.things.clear();
+      for (const [name, content] of before) host.things.set(name, content);
+    }
+    const result = await describeRun({ configuration, provider: provider(), statePath, ...options });
+    return { ...result, hosts: things.map(([host]) => Object.fromEntries(host.things)) };
+  };
+  const expected = await withoutSharing(run);
+  expect(await run()).toEqual(expected);
+  return expected.actions ?? ["error"];
+}
+
+const check = (parameters: fc.Parameters<unknown>) => async () => {
+  const seen = new Set<string>();
+  const property = fc.asyncProperty(fc.array(round, { minLength: 4, maxLength: 4 }), async (rounds) => {
+    const project = memoryProject(machines);
+    for (const [i, host] of [...project.hosts.values()].entries()) host.machineId = String(i).repeat(32);
+    for (const one of rounds) {
+      prepare(project, one);
+      for (const action of await compareRuns(project, one)) seen.add(action);
+    }
+  });
+  await fc.assert(property, { ...parameters, endOnFailure: true } as fc.Parameters<[Round[]]>);
+  expect([...seen].sort()).toEqual(["create", "delete", "error", "none", "replace", "update"]);
+};
+
+test(
+  "gives the same plans, diagnostics, states and hosts with and without shared results",
+  { timeout: 120_000 },
+  check({ numRuns: 6, seed: 1 }),
+);
+
+test("agrees for many more fleets", { tags: ["exhaustive"], timeout: 900_000 }, check({ numRuns: 60 }));
