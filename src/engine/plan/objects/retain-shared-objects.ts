@@ -50,7 +50,7 @@ export function findSharedParts(
   staying: readonly PlannedInstance[],
 ): ReadonlyMap<string, KeptParts> {
   const kept = findKeptParts(
-    changes,
+    changes.filter(({ decision }) => decision.action !== "none"),
     (instance) => ({
       ...toObjectChange(instance),
       getStored: () => ({
