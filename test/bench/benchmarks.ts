@@ -1,11 +1,14 @@
 /** @module The benchmarks that have budgets. `npm run bench` runs all of them, in this order. */
+
 import { bulkBenchmark } from "./bulk/bulk-benchmark.ts";
 import type { Benchmark } from "./figure.ts";
 import { budgetBenchmark } from "./peers/budget.ts";
+import { scaleBenchmark } from "./scale.ts";
 import { stackBenchmark } from "./stack/stack-benchmark.ts";
 
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
   bulk: bulkBenchmark,
   budget: budgetBenchmark,
+  scale: scaleBenchmark,
   stack: stackBenchmark,
 };

@@ -9,7 +9,6 @@ import { hostileServersBench } from "./hostile-servers.ts";
 import { type Candidate, formatTimingTable, measure } from "./measure.ts";
 import { peersBench } from "./peers/peers-bench.ts";
 import { runBenchmarks } from "./run-benchmarks.ts";
-import { scaleBench } from "./scale.ts";
 import { runSshBenchHost, sshBench } from "./ssh-bench.ts";
 
 const startUp: readonly Candidate[] = [
@@ -25,8 +24,6 @@ async function main(argv: string[]): Promise<void> {
       return runBenchmarks(Object.keys(benchmarks), args);
     case "start":
       return console.log(formatTimingTable(await measure(startUp, 10)));
-    case "scale":
-      return scaleBench();
     case "peers":
       return peersBench(args);
     case "ssh":
