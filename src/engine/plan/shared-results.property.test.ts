@@ -11,19 +11,22 @@ import { memoryProject, thingStep, unitHandler } from "../testing/memory-project
 
 const machines = ["m0", "m1", "m2", "m3"];
 
+/** A small fleet is evaluated before the refresh, so only the steps that refer to `source` use the shared evaluator. */
 const steps = {
   uniform: thingStep("uniform"),
   twin: 'step "twin" {\nthing {\nname = "uniform"\ncontent = var.v\n}\n}\n',
   named: thingStep("named", "", '"${var.v}-${host.name}"'),
-  zoned: thingStep("zoned", "", 'try(host.vars.zone, "none")'),
-  secret: thingStep("secret", "", 'host.name == "h1" ? sensitive(var.v) : var.v'),
+  zoned: thingStep("zoned", "", "try(host.vars.zone, step.source.content)"),
+  secret: thingStep("secret", "", 'host.name == "h1" ? sensitive(step.source.content) : var.v'),
   notifying: `${thingStep("notifying", "notify = [handler.restart]")}${unitHandler("restart", 0)}`,
-  reader: `${thingStep("source")}${thingStep("reader", "", "substr(step.source.revision, 0, 0)")}`,
+  reader: thingStep("reader", "", '"r${substr(step.source.revision, 0, 0)}"'),
+  released:
+    'step "released" {\nthing {\nname = "released"\ncontent = "r"\non_remove = var.v == "a" ? "delete" : "keep"\n}\n}\n',
   keyed:
     'step "keyed" {\nfor_each = toset(["x", var.v])\nthing {\nname = "k-${each.key}"\ncontent = "k"\n}\n}\n',
   conditional: thingStep("conditional", 'when = host.name != "h2" || var.v == "a"'),
   tolerant: thingStep("tolerant", 'drift {\nmode = host.name == "h0" ? "enabled" : "warn"\n}'),
-  privileged: thingStep("privileged", "ssh {\nbecome = true\n}"),
+  privileged: thingStep("privileged", "ssh {\nbecome = true\n}", "step.source.content"),
   impure: thingStep("impure", "", '"${var.v}${substr(uuid(), 0, 0)}"'),
   runner: 'step "runner" {\nrunner {\nname = "runner"\ntriggers = { v = var.v }\n}\n}\n',
 };
@@ -32,14 +35,14 @@ const steps = {
 const mistakes = [
   thingStep("null", "", 'host.name == "h2" ? null : "x"'),
   thingStep("nul", "", 'host.name == "h3" ? "\\u0000" : "x"'),
-  'step "rival" {\nthing {\nname = "uniform"\ncontent = host.name == "h2" ? "other" : var.v\n}\n}\n',
+  'step "rival" {\nthing {\nname = "uniform"\ncontent = host.name == "h2" ? "other" : step.source.content\n}\n}\n',
 ];
 
 const mostly = <T>(usual: T, ...others: readonly T[]) =>
   fc.constantFrom(usual, usual, usual, usual, ...others);
 
 const round = fc.record({
-  v: mostly("a", "b"),
+  v: mostly("a", "b", "b"),
   omitted: fc.subarray(Object.keys(steps), { maxLength: 2 }),
   mistake: mostly("", "", "", "", "", ...mistakes),
   lastHost: mostly('h3 = "m3"', "", 'h3 = "m0"', 'h3 = { address = "m3", user = "deploy" }'),
@@ -48,14 +51,26 @@ const round = fc.record({
     fc.record({
       machine: fc.constantFrom(...machines),
       thing: fc.constantFrom("uniform", "named", "notifying", "tolerant", "source", "secret"),
-      change: fc.constantFrom("edit", "edit", "revert", "delete", "down", "reinstall"),
+      change: fc.constantFrom("edit", "edit", "edit", "revert", "delete", "down", "reinstall", "reinstall"),
     }),
-    { maxLength: 3 },
+    { minLength: 1, maxLength: 4 },
   ),
-  options: mostly<object>({}, {}, { refresh: false }, { limit: ["h1,h2"] }, { mode: "destroy" }),
+  options: mostly<object>({}, {}, { refresh: false }, { limit: ["h1", "h2"] }, { mode: "destroy" }),
 });
 
 type Round = typeof round extends fc.Arbitrary<infer T> ? T : never;
+
+/** The first round of every story, which gives the later rounds a state. */
+const firstRound: Round = {
+  v: "a",
+  omitted: ["twin"],
+  mistake: "",
+  lastHost: 'h3 = "m3"',
+  zone: "east",
+  events: [],
+  options: {},
+};
+
 type Project = ReturnType<typeof memoryProject>;
 
 function prepare({ write, hosts }: Project, { v, omitted, mistake, lastHost, zone, events }: Round): void {
@@ -63,12 +78,13 @@ function prepare({ write, hosts }: Project, { v, omitted, mistake, lastHost, zon
   write(`variable "v" {\ndefault = "${v}"\n}\n`, "variables.tf");
   write(`circuit "c" {
 hosts = {\nh0 = "m0"\nh1 = { address = "m1", vars = { zone = "${zone}" } }\nh2 = "m2"\n${lastHost}\n}
-${blocks.join("")}${mistake}}\n`);
+${thingStep("source")}${blocks.join("")}${mistake}}\n`);
   for (const host of hosts.values()) host.isDown = false;
   for (const { machine, thing, change } of events) {
     const host = hosts.get(machine)!;
     if (change === "down") host.isDown = true;
-    else if (change === "reinstall") host.machineId = `f${host.machineId!.slice(0, -1)}`;
+    else if (change === "reinstall")
+      host.machineId = `f${host.machineId ?? machine.slice(1).repeat(32)}`.slice(0, 32);
     else if (change === "delete") host.things.delete(thing);
     else host.things.set(thing, change === "edit" ? "edited" : "a");
   }
@@ -92,15 +108,17 @@ async function compareRuns({ directory, hosts, provider }: Project, { options }:
   };
   const expected = await withoutSharing(run);
   expect(await run()).toEqual(expected);
+  if (state === "") expect(expected.diagnostics).toEqual([[], []]);
   return expected.actions ?? ["error"];
 }
 
 const check = (parameters: fc.Parameters<unknown>) => async () => {
   const seen = new Set<string>();
-  const property = fc.asyncProperty(fc.array(round, { minLength: 4, maxLength: 4 }), async (rounds) => {
+  const property = fc.asyncProperty(fc.array(round, { minLength: 3, maxLength: 3 }), async (rounds) => {
     const project = memoryProject(machines);
-    for (const [i, host] of [...project.hosts.values()].entries()) host.machineId = String(i).repeat(32);
-    for (const one of rounds) {
+    // The other machines get an ID when they are reinstalled.
+    for (const i of ["0", "1"]) project.hosts.get(`m${i}`)!.machineId = i.repeat(32);
+    for (const one of [firstRound, ...rounds]) {
       prepare(project, one);
       for (const action of await compareRuns(project, one)) seen.add(action);
     }

@@ -143,6 +143,9 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
         things.delete(name!);
         done.push(`${address} ${command}`);
         return "";
+      // The check of privilege escalation.
+      case ":":
+        return "";
       case "run":
         done.push(`${address} ${command}`);
         return "";
