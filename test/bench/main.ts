@@ -17,7 +17,8 @@ const startUp: readonly Candidate[] = [
 ];
 
 async function main(argv: string[]): Promise<void> {
-  const [name, ...args] = argv[0]?.startsWith("-") ? [undefined, ...argv] : argv;
+  const name = argv[0]?.startsWith("-") ? undefined : argv[0];
+  const args = name === undefined ? argv : argv.slice(1);
   if (name !== undefined && Object.hasOwn(benchmarks, name)) return runBenchmarks([name], args);
   switch (name) {
     case undefined:
