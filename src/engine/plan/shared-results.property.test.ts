@@ -123,14 +123,15 @@ const check = (parameters: fc.Parameters<unknown>) => async () => {
       for (const action of await compareRuns(project, one)) seen.add(action);
     }
   });
-  await fc.assert(property, { ...parameters, endOnFailure: true } as fc.Parameters<[Round[]]>);
+  const examples = [[mistakes.map((mistake) => ({ ...firstRound, mistake }))]];
+  await fc.assert(property, { ...parameters, examples, endOnFailure: true } as fc.Parameters<[Round[]]>);
   expect([...seen].sort()).toEqual(["create", "delete", "error", "none", "replace", "update"]);
 };
 
 test(
   "gives the same plans, diagnostics, states and hosts with and without shared results",
   { timeout: 120_000 },
-  check({ numRuns: 6, seed: 1 }),
+  check({ numRuns: 7, seed: 1 }),
 );
 
 test("agrees for many more fleets", { tags: ["exhaustive"], timeout: 900_000 }, check({ numRuns: 60 }));
