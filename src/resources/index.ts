@@ -231,7 +231,7 @@ export function addKind(kind: Kind): void {
 const pluginKinds = new WeakSet<Kind>();
 
 /** Checks whether a resource type comes from a plug-in, which is either a JavaScript module or a program. */
-export const isPluginKind = (kind: Kind): boolean =>
+export const isFromPlugin = (kind: Kind): boolean =>
   pluginKinds.has(kind) || (kind.role === "step" && kind.program !== undefined);
 
 /** Removes a resource type from the registry. */

@@ -5,7 +5,7 @@
  * or to the stored `revision`, so two objects that are equal in everything else have the same results.
  */
 import type { Kind } from "../../resources/framework/kind.ts";
-import { isPluginKind } from "../../resources/index.ts";
+import { isFromPlugin } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isSharingEnabled } from "../../values/sharing/sharing-switch.ts";
@@ -13,7 +13,7 @@ import type { Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 
 /** Checks whether the instances of a kind may share results. The hooks of a plug-in may have side effects. */
-export const sharesResults = (kind: Kind): boolean => isSharingEnabled() && !isPluginKind(kind);
+export const sharesResults = (kind: Kind): boolean => isSharingEnabled() && !isFromPlugin(kind);
 
 /** Checks whether two unmarked objects are equal, apart from their `ssh` blocks and their known revisions. */
 export function haveSameSettings(a: Value, b: Value): boolean {

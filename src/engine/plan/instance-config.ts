@@ -4,13 +4,22 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { unmarkDeep, type ValuePathWithMarks } from "../../values/marks.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
+import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
+import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
 import { hasMarkedSetting, type SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
 import { applyIgnoreChanges } from "./ignored-changes.ts";
+import type { ValueInterner } from "./objects/value-interner.ts";
 import { loginKey } from "./objects/value-interner.ts";
-import type { InstanceToPlan } from "./plan-instance.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
+
+interface InstanceToEvaluate {
+  readonly loaded: LoadedResource;
+  readonly self: InstanceBindings;
+  /** The stored instance after the refresh, or undefined if it is not in the state. */
+  readonly refreshed: RefreshedInstance | undefined;
+}
 
 /** The evaluated configuration of one instance. */
 export interface EvaluatedInstanceConfig {
@@ -25,7 +34,7 @@ export interface EvaluatedInstanceConfig {
  * Returns undefined if evaluation fails.
  */
 export function evaluateInstanceConfig(
-  { loaded, self, refreshed }: Pick<InstanceToPlan, "loaded" | "self" | "refreshed">,
+  { loaded, self, refreshed }: InstanceToEvaluate,
   scopes: ScopeFactory,
   accesses: RecordedResourceReference[],
   report: (diagnostics: readonly Diagnostic[]) => boolean,
@@ -39,7 +48,13 @@ export function evaluateInstanceConfig(
 
 /** Returns the result of {@link evaluateInstanceConfig}, but reuses the values of the other instances in the plan. */
 export function evaluateSharedConfig(
-  { loaded, self, refreshed, subject, share }: InstanceToPlan,
+  {
+    loaded,
+    self,
+    refreshed,
+    subject,
+    share,
+  }: InstanceToEvaluate & { readonly subject: InstanceIdentity; readonly share: ValueInterner },
   evaluator: SharedEvaluator,
   accesses: RecordedResourceReference[],
   report: (diagnostics: readonly Diagnostic[]) => boolean,

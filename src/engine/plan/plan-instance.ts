@@ -22,9 +22,11 @@ import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
+import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
+import type { SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
 import {
   conditionErrors,
   plannedCheckResult,
@@ -36,7 +38,6 @@ import { type EvaluatedInstanceConfig, evaluateSharedConfig } from "./instance-c
 import { createInstanceReporter, instanceLocation } from "./instance-diagnostics.ts";
 import { internLogin, type ValueInterner } from "./objects/value-interner.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
-import type { PlannerWorkingState } from "./planning-state.ts";
 import { withRequestedRun } from "./requested-handlers.ts";
 import { hostAddressChangedWarning } from "./stored/host-address-changes.ts";
 import { destroyPreventedError } from "./stored/plan-instance-deletion.ts";
@@ -70,6 +71,13 @@ export interface InstanceToPlan {
   ) => readonly DependencyChange[];
 }
 
+/** The objects that all instances of a plan share. */
+interface InstancePlanner {
+  readonly scopes: ScopeFactory;
+  readonly evaluator: SharedEvaluator;
+  readonly provider: Provider;
+}
+
 /**
  * Evaluates, validates and plans one instance, and checks its conditions.
  *
@@ -77,7 +85,7 @@ export interface InstanceToPlan {
  */
 export async function planInstance(
   instance: InstanceToPlan,
-  { scopes, evaluator, provider }: Pick<PlannerWorkingState, "scopes" | "evaluator" | "provider">,
+  { scopes, evaluator, provider }: InstancePlanner,
   problems: DiagnosticCollector,
 ): Promise<PlannedInstance | undefined> {
   const { loaded, subject, self, refreshed } = instance;
