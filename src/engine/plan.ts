@@ -24,7 +24,7 @@ export interface Plan {
    */
   readonly leftOut?: readonly PlannedChange[];
   /** Decodes the excluded instances that are absent from {@link leftOut} because they cannot affect the plan. */
-  readonly listBypassed?: (() => readonly PlannedChange[]) | undefined;
+  readonly listBypassed?: () => readonly PlannedChange[];
   /**
    * All selected instances, including unchanged ones. Deletions come first in reverse dependency order, followed by the
    * rest in dependency order.

@@ -22,7 +22,6 @@ import {
   collectDeclarations,
   exactJson,
   getProviderLogin,
-  listLeftOut,
   outputChangesJson,
   planJson,
   runData,
@@ -117,8 +116,9 @@ export class AnalyzerInputBuilder {
     });
   }
 
-  buildDeployment(plan: Plan): AnalyzablePlan {
-    const [changes, leftOut] = [this.convertChanges(plan.changes), this.convertChanges(listLeftOut(plan))];
+  buildDeployment({ listBypassed, ...partial }: Plan): AnalyzablePlan {
+    const plan = { ...partial, leftOut: [...(partial.leftOut ?? []), ...(listBypassed?.() ?? [])] };
+    const [changes, leftOut] = [this.convertChanges(plan.changes), this.convertChanges(plan.leftOut)];
     const all = [...changes, ...leftOut];
     const named = this.#redactor.redactVariablesAndOutputs(plan);
     const snapshot = {
@@ -149,8 +149,7 @@ export class AnalyzerInputBuilder {
       ...plan,
       ...named,
       changes: masked(plan.changes),
-      leftOut: masked(listLeftOut(plan)),
-      listBypassed: undefined,
+      leftOut: masked(plan.leftOut ?? []),
     };
     const document = JSON.parse(planJson(shown, this.#configuration, this.#context.naming.urnOf));
     return {

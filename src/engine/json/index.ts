@@ -3,7 +3,6 @@
  * Source: https://opentofu.org/docs/internals/json-format/
  */
 
-export { listLeftOut } from "../plan.ts";
 export { getUiReason, reasonData, uiActionNames } from "./action-names.ts";
 export { type AppliedChangeResult, ApplyEventRecorder, type ChangeApplyStatus } from "./apply-results.ts";
 export { type ChangeEffect, changesHost, classifyEffect } from "./change-effect.ts";
