@@ -10,14 +10,17 @@ import type { ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 
 /**
- * Converts an `ssh` block to a plain value. It is memoised because the block is large and all instances on a host share
- * it.
+ * Converts a large value once. All instances on a host share its `ssh` block, and every phase converts a map such as
+ * the `files` of a tree.
  */
-const plainLogin = memoize(toPlain);
+const plainOnce = memoize(toPlain);
+const minMemoizedEntries = 100;
 
 /** Converts one attribute or block of an object to a plain value. */
 const plainField = (value: Value, name: string): Plain =>
-  name === "ssh" ? plainLogin(value) : toPlain(value);
+  name === "ssh" || (isEntries(value.data) && value.data.size >= minMemoizedEntries)
+    ? plainOnce(value)
+    : toPlain(value);
 
 /** Converts an object value to a plain object. The object itself must be known, but its attributes may be unknown. */
 export function plainObject(object: Value): PlainObject {
@@ -63,7 +66,7 @@ export function withPlain(schema: ResourceSchema, object: Value, plain: PlainObj
     if (
       attribute === undefined ||
       plain[name] === value.data ||
-      isDeepStrictEqual(plain[name], toPlain(value))
+      isDeepStrictEqual(plain[name], plainField(value, name))
     )
       return value;
     return fromPlain(plain[name], attribute.type);

@@ -76,8 +76,8 @@ function decideWith(
   const { type, role, changed } = kind;
   const plan = (diff: ResourceDiff) => planWithId(kind, diff, local, tree);
   const compute = () => decide({ type, role, schema, plan, ...(changed && { changed }) }, input);
-  return tree === undefined && schema === kind.schema
-    ? decideOnce(context.shared(kind).decisions, kind, { input, local }, compute)
+  return schema === kind.schema
+    ? decideOnce(context.shared(kind).decisions, kind, { input, local, tree }, compute)
     : compute();
 }
 

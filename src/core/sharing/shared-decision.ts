@@ -1,5 +1,6 @@
 /** @module Decides on the action once for each distinct combination of configuration and prior state. */
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
+import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import type { InstancePlanInput, PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
@@ -12,6 +13,8 @@ import { getSettingsGroup, haveSameSettings, sharesResults } from "./same-settin
 interface DecisionKey {
   readonly input: InstancePlanInput;
   readonly local: LocalFiles;
+  /** The scan of the source directory, which all hosts of a plan share. */
+  readonly tree: LocalTree | undefined;
 }
 
 export type DecisionCache = RecentResults<DecisionKey, PlannedValuesAndAction>;
@@ -41,7 +44,7 @@ const checksByField: Record<keyof InstancePlanInput, InputCheck> = {
 const inputChecks = Object.values(checksByField);
 
 const isSameKey = (a: DecisionKey, b: DecisionKey): boolean =>
-  inputChecks.every((check) => check(a.input, b.input)) && isSameData(a.local, b.local);
+  a.tree === b.tree && inputChecks.every((check) => check(a.input, b.input)) && isSameData(a.local, b.local);
 
 /**
  * Returns the outcome of `decide`, or that of an earlier instance whose inputs differ only in their host.
