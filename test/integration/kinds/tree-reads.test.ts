@@ -26,8 +26,8 @@ beforeAll(async () => {
 /** Reads the tree, and returns its facts and the number of files that the host hashed. */
 function read(earlier?: TreeFacts) {
   writeFileSync(join(root, "hashed"), "");
-  const files = Object.fromEntries(names.map((name) => [name, `file 0644 ${sha256("old")}`]));
-  const subjects: TreeQueryKey[] = [[join(root, "tree"), false, files]];
+  const layout = { paths: names.map((name) => `./${name}`), directories: ["."], links: [] };
+  const subjects: TreeQueryKey[] = [[join(root, "tree"), false, layout]];
   const stdout = execFileSync("sh", {
     input: treeQuery.buildScript(subjects, false, [earlier]).text,
     env: { PATH: `${root}/bin:${process.env.PATH}` },

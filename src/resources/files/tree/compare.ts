@@ -4,6 +4,7 @@ import {
   createExcludeMatcher,
   type Difference,
   type Displayed,
+  definiteValue,
   excerpt,
   formatMode,
   knownStrings,
@@ -37,13 +38,11 @@ export function describeEntryDrift(
 ): string | undefined {
   if (entry.type === "other" || getEntryType(found) !== entry.type) return "different file type";
   if (entry.type === "link") return found.hasDesiredTarget ? undefined : "link with a different target";
-  const differing = [
-    ...(entry.type === "file" && found.sha256 !== entry.sha256 ? ["different content"] : []),
-    ...(entry.mode !== undefined && entry.mode !== formatMode(found.mode)
-      ? [`mode ${formatMode(found.mode)}`]
-      : []),
-    ...(planMetadataChange(tree, found) === undefined ? [] : [`owner ${found.owner}:${found.group}`]),
-  ];
+  const differing: string[] = [];
+  if (entry.type === "file" && found.sha256 !== entry.sha256) differing.push("different content");
+  if (entry.mode !== undefined && entry.mode !== formatMode(found.mode))
+    differing.push(`mode ${formatMode(found.mode)}`);
+  if (planMetadataChange(tree, found) !== undefined) differing.push(`owner ${found.owner}:${found.group}`);
   return differing.length === 0 ? undefined : `${entry.type} with ${differing.join(", ")}`;
 }
 
@@ -68,13 +67,21 @@ export function readValues({
 }: ReadRequest<TreeSettings, TreeFacts>): PartialValues<TreeSettings> {
   // The source is unknown during an import, but the state must contain every required setting.
   if (tree.files === null) return { source: tree.source ?? "" };
-  const stored = getStoredEntries(tree);
-  const files = [...parseManifest(tree)].flatMap(([name, entry]) => {
-    const found = facts.entries.get(name);
-    return found === undefined ? [] : [[name, describeEntryDrift(entry, found, tree) ?? stored.get(name)]];
-  });
   const extra = tree.purge === true ? sortAndTruncateNames(listExtraEntries(facts, tree).map(String)) : null;
-  return { files: Object.fromEntries(files), extra };
+  const drifted = new Map<string, string | null>();
+  parseManifest(tree).forEach((entry, name) => {
+    const found = facts.entries.get(name);
+    const drift = found === undefined ? null : describeEntryDrift(entry, found, tree);
+    if (drift !== undefined) drifted.set(name, drift);
+  });
+  // Returning the same object saves the comparison of thousands of entries.
+  const files = definiteValue(tree.files);
+  if (drifted.size === 0 && files !== undefined) return { files, extra };
+  const observed = [...new Map([...getStoredEntries(tree), ...drifted])];
+  return {
+    files: Object.fromEntries(observed.filter((pair): pair is [string, string] => pair[1] !== null)),
+    extra,
+  };
 }
 
 /** Returns a plan line for each path that is added, changed or removed. */
@@ -89,9 +96,10 @@ export function describeChangedPaths(
     getStoredEntries(after),
     createTreeExcludeMatcher(after),
   ];
-  return [...new Set([...old.keys(), ...wanted.keys()])].sort().flatMap((name): readonly PlanDetail[] => {
+  const changed = [...old.keys(), ...wanted.keys()].filter((name) => old.get(name) !== wanted.get(name));
+  return [...new Set(changed)].sort().flatMap((name): readonly PlanDetail[] => {
     const [oldEntry, newEntry] = [old.get(name), wanted.get(name)];
-    if (oldEntry === newEntry || isExcluded(name)) return [];
+    if (isExcluded(name)) return [];
     const shown = quoteIfNeeded((newEntry ?? oldEntry)?.startsWith("directory") ? `${name}/` : name);
     if (oldEntry === undefined || newEntry === undefined)
       return [[oldEntry === undefined ? "+" : "-", shown]];

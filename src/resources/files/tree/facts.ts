@@ -11,13 +11,13 @@
 
 import {
   buildRecordsScript,
-  definiteValue,
   type EntryOwnership,
   enterEntryFunction,
   type FactQuery,
   type FollowUpHooks,
   hasUnknown,
   lines,
+  memoize,
   normalizeSlashes,
   type PathFacts,
   type Planned,
@@ -32,7 +32,6 @@ import {
   reportSlowRead,
   type Script,
   type Sections,
-  type Stored,
   safetyCheckFunctions,
   script,
   shouldFollowLink,
@@ -41,6 +40,7 @@ import {
   walkFunctions,
 } from "../../framework/index.ts";
 import { findExtraEntries } from "../directory/purge.ts";
+import type { TreeEntry } from "./entry.ts";
 import treeLibrary from "./facts.sh";
 import { parseManifest } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
@@ -70,13 +70,20 @@ export interface TreeFacts extends ResolvedDirectory {
 /** The existing paths among those that one `stat` call inspects, keyed by relative path. */
 type PathGroup = ReadonlyMap<string, Pick<PathFacts, "kind" | "link" | "mode" | "uid" | "gid" | "sha256">>;
 
-export type TreeQueryKey = readonly [path: string, follow: boolean, files: Stored<TreeSettings>["files"]];
+/** The paths to read, each starting with `./`. An edit to the content of a file does not change them. */
+type TreeLayout = {
+  readonly paths: readonly string[];
+  readonly directories: readonly string[];
+  readonly links: readonly (readonly [path: string, target: string])[];
+};
+
+export type TreeQueryKey = readonly [path: string, follow: boolean, layout: TreeLayout];
 
 export const treeQuery: FactQuery<TreeFacts, TreeQueryKey, Planned<TreeSettings>> = {
   subject: (settings) => [
     normalizeSlashes(settings.path),
     shouldFollowLink(settings),
-    definiteValue(settings.files) ?? null,
+    getLayout(parseManifest(settings)),
   ],
   hidesResponse: true,
   maxResponseBytes: (trees) => trees * 64 * 1024 * 1024,
@@ -98,21 +105,31 @@ ${printUntrustedOwner}
 }
 ${raw(treeLibrary)}`;
 
-function buildTreeScript([path, follow, files]: TreeQueryKey, known: TreeFacts["groups"]): Script {
-  const entries = [...parseManifest({ files })];
-  const paths = entries.map(([name]) => `./${name}`);
-  const directories = paths.filter((_, i) => entries[i]![1].type !== "file");
-  return script`(
+const getLayout = memoize((manifest: ReadonlyMap<string, TreeEntry>): TreeLayout => {
+  const [paths, directories, links]: [string[], string[], [string, string][]] = [[], ["."], []];
+  manifest.forEach((entry, name) => {
+    const path = `./${name}`;
+    paths.push(path);
+    if (entry.type === "link") links.push([path, entry.target]);
+    else if (entry.type !== "file") directories.push(path);
+  });
+  return { paths, directories, links };
+});
+
+const buildTreeScript = ([path, follow, layout]: TreeQueryKey, known: TreeFacts["groups"]): Script => script`(
 c3x_enter_tree ${path} ${follow ? "y" : "n"}
 ${reportSlowRead}
 c3x_known_versions=${[...known.keys()].join(" ")}
-c3x_find_sticky . ${directories}
+${buildEntriesScript(layout)}
+)`;
+
+const buildEntriesScript = memoize(
+  ({ paths, directories, links }: TreeLayout): Script => script`c3x_find_sticky ${directories}
 ${lines(splitArguments(paths).map((some) => script`c3x_print_group ${some}`))}
 c3x_print_accounts
 c3x_section leads
-${lines(entries.flatMap(([name, entry]) => (entry.type === "link" ? [script`c3x_check_target ${`./${name}`} ${entry.target}`] : [])))}
-)`;
-}
+${lines(links.map(([path, target]) => script`c3x_check_target ${path} ${target}`))}`,
+);
 
 function parseTree(record: Sections, known: TreeFacts["groups"]): ReadResult<TreeFacts> {
   const why = record.get("unreadable");

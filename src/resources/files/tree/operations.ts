@@ -49,8 +49,6 @@ import { listParents, parseManifest } from "./manifest.ts";
 import removeLeaves from "./remove-leaves.sh";
 import type { TreeSettings } from "./schema.ts";
 
-type TreeEntryList = readonly (readonly [name: string, entry: TreeEntry])[];
-
 /**
  * The settings of a `tree` step. Values may be unknown, because the operations are also built during the plan to detect
  * errors early.
@@ -85,30 +83,27 @@ export function updateTree(
   if (facts === null)
     return [
       createDirectory({ ...tree, path: getRootPath(tree), mode: tree.directory_mode }),
-      ...writeEntries(tree, new Map()),
+      ...writeEntries(tree, () => undefined),
     ];
   const squatted = refuseUntrustedEntry(getRootPath(tree), facts.root, definiteValue(tree.owner));
   if (squatted !== undefined) return [squatted];
   const isExcluded = createTreeExcludeMatcher(tree);
-  const old = [...parseManifest(prior ?? {})].filter(
-    ([name, { type }]) => type !== "other" && !isExcluded(name),
-  );
-  const retyped = new Set(
-    old.filter(([name, { type }]) => (wanted.get(name)?.type ?? type) !== type).map(([name]) => name),
-  );
-  const isRetyped = (name: string) => [name, ...listParents(name)].some((one) => retyped.has(one));
-  const writes = writeEntries(tree, new Map([...facts.entries].filter(([name]) => !isRetyped(name))));
+  const obsolete: string[] = [];
+  parseManifest(prior ?? {}).forEach(({ type }, name) => {
+    if (type !== wanted.get(name)?.type && type !== "other" && !isExcluded(name)) obsolete.push(name);
+  });
+  const retyped = new Set(obsolete.filter((name) => wanted.has(name)));
+  const isRetyped = (name: string) =>
+    retyped.size > 0 && [name, ...listParents(name)].some((one) => retyped.has(one));
+  const writes = writeEntries(tree, (name) => (isRetyped(name) ? undefined : facts.entries.get(name)));
   const refusal = writes.find((operation) => operation.do === "refuse");
   if (refusal !== undefined) return [refusal];
   return [
-    ...removeEntries(
-      tree,
-      old.filter(([name]) => isRetyped(name)),
-    ),
+    ...removeEntries(tree, obsolete.filter(isRetyped)),
     ...writes,
     ...removeEntries(
       tree,
-      old.filter(([name]) => !wanted.has(name) && !isRetyped(name)),
+      obsolete.filter((name) => !isRetyped(name)),
     ),
     ...purge(
       tree,
@@ -121,7 +116,10 @@ export function updateTree(
  * Returns the operations that create or update the missing and outdated entries. Those that can share a stream are
  * adjacent. Among them, directories come first, so that the files can otherwise be uploaded in parallel.
  */
-function writeEntries(tree: PlannedTreeSettings, existing: TreeFacts["entries"]): readonly Operation[] {
+function writeEntries(
+  tree: PlannedTreeSettings,
+  findExisting: (name: string) => TreeEntryFacts | undefined,
+): readonly Operation[] {
   const destination = {
     root: getRootPath(tree),
     owner: definiteValue(tree.owner),
@@ -129,7 +127,7 @@ function writeEntries(tree: PlannedTreeSettings, existing: TreeFacts["entries"])
   };
   const [inPlace, created, files]: [Operation[], Operation[], Operation[]] = [[], [], []];
   for (const [name, entry] of parseManifest(tree)) {
-    const operation = writeEntry(tree, destination, name, entry, existing.get(name));
+    const operation = writeEntry(tree, destination, name, entry, findExisting(name));
     if (operation === undefined) continue;
     if (operation.do === "refuse") return [operation];
     if (operation.do === "put") files.push(operation);
@@ -198,11 +196,11 @@ ${lines(innermostFirst.map((name) => script`printf ${`./${octal(name)}\\000`}`))
 } | ${forEachEntry(raw(removeLeaves))}`;
 }
 
-function removeEntries(tree: PlannedTreeSettings, entries: TreeEntryList): readonly Operation[] {
-  if (entries.length === 0) return [];
+function removeEntries(tree: PlannedTreeSettings, names: readonly string[]): readonly Operation[] {
+  if (names.length === 0) return [];
   const remove = lines([
     enterDirectory(getRootPath(tree), shouldFollowLink(tree)),
-    removeNames(entries.map(([name]) => Buffer.from(name))),
+    removeNames(names.map((name) => Buffer.from(name))),
   ]);
   return [
     {
@@ -258,7 +256,7 @@ export function removeTree({
     dedicatedChannel: false,
   };
   const kept = new Set(prior.on_remove === "delete" ? [] : listModifiedFiles(prior, facts));
-  const removable = copiedEntries.filter(([name]) => !kept.has(name));
+  const removable = copiedEntries.map(([name]) => name).filter((name) => !kept.has(name));
   const removals = removeEntries(prior, removable);
   if (removable.length < copiedEntries.length)
     return [...removals, quickScript(`keep the modified files in ${root}`, reportKept)];
