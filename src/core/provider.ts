@@ -69,6 +69,11 @@ export interface ReadRequest {
    * unchanged, and the plan reads it with the configured credentials. Defaults to false.
    */
   readonly isFinal?: boolean;
+  /**
+   * Whether this provider will plan the instance's configuration next. It then scans a source directory while it waits
+   * for the host. Defaults to false.
+   */
+  readonly precedesPlan?: boolean;
 }
 
 export interface ReadResponse {

@@ -10,6 +10,7 @@ import { isHostLevelDiagnostic } from "../hosts/host-diagnostics.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { readResource } from "../read/read-resource.ts";
+import { readLocalTree } from "../read/scan-local-directory.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
 import { getCurrentLogin } from "./current-login.ts";
 import { willBeForgotten } from "./forget-gone-host.ts";
@@ -19,6 +20,8 @@ import { toStrictRefreshError } from "./strict-refresh.ts";
 /** Refreshes one instance. If the caller has no login for it, the stored login is used with the current file paths. */
 export function refreshInstance(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
   const kind = context.kinds.get(request.type)!;
+  // The plan uses this scan if the configured source is still the stored one.
+  if (request.precedesPlan) void readLocalTree(kind, request.current, context.run.localTrees);
   return credentialSettings(kind.schema).length === 0
     ? refreshObject(context, request)
     : refreshWithCredentials(context, kind, request);

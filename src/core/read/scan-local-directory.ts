@@ -27,7 +27,8 @@ export function readLocalTree(
   scans: LocalTreeScans,
 ): Promise<LocalTree> | undefined {
   const request = kind.localTree?.(plainObject(config));
-  if (request === undefined) return undefined;
+  // An imported object has an empty source.
+  if (request === undefined || request.path === "") return undefined;
   const key = JSON.stringify(request);
   const tree = scans.get(key) ?? walk(request);
   scans.set(key, tree);
@@ -38,18 +39,19 @@ export function readLocalTree(
  * The number of entries after which a scan lets the event loop serve the connections. A scan uses synchronous calls,
  * because an asynchronous call costs several times as much as the work on a small file.
  */
-const entriesPerTurn = 500;
+const entriesPerTurn = 32;
 
 async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTree> {
   const isExcluded = createExcludeMatcher(exclude);
   const entries = new Map<string, LocalEntry>();
   const visit = async (prefix: string): Promise<void> => {
     const directory = join(root, prefix);
+    const parent = join(directory, "./");
     checkConfiguredPath(directory, "read");
     for (const base of readdirSync(directory).sort()) {
       const name = prefix + base;
       if (isExcluded(name)) continue;
-      const entry = await readEntry(join(directory, base));
+      const entry = await readEntry(parent + base);
       entries.set(name, entry);
       if (entries.size % entriesPerTurn === 0) await setImmediate();
       if (entry.type === "directory") await visit(`${name}/`);

@@ -272,6 +272,7 @@ async function readInstance(
 ): Promise<RefreshedInstance | undefined> {
   const { subject, type, before, login } = unread;
   const id = getEventId(type, before, unread.marks);
+  const isEnding = ends === true || !loaded.resources.has(unread.resource);
   events({ kind: "refresh_start", subject, id, at: now() });
   const response = await provider.readResource({
     type: type.name,
@@ -279,8 +280,9 @@ async function readInstance(
     private: unread.private,
     sensitivePaths: listPaths(unread.marks),
     ...(login && { login }),
-    ...((ends || !loaded.resources.has(unread.resource)) && { isEnding: true }),
+    ...(isEnding && { isEnding }),
     ...(isFinal && { isFinal }),
+    precedesPlan: !isEnding && !isFinal && unread.importing === undefined,
   });
   events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });
   return withReadResponse(unread, response, problems);
