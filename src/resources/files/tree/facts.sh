@@ -65,9 +65,9 @@ c3x_print_group() {
   version=${version%%[ *]*}
   c3x_section group "$version"
   case " $c3x_known_versions " in *" ${version:-none} "*) return ;; esac
-  printf '\n%s\n' "$listing"
-  # The hexadecimal mode of a regular file starts with 8 (inode(7)).
-  printf '%s\n' "$listing" | c3x_with_paths entry:8 c3x_print_hashes
+  # The hexadecimal mode of a regular file starts with 8 (inode(7)). The hashes are collected because sha256sum flushes each
+  # line, which sshd would send as a packet of its own.
+  printf '\n%s\n%s\n' "$listing" "$(printf '%s\n' "$listing" | c3x_with_paths entry:8 c3x_print_hashes)"
 }
 
 # c3x_print_accounts
