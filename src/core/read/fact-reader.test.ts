@@ -146,3 +146,31 @@ describe("the read before a change", () => {
       expect(await reader.read(session, kind, { name: "a" }, "act")).toMatchObject({ facts });
   });
 });
+
+describe("a query that reuses a refresh", () => {
+  const plain = createWordKind();
+  const kind = { ...plain, facts: { ...plain.facts, reusesRefresh: true as const } };
+
+  test.each([
+    [["refresh", "plan_check", "refresh", "act", "verify"], "1 1 2 2 3"],
+    [["refresh", "plan_check", "act"], "1 1 2"],
+    [["refresh", "plan_removal", "act"], "1 2 3"],
+    [["refresh", "refresh", "verify"], "1 2 3"],
+  ] as const)("answers the reads %j with the responses %s", async (purposes, expected) => {
+    let queries = 0;
+    const session = {
+      ...scriptedSession(),
+      query: async () => ({ status: 0, stdout: Buffer.from(String(++queries)), stderr: Buffer.alloc(0) }),
+    };
+    const reader = createFactReader(
+      undefined,
+      createPreflightFacts(
+        () => false,
+        () => 0,
+      ),
+    );
+    const found = [];
+    for (const purpose of purposes) found.push(await reader.read(session, kind, { name: "a" }, purpose));
+    expect(found).toMatchObject(expected.split(" ").map((facts) => ({ facts })));
+  });
+});

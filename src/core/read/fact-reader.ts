@@ -69,7 +69,8 @@ const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));
 /**
  * Creates a reader that batches queries to hosts.
  * @param names the cache in which to record canonical names, such as resolved symlink paths
- * @param preflight the store for the queries that set `reusesPreflight`. Without it, no result is reused.
+ * @param preflight the store for the queries that set `reusesPreflight` or `reusesRefresh`. Without it, no result is
+ *   reused.
  */
 export function createFactReader(
   names: CanonicalNameCache = createCanonicalNames(),
@@ -86,9 +87,11 @@ export function createFactReader(
       const subject = kind.facts.subject(object);
       const { type, facts } = kind;
       const acts = look === "act";
-      const store = facts.reusesPreflight && preflight;
+      const store = (facts.reusesPreflight ?? facts.reusesRefresh) && preflight;
       const getKey = () => JSON.stringify([type, subject]);
-      let found = acts ? (store?.take(session, getKey()) as ReadResult<F> | undefined) : undefined;
+      // Every read discards an earlier refresh, so that only the read which directly follows it can use it.
+      const recent = acts || facts.reusesRefresh ? store?.take(session, getKey()) : undefined;
+      let found = acts || look === "plan_check" ? (recent as ReadResult<F> | undefined) : undefined;
       if (found === undefined) {
         const split = acts ? undefined : facts.split?.(subject);
         const query = split ?? useSharedQuery(facts)(subject);
@@ -105,7 +108,7 @@ export function createFactReader(
           items.map(({ key }, i) => responses[i]!.get(key)!),
         );
       }
-      if (look === "in_place") store?.record(session, getKey(), found);
+      if (look === (facts.reusesRefresh ? "refresh" : "in_place")) store?.record(session, getKey(), found);
       names.record(getHostIdentity(session), found.realNames);
       // Canonical IDs are not recorded for the whole host, because a database and a user may have the same ID.
       const named = withHostIds(kind.id, object, found);

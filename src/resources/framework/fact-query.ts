@@ -91,6 +91,11 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
    * script must not depend on `isApplying`. Defaults to false.
    */
   readonly reusesPreflight?: true;
+  /**
+   * The alternative to {@link reusesPreflight} for expensive reads of existing objects, whose preflight check is a
+   * refresh. The check of a plan and the run's first change may then use a refresh that is less than a second old.
+   */
+  readonly reusesRefresh?: true;
   /** Whether the response contains file contents and must therefore not be logged. Defaults to false. */
   readonly hidesResponse?: true;
   /**

@@ -1,7 +1,7 @@
 /**
  * @module Reads the entries of a tree from a host, using one `stat` and one `sha256sum` call for each group of paths.
  *
- * An apply reads a tree up to five times. Each read checks the metadata of all paths, but a group is hashed and listed
+ * An apply reads a tree three to five times. Each read checks the metadata of all paths, but a group is hashed and listed
  * again only if its metadata has changed since an earlier read in the same run.
  *
  * Only managed paths are queried, and hashes and link targets are only compared with the desired values. A user who
@@ -88,6 +88,7 @@ export const treeQuery: FactQuery<TreeFacts, TreeQueryKey, Planned<TreeSettings>
   hidesResponse: true,
   maxResponseBytes: (trees) => trees * 64 * 1024 * 1024,
   reuseKey: ([path]) => path,
+  reusesRefresh: true,
   buildScript: (subjects, _isApplying, earlier) =>
     buildRecordsScript(
       subjects.map((subject, i) => buildTreeScript(subject, getKnownGroups(earlier?.[i]))),
