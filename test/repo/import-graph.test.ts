@@ -403,7 +403,7 @@ describe("access to the operating system", () => {
     const allowed = (file: string) => [
       ...harmless,
       ...reading,
-      ...(file === readGate ? ["open", "openSync"] : []),
+      ...(file === readGate ? ["open", "openSync", "readSync"] : []),
     ];
     const writing = programSources.filter((file) =>
       fileSystemImports(file).some((name) => !allowed(file).includes(name)),

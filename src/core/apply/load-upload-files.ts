@@ -3,8 +3,7 @@ import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import type { HashedContent } from "../../host/shell/tree/tree-upload-script.ts";
-import type { StreamedContent } from "../../host/ssh/index.ts";
+import type { HashedContent, StreamedContent } from "../../host/ssh/index.ts";
 import { checkAccess } from "../../platform/files/file-access-boundary.ts";
 import {
   getRegularFileSize,

@@ -4,7 +4,7 @@ import type { UploadListener, UploadProgress } from "../../host/ssh/index.ts";
 /** The minimum time in milliseconds between two reports. An upload that ends sooner is not reported. */
 const reportIntervalMs = 1000;
 
-interface UploadReportingOptions {
+export interface UploadReportingOptions {
   readonly isQuiet?: boolean;
   readonly onUpload?: UploadListener | undefined;
 }

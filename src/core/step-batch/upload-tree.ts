@@ -2,8 +2,8 @@
 import { putTree, type Session } from "../../host/ssh/index.ts";
 import type { Operation, TreeUploadPart } from "../../resources/framework/operation.ts";
 import { openArchiveContent } from "../apply/load-upload-files.ts";
-import type { OperationRunState } from "../apply/perform-operations.ts";
-import { createUploadTracker } from "../apply/upload-progress.ts";
+import type { OperationProgress } from "../apply/partial-failure.ts";
+import { createUploadTracker, type UploadReportingOptions } from "../apply/upload-progress.ts";
 import { logOptions } from "../hosts/query-host.ts";
 
 /**
@@ -41,7 +41,7 @@ export function findTreeUpload(
 export async function uploadTree(
   session: Session,
   operations: readonly Operation[],
-  progress: OperationRunState,
+  progress: OperationProgress & UploadReportingOptions & { readonly logChange?: (session: Session) => void },
 ): Promise<readonly Operation[]> {
   const { destination } = getPart(operations[0])!;
   const buffer = Buffer.allocUnsafe(readBufferBytes);

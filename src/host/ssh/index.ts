@@ -5,6 +5,7 @@
 export { fetchFiles } from "./files/fetch-files.ts";
 export type { FetchedPath, FetchOmission, FetchReceiver } from "./files/fetch-response.ts";
 export { putTree } from "./files/put-tree.ts";
+export type { HashedContent } from "./files/tree-upload-script.ts";
 export { canSendInline } from "./files/put-file.ts";
 export {
   type RequestPipeline,

@@ -1,10 +1,10 @@
 /** @module Uploads many entries of a directory tree in one stream. */
 import { measureTar, streamTar } from "../../../platform/files/tar.ts";
 import type { TreeDestination, TreeUploadEntry } from "../../shell/tree/tree-upload-request.ts";
-import { buildTreeUpload, type HashedContent } from "../../shell/tree/tree-upload-script.ts";
 import { HostError } from "../host-error.ts";
 import type { RunCommandRequest, Session } from "../session.ts";
 import { getWriteTimeout, wasKilled } from "./put-file.ts";
+import { buildTreeUpload, type HashedContent } from "./tree-upload-script.ts";
 
 /** The time in seconds that a slow host may need to flush and rename one entry. */
 const secondsPerEntry = 0.05;

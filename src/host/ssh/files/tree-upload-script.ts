@@ -10,15 +10,15 @@ import { posix } from "node:path";
 import type { TarContent, TarMember } from "../../../platform/files/tar.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
-import { preserveFunctions } from "../preserve-attributes.ts";
-import { hasSelinux, octal } from "../put-file-script.ts";
-import { lines, raw, type Script, script } from "../script.ts";
-import { splitArguments } from "../split-arguments.ts";
-import { sweep, sweepFunction, temporaryName } from "../temporary-files.ts";
-import { walkFunctions } from "../walk/safe-walk.ts";
-import { requireNoSquattedParent } from "../walk/squatting-check.ts";
-import stagingLibrary from "./stage-tree.sh";
-import type { TreeDestination, TreeUploadEntry } from "./tree-upload-request.ts";
+import { preserveFunctions } from "../../shell/preserve-attributes.ts";
+import { hasSelinux, octal } from "../../shell/put-file-script.ts";
+import { lines, raw, type Script, script } from "../../shell/script.ts";
+import { splitArguments } from "../../shell/split-arguments.ts";
+import { sweep, sweepFunction, temporaryName } from "../../shell/temporary-files.ts";
+import stagingLibrary from "../../shell/tree/stage-tree.sh";
+import type { TreeDestination, TreeUploadEntry } from "../../shell/tree/tree-upload-request.ts";
+import { walkFunctions } from "../../shell/walk/safe-walk.ts";
+import { requireNoSquattedParent } from "../../shell/walk/squatting-check.ts";
 
 /** The content of a file, with the SHA-256 hash that the host verifies. */
 export type HashedContent = TarContent & { readonly sha256: string };
