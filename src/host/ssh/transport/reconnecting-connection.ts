@@ -98,12 +98,14 @@ export function createHostLink(
 
   const openFacts = async (active: ActiveConnection): Promise<FactShell> => {
     const { openPermanent } = await active.channels;
+    // It is unset if the shell ends before it has started, as it does when sudo requires a terminal.
+    let shell: FactShell | undefined;
     try {
-      const shell: FactShell = await openFactShell(openPermanent, login, terminal, time, {
+      shell = await openFactShell(openPermanent, login, terminal, time, {
         flooded: events.flooded,
         ended(unstarted, terminalWanted) {
-          active.borrowed.delete(shell);
-          if (active.shared === shell) active.facts = active.shared = undefined;
+          if (shell) active.borrowed.delete(shell);
+          if (shell && active.shared === shell) active.facts = active.shared = undefined;
           terminal ||= terminalWanted === true;
           if (unstarted.length > 0) events.unstarted(unstarted);
         },
