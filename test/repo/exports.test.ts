@@ -14,6 +14,7 @@ const root = join(import.meta.dirname, "../..");
  */
 const forTests = [
   "openOutput",
+  "withoutSharing",
   "foldWarnings",
   "areTriggersEquivalent",
   "temporaryFamily",

@@ -49,11 +49,7 @@ export function upgradeState(
 }
 
 /** Decodes and validates a stored object that already has the current schema version. */
-export function decodeStoredObject(
-  type: string,
-  schema: ResourceSchema,
-  current: Json,
-): StoredObjectUpgradeResult {
+function decodeStoredObject(type: string, schema: ResourceSchema, current: Json): StoredObjectUpgradeResult {
   const read = fromJson(normalizeSettings(schema, current), schemaType(schema));
   if ("value" in read) return validateStoredObject(type, schema, expandSshSettings(read.value));
   return invalidObjectResult(

@@ -38,7 +38,7 @@ export function medians(samples: readonly Sample[]): readonly Row[] {
  * latency. This is the only count that is comparable across tools. Returns undefined below 50 ms of latency, where
  * noise dominates.
  */
-export function roundTrips(row: Row, rows: readonly Row[]): number | undefined {
+function roundTrips(row: Row, rows: readonly Row[]): number | undefined {
   const near = findRow(rows, { ...row, delay: 0 });
   return near && row.delay >= 50 ? Math.round((row.elapsed - near.elapsed) / row.delay) : undefined;
 }
