@@ -175,8 +175,8 @@ export function createProvider({
       ? response
       : { ...response, diagnostics: secrets.hide(response.diagnostics, requestSecrets) };
   /**
-   * Registers the secrets of an apply request. Returns the request with masked progress, and a function that adds advice
-   * to the response and masks those secrets.
+   * Registers the secrets of an apply request. Returns the request with masked progress, and a function that must
+   * receive the response. That function adds advice and masks those secrets.
    */
   const prepareApply = (request: ApplyRequest) => {
     const { planned, prior, config, sensitivePaths } = request;
@@ -187,6 +187,8 @@ export function createProvider({
       ...secrets.register(schema, config),
     ];
     const finish = (response: ApplyResponse): ApplyResponse => {
+      // The step may have changed a source directory that a later step only plans during the apply.
+      context.run.localTrees.clear();
       const advised = withBecomeAdvice(context.configured.now, request, response);
       return maskSecrets(
         { ...advised, diagnostics: advised.diagnostics.map(withoutFailureCause) },

@@ -8,7 +8,7 @@ import { schemaType } from "../../values/schema/schema.ts";
 import { createProvider } from "../create-provider.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
-test("scans a source once for all hosts of a plan, and again for the next plan", async () => {
+test("scans a source once for all hosts of a plan, and again after an apply or for the next plan", async () => {
   const source = mkdtempSync(join(tmpdir(), "conn3x-scan-"));
   onTestFinished(() => rmSync(source, { recursive: true }));
   const query = () => Promise.reject(new HostError("unreachable", "web", "no answer"));
@@ -35,4 +35,18 @@ test("scans a source once for all hosts of a plan, and again for the next plan",
   expect(await plan("web2")).toEqual(["a"]);
   provider.configure(fromPlain(null, schemaType(provider.schema.provider)));
   expect(await plan("web2")).toEqual(["a", "b"]);
+
+  // Any step can change the source, even if it fails. A source that is unknown until then is planned again.
+  const file = schemaType(provider.schema.resources.get("conn3x_file")!);
+  const planned = fromPlain({ path: "/c", id: "/c", content: "", ssh: { address: "web1" } }, file);
+  const request = {
+    type: "conn3x_file",
+    config: planned,
+    planned,
+    prior: fromPlain(null, file),
+    plannedPrivate: new Uint8Array(),
+  };
+  writeFileSync(join(source, "c"), "");
+  await provider.applyResource(request);
+  expect(await plan("web2")).toEqual(["a", "b", "c"]);
 });
