@@ -6,6 +6,7 @@
  */
 import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts";
 import { getPath } from "../../../values/nested-values.ts";
+import { storesCredentials } from "../../../values/schema/credential-settings.ts";
 import { withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
@@ -58,6 +59,10 @@ function withPrefetch(provider: Provider, takeIndex: () => Promise<PrefetchGroup
         const members = known.members.get(group) ?? [];
         known.members.delete(group);
         for (const other of members) {
+          // The provider obtains clear-text credentials from the upgrade, which the engine has not requested yet.
+          const stored = other.withCredentials;
+          if (stored !== undefined)
+            provider.upgradeState(stored.type, stored.schemaVersion, stored.attributes);
           const response = readWithLogin(provider, other.request, known.logins.get(other.key));
           // Prevent an unhandled rejection. The read that consumes this response still receives the error.
           response.catch(() => undefined);
@@ -88,6 +93,8 @@ async function readWithLogin(
 interface ResourcePrefetchRequest {
   readonly key: string;
   readonly request: ReadRequest;
+  /** The stored instance, if an earlier version has written its credentials to the state. */
+  readonly withCredentials: EngineStateInstance | undefined;
 }
 
 interface PrefetchGroupLookup {
@@ -131,9 +138,10 @@ function buildPrefetchIndex(
     const login = configured?.login ?? getPath(value, [{ attribute: "ssh" }]);
     const group = `${stored.provider} ${login === undefined ? "" : valueKey(login)}`;
     groups.set(key, group);
+    const withCredentials = storesCredentials(schema, stored.attributes) ? stored : undefined;
     const others = members.get(group);
-    if (others === undefined) members.set(group, [{ key, request }]);
-    else others.push({ key, request });
+    if (others === undefined) members.set(group, [{ key, request, withCredentials }]);
+    else others.push({ key, request, withCredentials });
   }
   return { groups, members, logins };
 }
