@@ -241,6 +241,8 @@ test("does not pass TF_CLI_ARGS to engine commands that only query data", async 
     `plan*|show*|"state pull"|validate*) echo "$1 got \${TF_CLI_ARGS_show:-}\${TF_CLI_ARGS:-nothing}" >>'${join(workspace, "got")}';;`,
   );
   write("web.circuit.hcl", circuit);
+  // Without a backend, Conn3x reads the state file itself instead of running "state pull".
+  write("backend.tf", 'terraform {\n  backend "local" {}\n}\n');
   const env = { TMPDIR: temporary, TF_CLI_ARGS: "-input=false", TF_CLI_ARGS_show: "-x" };
   await conn3x(["plan", `-engine=${engine}`], { env });
   await conn3x(["validate", `-engine=${engine}`], { env });
