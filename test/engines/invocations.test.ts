@@ -41,6 +41,14 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(await listCommands("plan")).toEqual(["version", "init", "plan", "show"]);
   });
 
+  test("runs init if a recorded module directory is missing", { tags: ["exhaustive"] }, async () => {
+    const { cwd, write, listCommands } = openSite(engine);
+    const manifest = ".terraform/modules/modules.json";
+    await listCommands("plan");
+    write(manifest, readFileSync(join(cwd, manifest), "utf8").replace(/"Dir":"[^"]*inner"/, '"Dir":"gone"'));
+    expect(await listCommands("plan")).toEqual(["version", "init", "plan", "show"]);
+  });
+
   test("pulls the state of a backend after init in a new working directory", usual, async () => {
     const { cwd, write, listCommands } = openSite(engine);
     write("backend.tf", 'terraform {\nbackend "local" {\npath = "elsewhere.tfstate"\n}\n}\n');

@@ -46,10 +46,9 @@ export async function hasRecordedAllModules(root: Configuration): Promise<boolea
   if (!usesOnlyConn3x || !hasDefaultBackend(root) || existsSync(".terraform.lock.hcl")) return false;
   const manifest = await readTextIfExists(inDataDirectory("modules/modules.json")).catch(() => undefined);
   const recorded = new Map(
-    arrayAt(tryParseJson(manifest ?? ""), "Modules").map((one) => [
-      textAt(one, "Key"),
-      textAt(one, "Source"),
-    ]),
+    arrayAt(tryParseJson(manifest ?? ""), "Modules")
+      .filter((one) => existsSync(textAt(one, "Dir") ?? ""))
+      .map((one) => [textAt(one, "Key"), textAt(one, "Source")]),
   );
   return [...walkConfigurations(root)].every(({ configuration, path }) =>
     [...configuration.modules.keys()].every((name) => {
