@@ -39,7 +39,8 @@ c3x_sweep_at() {
 # c3x_sweep_links NAME PHYSICAL_PATH
 # Empties a temporary directory of hard links that an interrupted recursive chmod or chown left behind, or the staging
 # directory of a tree, whose only entry is a directory with the same name (see tree/stage-tree.sh).
-# To avoid deleting real data, the directory must be owned by the effective user and have mode 0700 (0x1c0). A link is
+# To avoid deleting real data, the directory must be owned by the effective user and have mode 0700 (0x1c0), apart from an
+# inherited setgid bit (0x400). The inner directory of a tree must belong to that user too. A link is
 # deleted only if the original file still exists in the parent directory, or if it belongs to the user who could have
 # deleted the original ($c3x_writer_uid). The function fails at the first link that it cannot delete safely.
 c3x_sweep_links() {
@@ -47,8 +48,8 @@ c3x_sweep_links() {
   t=$1
   # shellcheck disable=SC2046 # Word splitting is intended: stat prints two numbers.
   set -- $(c3x_stat "$c3x_f_uid_mode" .)
-  [ "$1" = "$c3x_euid" ] && [ $((0x$2 & 0xfff)) -eq $((0x1c0)) ] || return
-  rm -rf "$t"
+  [ "$1" = "$c3x_euid" ] && [ $((0x$2 & 0xbff)) -eq $((0x1c0)) ] || return
+  if [ -O "$t" ]; then c3x_sweep_tree "$t"; fi
   for t in ./* ./.[!.]* ./..?*; do
     [ -e "$t" ] || [ -L "$t" ] || continue
     if [ -d "$t" ] && ! [ -L "$t" ]; then return 1; fi
@@ -57,4 +58,16 @@ c3x_sweep_links() {
     [ "$1" = "${2-}" ] || [ "${1##*:}" = "$c3x_writer_uid" ] || return
     rm -f -- "$t"
   done
+}
+
+# c3x_sweep_tree ./NAME
+# Removes a directory recursively, each entry from inside its parent. The "rm -r" of BusyBox and uutils deletes by path, so a user
+# who has one of the subdirectories open could redirect it with a symbolic link.
+c3x_sweep_tree() {
+  ( set -- "$1" "$PWD/${1#./}"
+    cd -P -- "$1" && [ "$PWD" = "$2" ] || exit
+    [ -w . ] || chmod u+w .
+    printf '%s\0' ./* ./.[!.]* ./..?* | xargs -0 rm -f --
+    for t in ./* ./.[!.]* ./..?*; do [ ! -d "$t" ] || c3x_sweep_tree "$t"; done
+  ) && rmdir -- "$1"
 }

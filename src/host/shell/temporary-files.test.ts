@@ -89,6 +89,35 @@ describe.each(shells)("with %s", (program, ...args) => {
     },
   );
 
+  /** Creates the staging directory of a killed run, and returns the path of its inner directory. */
+  const createStaging = (mode: string) => {
+    const name = temporaryFileName(join(root, "config"), exitedPid());
+    const inner = join(root, name, name);
+    mkdirSync(join(inner, "0/.hidden/-a b"), { recursive: true });
+    mkdirSync(join(root, "victim"));
+    for (const directory of [join(inner, "0/.hidden/-a b"), join(root, "victim")])
+      writeFileSync(join(directory, "data"), "");
+    symlinkSync(join(root, "victim"), join(inner, "0/link"));
+    execFileSync("chmod", [mode, join(root, name), inner]);
+    return inner;
+  };
+
+  test.each(["0700", "2700"])("removes a staging directory with mode %s without rm -r", (mode) => {
+    createStaging(mode);
+    const rm = `#!/bin/sh\ncase $1 in -*r*) exec /bin/rm ${root}/victim/data ;; esac\nexec /bin/rm "$@"\n`;
+    writeFileSync(join(root, "rm"), rm, { mode: 0o755 });
+    const { text } = sweepParentDirectories([join(root, "config")]);
+    expect(run(`PATH=${root}:$PATH\n${text}`)).toEqual(["rm", "victim"]);
+    expect(readdirSync(join(root, "victim"))).toEqual(["data"]);
+  });
+
+  test.runIf(process.getuid?.() === 0)("keeps a staging directory that another user has forged", () => {
+    const inner = createStaging("0700");
+    execFileSync("chown", ["65534", inner]);
+    run(sweepParentDirectories([join(root, "config")]).text);
+    expect(readdirSync(join(inner, "0")).sort()).toEqual([".hidden", "link"]);
+  });
+
   test("handles paths in the root directory and paths with special characters", () => {
     const odd = join(root, 'it\'s "a" $(dir)\nof mine');
     mkdirSync(odd);
