@@ -225,8 +225,8 @@ chmod +x /usr/local/bin/${program}`);
       ],
       ["replaces the staging directory later", "tar", replaceStaging],
       ["replaces a directory before it is entered", "sync", replaceDirectory],
-      ["replaces a directory after it was checked", "mv", `case $* in *./4*) ${replaceDirectory}; esac`],
-      ["replaces a file after it was checked", "mv", `case $* in *./4*) ${replaceFile}; esac`],
+      ["replaces a directory after it was checked", "perl", `case $* in *./4*) ${replaceDirectory}; esac`],
+      ["replaces a file after it was checked", "perl", `case $* in *./4*) ${replaceFile}; esac`],
       ["tries to read the staged files", "sync", `${asUser("grep -rs . .conn3x-*")} >>/srv/prize/4`],
     ])("gains nothing if that user %s", async (_, program, attack) => {
       await must(`install -d -o plain ${path}; mkdir -m 700 /srv/prize; echo secret >/srv/prize/4`);
@@ -237,6 +237,22 @@ chmod +x /usr/local/bin/${program}`);
       await apply(path, { owner: "plain" }, created);
       await must("rm /run/attacked");
       expect(await snapshot("/srv/prize")).toBe(before);
+    });
+
+    test.each([
+      ["with Perl", ":", 0],
+      ["without Perl", "mv /usr/bin/perl /usr/bin/perl.off", 9],
+    ])("cannot make mv copy the staged entries %s", async (_, prepare, single) => {
+      onTestFinished(async () => void (await must("mv /usr/bin/perl.off /usr/bin/perl || :")));
+      await must(`install -d -o plain ${path}; mkdir /srv/prize; ${prepare}`);
+      // This mv has no --no-copy, and behaves as if its copy had followed a link.
+      await intercept("mv", "case $* in *--no-copy*) exit 1 ;; */fd/7/*) touch /srv/prize/copy ;; esac");
+      const applied = await apply(path, { owner: "plain" });
+      expect([problem(applied), applied.single.length, await must("ls /srv/prize")]).toEqual([
+        "",
+        single,
+        "",
+      ]);
     });
   });
 });

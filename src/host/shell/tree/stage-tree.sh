@@ -63,10 +63,10 @@ c3x_set_metadata() {
 }
 
 # c3x_finish_staging
-# Flushes the staged entries to disk with one syncfs(2), and identifies the programs that c3x_place uses. BusyBox prints no version.
+# Flushes the staged entries to disk with one syncfs(2), and identifies the cp that c3x_place uses. BusyBox prints no version.
 c3x_finish_staging() {
   sync -f . || exit
-  mv_version=$(exec mv --version) cp_version=$(exec cp --version)
+  cp_version=$(exec cp --version)
 }
 
 # c3x_place FOLDER DIRECTORY PROBE CHECK ./NAME...
@@ -86,8 +86,6 @@ c3x_place() {
 c3x_rename_staged() {
   c3x_cd "$directory" || exit
   c3x_check_parents ${tree_owner:+"$tree_owner"}
-  # The mv of uutils can follow a link that another user has planted. See rename-over.sh.
-  [ -z "$c3x_shared" ] || case $mv_version in '' | *GNU*) ;; *) exit ;; esac
   family=${probe#.conn3x-}
   c3x_sweep "${family%%-*}"
   exec 7<.
@@ -99,7 +97,12 @@ c3x_rename_staged() {
   true >"./$probe" && c3x_has_default_group "./$probe" && [ "$(c3x_exec_stat %a "./$probe")" = 0 ] || exit
   ln -- "./$probe" "$stage/$probe" || exit
   "$check" "$@"
-  cd -P -- "$from" && mv -f -- "$@" /proc/self/fd/7/.
+  cd -P -- "$from" || exit
+  # If rename(2) fails, mv copies by path, and follows a link that another user has planted. The owner of a directory can cause
+  # that failure at any time, for example by changing its XFS project. An mv that lacks --no-copy moves nothing.
+  if [ -z "$c3x_shared" ]; then mv -f -- "$@" /proc/self/fd/7/.
+  elif command -v perl; then perl -e 'rename $_, "/proc/self/fd/7/$_" for @ARGV' -- "$@"
+  else mv -f --no-copy -- "$@" /proc/self/fd/7/.; fi
 }
 
 # c3x_require_absent ./NAME...
