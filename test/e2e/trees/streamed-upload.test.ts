@@ -13,6 +13,7 @@ import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { createDriver, type StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
+import { attachDevice } from "../../support/lab/loop-devices.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 import { busyboxSwitch, uutilsSwitch } from "../software/software-fixture.ts";
 
@@ -154,6 +155,29 @@ chmod +x /usr/local/bin/${program}`);
       editAll();
       const updated = await apply("/srv/t", {}, created).finally(() => must("umount /srv/t/b"));
       expect([problem(updated), updated.single]).toEqual(["", filesOfB]);
+    });
+
+    // The kernel refuses to rename a file into another project, so mv would delete the old file and then copy.
+    test.each([
+      ["has a quota project of its own", "chattr +P -p 7 b"],
+      [
+        "is outside the quota project of the root",
+        "chattr -R -p 7 . 2>/dev/null; chattr +P . a a/deep; chattr -p 0 b",
+      ],
+    ])("does not copy into a directory that %s", async (_, change) => {
+      const release = await attachDevice(host(), "xfs", "320M");
+      try {
+        await must(
+          "apt-get install -qy xfsprogs; mkdir /srv/t; mkfs.xfs -q /dev/lab/xfs; mount /dev/lab/xfs /srv/t",
+        );
+        const created = await apply("/srv/t");
+        await must(`cd /srv/t; ${change}`);
+        editAll();
+        const updated = await apply("/srv/t", {}, created);
+        expect([problem(updated), updated.single]).toEqual(["", filesOfB]);
+      } finally {
+        await must("umount /srv/t; rm /dev/lab/xfs /dev/loop*").finally(release);
+      }
     });
 
     test("works without root privileges", async () => {

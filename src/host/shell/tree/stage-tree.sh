@@ -91,11 +91,13 @@ c3x_rename_staged() {
   exec 7<.
   trap 'rm -f -- "/proc/self/fd/7/$probe"' EXIT
   trap 'exit 1' HUP INT TERM PIPE
-  # A file that is created here must not inherit an ACL or a group. The hard link fails across mounts, where mv would copy.
+  # A file that is created here must not inherit an ACL or a group.
   umask 777
   set -C
   true >"./$probe" && c3x_has_default_group "./$probe" && [ "$(c3x_exec_stat %a "./$probe")" = 0 ] || exit
-  ln -- "./$probe" "$stage/$probe" || exit
+  # A hard link fails across mounts, and into a directory with another quota project (ioctl_xfs_fsgetxattr(2)). The first link
+  # fails if the entries would keep the project of the staging directory, and the second one if mv would copy them.
+  ln -- "./$probe" "$stage/$probe" && ln -fT -- "$stage/closed" "./$probe" || exit
   "$check" "$@"
   cd -P -- "$from" || exit
   # If rename(2) fails, mv copies by path, and follows a link that another user has planted. The owner of a directory can cause
