@@ -243,7 +243,7 @@ export async function buildStepFailure(
     return before !== undefined && (await mayHaveConverged(work, error))
       ? { ...failure, mayBeComplete: true }
       : failure;
-  if (!mayStillBeRunning(error) && !(await mayExistOnHost(work))) return failure;
+  if (!mayStillBeRunning(error) && !(await mayExistOnHost(work, data))) return failure;
   if (kind.resumesFailedCreate && isCreate(request)) return { ...failure, mayBeComplete: true };
   const recorded = withDirectories(work, request.planned, before, data);
   return partialCreateResponse(context, kind, request, recorded, failure);
@@ -265,11 +265,13 @@ function partialUpdateResponse(
 
 /**
  * Checks whether a failed create has left a file, package or other object on the host. Returns true if the host cannot
- * be queried.
+ * be queried. A tree exists as soon as the step has created its directory, even if the upload wrote no file.
  */
-async function mayExistOnHost(work: StepApplyContext): Promise<boolean> {
+async function mayExistOnHost(work: StepApplyContext, { holderMade }: PrivateData): Promise<boolean> {
+  const { kind, desired } = work;
+  const hasCreatedPath = kind.reach === "paths" && holderMade === true;
   try {
-    return countsAsExisting(work.kind, await readAfterApply(work, work.desired), work.desired);
+    return countsAsExisting(kind, await readAfterApply(work, desired), desired, hasCreatedPath);
   } catch {
     return true;
   }

@@ -167,10 +167,14 @@ function privateDataAfterApply(kind: AnyStepImplementation, request: ApplyReques
 /**
  * Checks whether the managed object exists on the host. An unreadable object is assumed to exist, so that Conn3x does
  * not record it as its own creation and delete it later.
+ * @param wasCreated whether Conn3x is known to have created the object
  */
 export const countsAsExisting = (
   kind: AnyStepImplementation,
   found: ReadResult<unknown>,
   desired: PlainObject,
+  wasCreated = false,
 ): boolean =>
-  found.state === "present" ? belongsToInstance(kind, found.facts, desired) : found.state === "unreadable";
+  found.state === "present"
+    ? belongsToInstance(kind, found.facts, desired, wasCreated)
+    : found.state === "unreadable";

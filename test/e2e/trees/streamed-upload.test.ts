@@ -12,6 +12,7 @@ import type { Session } from "../../../src/host/ssh/index.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { createDriver, type StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
+import { isNull } from "../../../src/values/value.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { attachDevice } from "../../support/lab/loop-devices.ts";
 import { createKindFixture } from "../kind-fixture.ts";
@@ -222,6 +223,16 @@ chmod +x /usr/local/bin/${program}`);
       `The local file ${source}/top was modified after the plan was created`,
     );
     await expect.poll(() => must("ls -A /srv/t")).toBe("");
+  });
+
+  test.each([
+    ["records a failed create that has created the directory", ":", true],
+    ["does not record a failed create in an existing directory", "mkdir /srv/t", false],
+  ])("%s", async (_, prepare, isRecorded) => {
+    await must(prepare);
+    const failed = await apply("/srv/t", {}, undefined, () => void locally("rm -f top"));
+    expect(problem(failed)).toContain(`${source}/top could not be read`);
+    expect(!isNull(failed.state)).toBe(isRecorded);
   });
 
   test("removes the staging directory of a killed run", async () => {
