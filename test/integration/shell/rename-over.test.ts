@@ -26,3 +26,17 @@ test.each([
   const contents = ["victim", "link"].map((file) => readFileSync(join(cwd, file), "utf8"));
   expect(contents).toEqual(["victim", status === 0 ? "new" : "victim"]);
 });
+
+test.each([
+  ["fails", "", 1, "victim"],
+  ["runs GNU mv if the caller allows a copy", "copy", 0, "new"],
+])("after EXDEV in a shared directory, %s", (_, option, status, content) => {
+  const cwd = mkdtempSync(join(tmpdir(), "conn3x-rename-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  writeFileSync(join(cwd, "mv"), copyingMv.replace("0.0.17", "(GNU coreutils) 9.1"), { mode: 0o755 });
+  writeFileSync(join(cwd, "perl"), "#!/bin/sh\nexit 18\n", { mode: 0o755 });
+  for (const file of ["new", "victim"]) writeFileSync(join(cwd, file), file);
+  const input = `set -e; PATH=$PWD:$PATH c3x_shared=y\n${renameOver.text}\nc3x_rename ./new ./victim ${option}`;
+  expect(spawnSync("/bin/sh", { input, cwd }).status).toBe(status);
+  expect(readFileSync(join(cwd, "victim"), "utf8")).toBe(content);
+});

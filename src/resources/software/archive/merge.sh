@@ -7,7 +7,7 @@
 # entries are renamed one by one.
 c3x_move_here() {
   mv -f -- "$@" . 2>/dev/null || for moved do
-    if [ -e "$moved" ] || [ -L "$moved" ]; then c3x_rename "$moved" "./${moved##*/}" || return; fi
+    if [ -e "$moved" ] || [ -L "$moved" ]; then c3x_rename "$moved" "./${moved##*/}" copy || return; fi
   done
 }
 
@@ -25,7 +25,7 @@ c3x_merge() (
         ! c3x_is_squatted .. . || [ "$(c3x_stat %u .)" = "${wanted%:*}" ] ||
           c3x_fail "$PWD (owner $(c3x_stat %U .)) $c3x_squatted_reason"
         c3x_merge "$entry" ) || exit
-    elif [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then c3x_rename "$entry" "./$name" || exit
+    elif [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then c3x_rename "$entry" "./$name" copy || exit
     elif [ -e "$entry" ] || [ -L "$entry" ]; then set -- "$@" "$entry"; fi
     if [ $# -ge 200 ]; then c3x_move_here "$@" || exit; set --; fi
   done
