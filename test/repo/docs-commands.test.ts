@@ -55,6 +55,12 @@ const others = [
   "-check",
   "-dry",
   "-serial",
+  // The options of `npm run bench`.
+  "-rounds",
+  "-only",
+  "-hosts",
+  "-previous",
+  "-write",
 ];
 
 describe.each(pages)("%s", (page) => {
