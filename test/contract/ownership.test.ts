@@ -449,7 +449,7 @@ describe("an interrupted update", () => {
   });
 });
 
-/** Returns a session pool that loses its connection immediately after running a script that matches `pattern`. */
+/** Returns a session pool that loses its connection immediately after a mutation that matches `pattern`. */
 function createDisconnectingPool(pattern: RegExp): SessionPool {
   const pool = createSessionPool();
   let lost = false;
@@ -459,7 +459,8 @@ function createDisconnectingPool(pattern: RegExp): SessionPool {
       const session = pool.session(login);
       const losing = (carry: Session["query" | "mutate"]) => async (script: Script) => {
         if (lost) throw new HostError("lost", login.host, "the connection was lost", "", true);
-        lost = pattern.test(script.text);
+        // A query can match too, because it defines shell functions that it never calls.
+        lost = carry === session.mutate && pattern.test(script.text);
         return carry(script);
       };
       return { ...session, query: losing(session.query), mutate: losing(session.mutate) };
