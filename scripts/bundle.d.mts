@@ -6,3 +6,6 @@ export function buildProvider(entry: string, directory: string, version: string)
 
 /** Bundles a program into one executable file. `entry` is relative to the repository root. */
 export function buildProgram(entry: string, outfile: string, version: string): Promise<void>;
+
+/** Returns the esbuild options that all bundles share. */
+export function bundleOptions(version: string): import("esbuild").BuildOptions;

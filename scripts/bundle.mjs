@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { chmod } from "node:fs/promises";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { esbuildObjectSpread } from "./object-spread.mjs";
+import { esbuildProductSource } from "./product-source.mjs";
 import { shellStart } from "./shell-start.mjs";
 import { esbuildShellText } from "./shell-text.mjs";
 
@@ -85,7 +85,7 @@ const withPluginThread = {
     const { outputFiles } = await build({
       ...bundleOptions(""),
       entryPoints,
-      plugins: [esbuildShellText],
+      plugins: [esbuildShellText, esbuildProductSource],
       write: false,
     });
     options.define = { ...options.define, pluginThreadSource: JSON.stringify(outputFiles[0].text) };
@@ -141,7 +141,7 @@ export const bundleOptions = (version) => ({
     withPluginThread,
     withAgeLibrary,
     esbuildShellText,
-    esbuildObjectSpread,
+    esbuildProductSource,
   ],
   legalComments: "none",
   logLevel: "warning",

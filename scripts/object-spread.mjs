@@ -3,8 +3,6 @@
  * `{ ...a, b }`, V8 creates a new hidden class every time. That takes 15 times as long as an ordinary copy, and slows down all code
  * that reads the object. The defect does not occur if the literal starts with an empty spread, which does not change its value.
  */
-import { readFile } from "node:fs/promises";
-import { join, sep } from "node:path";
 
 /** An undefined value. A literal such as `null` would be removed when the syntax is minified. */
 const nothing = "Object.none";
@@ -22,16 +20,3 @@ const leadingSpread = /\{(?=\s*\.\.\.(?![\w$.]+\s*\})[\w$(])/g;
  */
 export const insertEmptySpreads = (source, value = nothing) =>
   source.replace(leadingSpread, `{ ...${value},`);
-
-/** The esbuild plug-in that applies {@link insertEmptySpreads} to the TypeScript files of the product. */
-export const esbuildObjectSpread = {
-  name: "object-spread",
-  setup: ({ onLoad }) =>
-    onLoad({ filter: /\.ts$/ }, async ({ path }) =>
-      productFolders.some((folder) => path.startsWith(folder))
-        ? { contents: insertEmptySpreads(await readFile(path, "utf8")), loader: "ts" }
-        : undefined,
-    ),
-};
-
-const productFolders = ["src", "provider"].map((name) => join(import.meta.dirname, "..", name, sep));

@@ -122,10 +122,6 @@ export const esbuildShellText = {
   name: "shell-text",
   setup({ onLoad }) {
     onLoad({ filter: /\.sh$/ }, async ({ path }) => ({ contents: await loadShellModule(path) }));
-    onLoad({ filter: /\/src\/(?:host|core|plugins|resources)\/.*\.ts$/ }, async ({ path }) => ({
-      contents: stripDirectives(await readFile(path, "utf8")),
-      loader: "ts",
-    }));
   },
 };
 

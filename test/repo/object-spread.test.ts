@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { transform } from "esbuild";
+import { build, transform } from "esbuild";
 import { expect, test } from "vitest";
+import { bundleOptions } from "../../scripts/bundle.mjs";
 import { insertEmptySpreads } from "../../scripts/object-spread.mjs";
 
 const marker = "EMPTY_SPREAD_MARKER";
@@ -34,3 +35,12 @@ test("changes no string in the product's source", async () => {
   const changed = await Promise.all(paths.map((path) => changesText(readFileSync(path, "utf8"))));
   expect(paths.filter((_, i) => changed[i])).toEqual([]);
 });
+
+test.each(["core/apply/apply-step.ts", "engine/plan/plan-instance.ts", "resources/framework/define-step.ts"])(
+  "the build inserts the empty spreads into %s",
+  async (file) => {
+    const options = { ...bundleOptions(""), entryPoints: [`src/${file}`], bundle: false, external: [] };
+    const { outputFiles } = await build({ ...options, write: false });
+    expect(outputFiles?.[0]?.text).toContain("...Object.none");
+  },
+);
