@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { startRun } from "../../src/engine/run.ts";
-import { keepHeapSmall } from "../../src/platform/v8/flags.ts";
+import { delayOptimization, keepHeapSmall } from "../../src/platform/v8/flags.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { simulatedHosts } from "./simulated-hosts.ts";
 
@@ -40,12 +40,18 @@ export type Workload = "host-dependent" | "uniform";
 
 /** Runs the engine once on a directory that contains {@link simulatedCircuit}, and returns the measurements. */
 export async function runEngine(directory: string, work: EngineWork): Promise<EngineRun> {
+  // The V8 flags and the provider's options are those of the CLI.
   keepHeapSmall();
+  delayOptimization();
   const started = performance.now();
   const before = process.cpuUsage();
   const hosts = simulatedHosts(work === "first" ? undefined : desiredContent);
   const configuration = await loadConfiguration(directory, { kinds });
-  const provider = createProvider({ sessions: hosts.sessions });
+  const provider = createProvider({
+    sessions: hosts.sessions,
+    sharesOwnership: true,
+    seesAllInstances: true,
+  });
   const run = await startRun({
     configuration,
     provider,
