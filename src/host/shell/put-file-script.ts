@@ -78,9 +78,14 @@ sum=$(c3x_sha256 exec <"$held") || refuse 'the host needs sha256sum, shasum or o
   );
 }
 
+/** Calls fsync(2) on the temporary file. */
+const syncTemporary = raw('dd if=/dev/null of="$held" conv=notrunc,fsync 2>/dev/null');
+
 /**
  * Returns the commands that write and verify a large file, and then report its hash so that the next read need not
  * compute it again. The report is omitted if the file was written to after it was hashed, for example by `validate`.
+ *
+ * The content is flushed to disk while it is read back, so the sync before the rename has only metadata left to write.
  */
 const replaceLargeFile = (request: PutFileRequest, write: Script, sha256: string): Script =>
   script`${largeFileHashFunctions}
@@ -88,7 +93,10 @@ ${replaceFile(
   request,
   script`${write}
 hashed=$(c3x_print_version <&3)
-c3x_read_hash <"$held" || refuse 'the host needs sha256sum, shasum or openssl'
+${syncTemporary} &
+c3x_read_hash <"$held" || c3x_hash=
+wait $!
+[ -n "$c3x_hash" ] || refuse 'the host needs sha256sum, shasum or openssl'
 [ "$c3x_hash" = ${sha256} ] || exit ${damagedStatus}`,
 )}
 renamed=$(c3x_print_version <&3)
@@ -145,7 +153,7 @@ fi`
     : preserveSelinuxLabel
 }
 ${validate === undefined ? raw("") : script`[ -n "$c3x_shared" ] || { ${validateInDirectory(validate)}; }`}
-dd if=/dev/null of="$held" conv=notrunc,fsync 2>/dev/null || sync
+${syncTemporary} || sync
 ${backup ? backUpOldFile(inPlace) : raw("")}
 ${inPlace ? overwriteOrRename(request, raw(renameTemporary)) : raw(renameTemporary)}
 `;
