@@ -17,25 +17,34 @@ const shell = (script: string) => execFileSync("sh", ["-ec", script], { cwd: roo
 beforeAll(async () => {
   for (const directory of ["bin", "tree"]) mkdirSync(join(root, directory));
   for (const name of names) writeFileSync(join(root, "tree", name), "old");
-  const counter = `#!/bin/sh\nfor f do printf .; done >>${root}/hashed\nPATH=\${PATH#*:} exec sha256sum "$@"\n`;
+  const counter = `#!/bin/sh\nfor f do [ "$f" = -z ] || printf .; done >>${root}/hashed\nPATH=\${PATH#*:} exec sha256sum "$@"\n`;
   writeFileSync(join(root, "bin/sha256sum"), counter, { mode: 0o755 });
   // Younger files are never reused.
   await setTimeout(2100);
 });
 
 /** Reads the tree, and returns its facts and the number of files that the host hashed. */
-function read(earlier?: TreeFacts) {
+function read(earlier?: TreeFacts, programs = "bin") {
   writeFileSync(join(root, "hashed"), "");
   const layout = { paths: names.map((name) => `./${name}`), directories: ["."], links: [] };
   const subjects: TreeQueryKey[] = [[join(root, "tree"), false, layout]];
   const stdout = execFileSync("sh", {
     input: treeQuery.buildScript(subjects, false, [earlier]).text,
-    env: { PATH: `${root}/bin:${process.env.PATH}` },
+    env: { PATH: `${root}/${programs}:${process.env.PATH}` },
   });
   const [found] = treeQuery.parse(stdout, subjects, [earlier]);
   if (found?.state !== "present") throw new Error(JSON.stringify(found));
   return { facts: found.facts, hashed: readFileSync(join(root, "hashed")).length };
 }
+
+test("looks up the owner and group of an unchanged group of files again", () => {
+  mkdirSync(join(root, "renamed"));
+  const renaming = `#!/bin/sh\nformat=$(echo "$2" | sed s/%U:%G/alice:staff/)\nshift 2\nPATH=\${PATH#*:} exec stat -c "$format" "$@"\n`;
+  writeFileSync(join(root, "renamed/stat"), renaming, { mode: 0o755 });
+  const { facts, hashed } = read(read().facts, `renamed:${root}/bin`);
+  expect(hashed).toBe(0);
+  expect(facts.entries.get("0000")).toMatchObject({ owner: "alice", group: "staff" });
+});
 
 test("hashes a group of files again only if one of them has changed, even with the same size and mtime", () => {
   const first = read();

@@ -44,38 +44,50 @@ c3x_with_paths() {
 } 2>/dev/null
 
 # c3x_print_hashes ./NAME...
-# Prints the hash of each readable file in the format of sha256sum(1).
+# Prints the hash of each readable file in the format of sha256sum(1). sha256sum flushes each line, which wakes up the reader once
+# per file. It does not do that with -z, which BusyBox lacks.
 c3x_print_hashes() {
-  if c3x_has sha256sum; then exec sha256sum "$@"; fi
-  for f do h=$(c3x_sha256 <"$f") && printf '%s  %s\n' "${h%%[ *]*}" "$f"; done
+  if sha256sum -z </dev/null >/dev/null; then sha256sum -z "$@" | tr '\0' '\n'
+  elif c3x_has sha256sum; then exec sha256sum "$@"
+  else for f do h=$(c3x_sha256 <"$f") && printf '%s  %s\n' "${h%%[ *]*}" "$f"; done; fi
 }
 
+# c3x_exec_listing ./NAME...
+# Prints an "entry:" line with the metadata of each existing path. Call it in a subshell.
+c3x_exec_listing() { c3x_exec_stat "entry:$c3x_f_mode:%u:%g:$c3x_f_times-%d-%i:$c3x_f_path" "$@" 2>/dev/null; }
+
 # c3x_print_group ./NAME...
-# Prints a "group" section. Its first line is the version of the group, which is a hash of the metadata of all paths. If that
-# version is not among $c3x_known_versions, the metadata of each existing path and the hash of each regular file follow.
+# Prints a "group" section. The version of a group is the hash of its listing. If the version is among $c3x_known_versions, the
+# section contains nothing else. Otherwise, it contains an empty line, the listing and the hash of each regular file.
 c3x_print_group() {
-  listing=$(c3x_exec_stat "entry:$c3x_f_mode:%u:%g:$c3x_f_times-%d-%i:$c3x_f_path" "$@" 2>/dev/null)
-  c3x_listings="$c3x_listings$listing
-"
   if [ -n "$c3x_has_sticky" ]; then
     c3x_section squatted
     for f do if c3x_is_squatted "${f%/*}" "$f" 2>/dev/null; then printf '%s\n' "$f"; fi; done
   fi
-  version=$(printf %s "$listing" | c3x_sha256 exec)
-  version=${version%%[ *]*}
-  c3x_section group "$version"
-  case " $c3x_known_versions " in *" ${version:-none} "*) return ;; esac
-  # The hexadecimal mode of a regular file starts with 8 (inode(7)). The hashes are collected because sha256sum flushes each
-  # line, which sshd would send as a packet of its own.
+  if [ -n "$c3x_known_versions" ]; then
+    version=$(c3x_exec_listing "$@" | c3x_sha256 exec)
+    version=${version%%[ *]*}
+    case " $c3x_known_versions " in *" ${version:-none} "*) c3x_section group "$version"; return ;; esac
+  fi
+  listing=$(c3x_exec_listing "$@")
+  c3x_listings="$c3x_listings$listing
+"
+  c3x_section group
+  # The hexadecimal mode of a regular file starts with 8 (inode(7)). The hashes are collected because sshd would send each
+  # flushed line as a packet of its own.
   printf '\n%s\n%s\n' "$listing" "$(printf '%s\n' "$listing" | c3x_with_paths entry:8 c3x_print_hashes)"
 }
 
+# c3x_print_names ./NAME...
+# Prints UID:GID:OWNER:GROUP for each existing path.
+c3x_print_names() { c3x_stat "%u:%g:$c3x_words" "$@" 2>/dev/null; }
+
 # c3x_print_accounts
-# Prints UID:GID:OWNER:GROUP once for each pair of IDs that c3x_print_group has found. Looking up the names for every path
-# would take longer than hashing small files.
+# Starts the "accounts" section, with the names for each pair of IDs that c3x_print_group has listed. Looking up the names for
+# every path would take longer than hashing small files.
 c3x_print_accounts() {
   c3x_section accounts
-  printf %s "$c3x_listings" | sort -u -t: -k3,4 | c3x_with_paths entry: c3x_exec_stat "%u:%g:$c3x_words"
+  [ -z "$c3x_listings" ] || printf %s "$c3x_listings" | sort -u -t: -k3,4 | c3x_with_paths entry: c3x_print_names
 }
 
 # c3x_check_target ./NAME TARGET

@@ -9,6 +9,7 @@
  * path safely again.
  */
 
+import { createHash } from "node:crypto";
 import {
   buildRecordsScript,
   type EntryOwnership,
@@ -67,8 +68,17 @@ export interface TreeFacts extends ResolvedDirectory {
   readonly groups: ReadonlyMap<string, PathGroup>;
 }
 
-/** The existing paths among those that one `stat` call inspects, keyed by relative path. */
-type PathGroup = ReadonlyMap<string, Pick<PathFacts, "kind" | "link" | "mode" | "uid" | "gid" | "sha256">>;
+/** The existing paths among those that one `stat` call inspects. */
+interface PathGroup {
+  readonly paths: readonly ListedPath[];
+  /** One path for each pair of UID and GID, with which a later read looks up their current names. */
+  readonly samples: readonly string[];
+}
+
+interface ListedPath extends Pick<PathFacts, "kind" | "link" | "mode" | "uid" | "gid"> {
+  readonly name: string;
+  readonly sha256: string | undefined;
+}
 
 /** The paths to read, each starting with `./`. An edit to the content of a file does not change them. */
 type TreeLayout = {
@@ -122,12 +132,13 @@ c3x_enter_tree ${path} ${follow ? "y" : "n"}
 ${reportSlowRead}
 c3x_known_versions=${[...known.keys()].join(" ")}
 ${buildEntriesScript(layout)}
+c3x_print_accounts
+${lines(splitArguments([...known.values()].flatMap(({ samples }) => samples)).map((some) => script`c3x_print_names ${some}`))}
 )`;
 
 const buildEntriesScript = memoize(
   ({ paths, directories, links }: TreeLayout): Script => script`c3x_find_sticky ${directories}
 ${lines(splitArguments(paths).map((some) => script`c3x_print_group ${some}`))}
-c3x_print_accounts
 c3x_section leads
 ${lines(links.map(([path, target]) => script`c3x_check_target ${path} ${target}`))}`,
 );
@@ -145,17 +156,16 @@ function parseTree(record: Sections, known: TreeFacts["groups"]): ReadResult<Tre
   const groups = new Map(known);
   const entries = new Map<string, TreeEntryFacts>();
   for (const text of record.all("group")) {
-    const version = /^[0-9a-f]{64}/.exec(text)?.[0];
-    let paths = version === undefined ? undefined : known.get(version);
-    if (paths === undefined) {
+    let group = known.get(text);
+    if (group === undefined) {
       const parsed = parseGroup(text, Number(record.get("time")));
-      paths = parsed.paths;
-      if (version !== undefined && parsed.isReusable) groups.set(version, paths);
+      group = parsed.group;
+      if (parsed.isReusable) groups.set(hashListing(text), group);
     }
-    for (const [name, { kind, link, mode, uid, gid, sha256 }] of paths) {
+    for (const { name, kind, link, mode, uid, gid, sha256 } of group.paths) {
       const slash = name.lastIndexOf("/");
       if (slash >= 0 && entries.get(name.slice(0, slash))?.kind !== "directory") continue;
-      entries.set(name, {
+      const entry: { -readonly [K in keyof TreeEntryFacts]: TreeEntryFacts[K] } = {
         kind,
         link,
         mode,
@@ -164,9 +174,10 @@ function parseTree(record: Sections, known: TreeFacts["groups"]): ReadResult<Tre
         owner: owners.get(uid) ?? String(uid),
         group: groupNames.get(gid) ?? String(gid),
         hasDesiredTarget: leads.has(name),
-        ...(sha256 && { sha256 }),
-        ...(squatted.has(name) && { squatted: true }),
-      });
+      };
+      if (sha256 !== undefined) entry.sha256 = sha256;
+      if (squatted.has(name)) entry.squatted = true;
+      entries.set(name, entry);
     }
   }
   const root = parseUntrustedOwner(record);
@@ -187,21 +198,30 @@ const minReusableAge = 2;
  *
  * @param now the host's time in seconds before it inspected the paths
  */
-function parseGroup(text: string, now: number): { readonly paths: PathGroup; readonly isReusable: boolean } {
+function parseGroup(text: string, now: number): { readonly group: PathGroup; readonly isReusable: boolean } {
   const hashes = new Map<string, string>();
-  // GNU sha256sum escapes backslashes in a file name and marks such a line with a leading backslash.
-  for (const [, escaped, hash = "", name = ""] of text.matchAll(/\n(\\?)([0-9a-f]{64}) [ *]\.\/([^\n]*)/g))
-    hashes.set(escaped ? name.replaceAll("\\\\", "\\") : name, hash);
-  const paths = new Map();
+  // Without -z, GNU sha256sum escapes backslashes in a file name and marks such a line with a leading backslash.
+  for (const match of text.matchAll(/\n(\\?)([0-9a-f]{64}) [ *]\.\/([^\n]*)/g))
+    hashes.set(match[1] ? match[3]!.replaceAll("\\\\", "\\") : match[3]!, match[2]!);
+  const paths: ListedPath[] = [];
+  const samples = new Map<string, string>();
   let isReusable = true;
-  for (const match of text.matchAll(/\nentry:(\w+):(\d+):(\d+):([^:\n]*):[^:\n]*:\.\/([^\n]*)/g)) {
-    const [, hex = "", uid, gid, ctime, name = ""] = match;
-    const { kind, link, mode } = parseTypeAndMode(hex);
+  for (const match of text.matchAll(/\nentry:(\w+):((\d+):(\d+)):([^:\n]*):[^:\n]*:\.\/([^\n]*)/g)) {
+    const name = match[6]!;
+    const { kind, link, mode } = parseTypeAndMode(match[1]!);
     const sha256 = hashes.get(name);
-    paths.set(name, { kind, link, mode, uid: Number(uid), gid: Number(gid), sha256 });
-    isReusable &&= now - Number(ctime) >= minReusableAge && (kind !== "file" || sha256 !== undefined);
+    paths.push({ name, kind, link, mode, uid: Number(match[3]), gid: Number(match[4]), sha256 });
+    samples.set(match[2]!, name);
+    isReusable &&= now - Number(match[5]) >= minReusableAge && (kind !== "file" || sha256 !== undefined);
   }
-  return { paths, isReusable };
+  return { group: { paths, samples: [...samples.values()].map((name) => `./${name}`) }, isReusable };
+}
+
+/** Returns the version of a `group` section, which is the hash of its `entry:` lines as `stat` printed them. */
+function hashListing(text: string): string {
+  const last = text.lastIndexOf("\nentry:");
+  const listing = last < 0 ? "" : text.slice(1, text.indexOf("\n", last + 1) + 1);
+  return createHash("sha256").update(listing).digest("hex");
 }
 
 /** Parses the file type and permission bits from a hexadecimal `st_mode` value (inode(7)). */
