@@ -9,18 +9,12 @@ import { fromPlain, type Plain, type PlainObject, plainEntries, toPlain } from "
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 
-/**
- * Converts a large value once. All instances on a host share its `ssh` block, and every phase converts a map such as
- * the `files` of a tree.
- */
-const plainOnce = memoize(toPlain);
-const minMemoizedEntries = 100;
+/** Converts an `ssh` block once, because all instances on a host share it. */
+const plainLogin = memoize(toPlain);
 
 /** Converts one attribute or block of an object to a plain value. */
 const plainField = (value: Value, name: string): Plain =>
-  name === "ssh" || (isEntries(value.data) && value.data.size >= minMemoizedEntries)
-    ? plainOnce(value)
-    : toPlain(value);
+  name === "ssh" ? plainLogin(value) : toPlain(value);
 
 /** Converts an object value to a plain object. The object itself must be known, but its attributes may be unknown. */
 export function plainObject(object: Value): PlainObject {

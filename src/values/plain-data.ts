@@ -6,6 +6,7 @@
  */
 import { BigFloat } from "./big-float.ts";
 import { friendlyTypeName } from "./format-type.ts";
+import { memoize } from "./memoize.ts";
 import { isElements } from "./nested-values.ts";
 import { dynamicType, type Type } from "./type.ts";
 import {
@@ -54,21 +55,25 @@ export function toPlain({ data }: Value): Plain {
     return data;
   if (data instanceof BigFloat) return plainNumber(data);
   if (isElements(data)) return data.map(toPlain);
-  return plainEntries(data, toPlain);
+  return data.size >= minMemoizedEntries ? convertLargeMap(data) : plainEntries(data, toPlain);
 }
 
+/** Converts a large map only once. Every phase and the display of a plan convert a map such as the `files` of a tree. */
+const convertLargeMap = memoize((data: ReadonlyMap<string, Value>) => plainEntries(data, toPlain));
+const minMemoizedEntries = 100;
+
 /** Builds a plain object by applying `convert` to each entry of a map. */
-export function plainEntries(
-  data: ReadonlyMap<string, Value>,
-  convert: (value: Value, name: string) => Plain,
+export function plainEntries<T>(
+  data: ReadonlyMap<string, T>,
+  convert: (value: T, name: string) => Plain,
 ): PlainObject {
   const plain: Record<string, Plain> = {};
-  for (const [name, value] of data) {
+  data.forEach((value, name) => {
     // Assigning to `__proto__` would set the prototype instead of creating a property.
     if (name === "__proto__")
       Object.defineProperty(plain, name, { ...ownPropertyFlags, value: convert(value, name) });
     else plain[name] = convert(value, name);
-  }
+  });
   return plain;
 }
 
@@ -137,8 +142,9 @@ function compositeFromPlain(plain: Plain, type: Type): Value | undefined {
   }
   if (!isPlainObject(plain)) return undefined;
   if (type.kind === "map") {
-    const entries = Object.entries(plain).map(([key, item]) => [key, fromPlain(item, type.element)] as const);
-    return { type, data: new Map(entries) };
+    const data = new Map<string, Value>();
+    for (const key of Object.keys(plain)) data.set(key, fromPlain(plain[key], type.element));
+    return { type, data };
   }
   return type.kind === "object" ? objectFromPlain(plain, type.attributes) : undefined;
 }

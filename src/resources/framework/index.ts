@@ -119,8 +119,10 @@ export {
   type MaybeUnknown,
   type Plain,
   type PlainObject,
+  plainEntries,
   toPlain,
 } from "../../values/plain-data.ts";
+export { compareText } from "../../values/set-order.ts";
 export {
   type Attribute,
   type AttributeOptions,

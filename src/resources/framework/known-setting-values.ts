@@ -34,7 +34,10 @@ export const knownStrings = (list: Plain | undefined): readonly string[] =>
   Array.isArray(list) ? list.filter((element) => typeof element === "string") : [];
 
 /** Returns the known, non-null entries of a map of strings, sorted by key. */
-export const knownEntries = (map: Plain | undefined): readonly (readonly [string, string])[] =>
-  Object.entries(isPlainObject(map) ? map : {})
-    .filter((entry): entry is [string, string] => typeof entry[1] === "string")
-    .sort(([a], [b]) => (a < b ? -1 : 1));
+export function knownEntries(map: Plain | undefined): readonly (readonly [string, string])[] {
+  if (!isPlainObject(map)) return [];
+  return Object.keys(map)
+    .sort()
+    .map((key) => [key, map[key]])
+    .filter((entry): entry is [string, string] => typeof entry[1] === "string");
+}

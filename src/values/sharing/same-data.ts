@@ -1,18 +1,26 @@
 /** @module Compares small plain objects faster than `isDeepStrictEqual` does. */
 import { isDeepStrictEqual } from "node:util";
 
-/** Checks whether two values are deeply equal. Anything except arrays and object literals is left to Node.js. */
+/** Checks whether two values are deeply equal. Anything except arrays, maps and object literals is left to Node.js. */
 export function isSameData(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (Array.isArray(a))
     return Array.isArray(b) && a.length === b.length && a.every((element, i) => isSameData(element, b[i]));
+  if (a instanceof Map && b instanceof Map) return isSameMap(a, b);
   if (!isLiteral(a) || !isLiteral(b)) return isDeepStrictEqual(a, b);
   const names = Object.keys(a);
   return (
     names.length === Object.keys(b).length &&
     names.every((name) => Object.hasOwn(b, name) && isSameData(a[name], b[name]))
   );
+}
+
+/** Compares two maps, whose keys must be identical. */
+function isSameMap(a: ReadonlyMap<unknown, unknown>, b: ReadonlyMap<unknown, unknown>): boolean {
+  if (a.size !== b.size) return false;
+  for (const key of a.keys()) if (!b.has(key) || !isSameData(a.get(key), b.get(key))) return false;
+  return true;
 }
 
 const isLiteral = (object: object): object is Record<string, unknown> =>
