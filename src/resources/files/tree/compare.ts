@@ -42,7 +42,8 @@ export function describeEntryDrift(
   if (entry.type === "file" && found.sha256 !== entry.sha256) differing.push("different content");
   if (entry.mode !== undefined && entry.mode !== formatMode(found.mode))
     differing.push(`mode ${formatMode(found.mode)}`);
-  if (planMetadataChange(tree, found) !== undefined) differing.push(`owner ${found.owner}:${found.group}`);
+  if ((tree.owner !== null || tree.group !== null) && planMetadataChange(tree, found) !== undefined)
+    differing.push(`owner ${found.owner}:${found.group}`);
   return differing.length === 0 ? undefined : `${entry.type} with ${differing.join(", ")}`;
 }
 

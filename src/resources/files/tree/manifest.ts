@@ -13,6 +13,7 @@ import {
   memoize,
   type Planned,
   parseMode,
+  plainEntries,
   type SettingsDiff,
 } from "../../framework/index.ts";
 import { quoteIfNeeded } from "../directory/entries-to-fix-or-purge.ts";
@@ -39,7 +40,9 @@ export const getStoredEntries = memoizeByFiles(
 /** Returns the parsed entries of `files`, keyed by relative path. */
 export const parseManifest = memoizeByFiles((tree): ReadonlyMap<string, TreeEntry> => {
   const entries = new Map<string, TreeEntry>();
-  for (const [name, text] of getStoredEntries(tree)) entries.set(name, parseEntry(text));
+  getStoredEntries(tree).forEach((text, name) => {
+    entries.set(name, parseEntry(text));
+  });
   return entries;
 });
 
@@ -74,13 +77,11 @@ export function planFiles(diff: SettingsDiff<TreeSettings>, tree: LocalTree | un
     definiteValue(diff.get("file_mode")),
     definiteValue(diff.get("directory_mode")),
   ].map((mode) => (mode === undefined ? undefined : parseMode(mode)));
-  const files = Object.fromEntries(
-    [...tree.entries].map(([name, entry]) => [name, formatEntry(entry, file, directory)]),
-  );
-  const isEdited =
+  const files = plainEntries(tree.entries, (entry) => formatEntry(entry, file, directory));
+  const isEdited = () =>
     !isDeepStrictEqual(files, diff.lastApplied("files")) ||
     settingsOutsideManifest.some((name) => diff.hasChange(name));
-  if (isEdited || !diff.isIgnored("source")) diff.setNew("files", files);
+  if (!diff.isIgnored("source") || isEdited()) diff.setNew("files", files);
 }
 
 function formatEntry(entry: LocalEntry, fileMode: number, directoryMode: number | undefined): string {

@@ -144,13 +144,14 @@ function writeEntry(
   found: TreeEntryFacts | undefined,
 ): PutOperation | ScriptOperation | Refusal | undefined {
   if (entry.type === "other") return undefined;
+  const isUpToDate = found !== undefined && describeEntryDrift(entry, found, tree) === undefined;
+  if (isUpToDate && !found.squatted) return undefined;
   const path = `${destination.root}/${name}`;
   const squatted =
     entry.type === "file"
       ? refuseUntrustedFile(path, found, tree)
       : refuseUntrustedEntry(path, found, destination.owner);
-  if (squatted !== undefined) return squatted;
-  if (found !== undefined && describeEntryDrift(entry, found, tree) === undefined) return undefined;
+  if (squatted !== undefined || isUpToDate) return squatted;
   const type = found && getEntryType(found);
   if (type === "other" || (type !== undefined && (type === "directory") !== (entry.type === "directory")))
     return refuse(
