@@ -7,6 +7,7 @@ import {
   at,
   buildOwnerAliasScript,
   type CommandResponse,
+  compareText,
   type Diagnostic,
   type Displayed,
   definiteValue,
@@ -168,7 +169,7 @@ function parseSection(
  */
 function measureNameList(output: Buffer): number {
   let position = 0;
-  while (output.toString("latin1", position, position + 2) === "./") {
+  while (output[position] === 0x2e && output[position + 1] === 0x2f) {
     const end = output.indexOf(0, position);
     if (end < 0) return -1;
     position = end + 1;
@@ -362,8 +363,8 @@ function splitNames(names: Buffer): readonly string[] {
 
 /** Sorts names in byte order. A list that exceeds the limit is truncated and ends with the number of omitted names. */
 export function sortAndTruncateNames(names: readonly string[]): readonly string[] {
-  // Latin-1 maps each byte to one character, so the default string order becomes the byte order.
-  const sorted = names.map((name) => Buffer.from(name).toString("latin1")).sort();
-  const stored = sorted.slice(0, maxNamesStored).map((name) => Buffer.from(name, "latin1").toString());
+  // The default order is much faster, and differs from the byte order only for surrogates.
+  const hasSurrogate = names.some((name) => /[\ud800-\udfff]/.test(name));
+  const stored = names.toSorted(hasSurrogate ? compareText : undefined).slice(0, maxNamesStored);
   return names.length <= maxNamesStored ? stored : [...stored, `(and ${names.length - maxNamesStored} more)`];
 }
