@@ -30,7 +30,7 @@ import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { inheritComputedValues, lacksInheritedValue } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
-import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { findSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { inspectLocalFiles } from "../read/local-files.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
 import { sharesResults } from "../sharing/same-settings.ts";
@@ -58,7 +58,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
     if (unchanged !== undefined) return unchanged;
     const local: LocalFiles = isNull(request.config)
       ? new Map()
-      : await inspectLocalFiles(kind, request.config);
+      : await inspectLocalFiles(kind, request.config, () => startLogin(context, request));
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);
     const aspect = findInvalidatedAspect(context, kind, own, request.config);
@@ -148,6 +148,14 @@ export async function planResource(context: ProviderContext, request: PlanReques
       diagnostics: [toDiagnostic(error)],
     };
   }
+}
+
+/** Starts to identify the host of a new instance, which the plan check will need. That check also reports any failure. */
+function startLogin(context: ProviderContext, { prior, config }: PlanRequest): void {
+  const fields = getFields(config)!;
+  if (!isNull(prior) || isSkippedByCondition(fields) !== false) return;
+  const session = findSession(context, fields.get("ssh"));
+  if (session !== undefined) void context.machines.getId(session);
 }
 
 /**

@@ -5,6 +5,7 @@
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
+import { largeFileBytes } from "../../host/shell/large-file-hashes.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import { getRegularFileSize, readRegular } from "../../platform/files/read-regular.ts";
 import type { Kind, LocalFile, LocalFiles } from "../../resources/framework/kind.ts";
@@ -13,19 +14,29 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import type { Value } from "../../values/value.ts";
 import { hashFile } from "./hash-file.ts";
 
-/** Returns the size and hash of each local file that an object's settings refer to. Unknown paths are skipped. */
-export async function inspectLocalFiles(kind: Kind, object: Value): Promise<LocalFiles> {
+/**
+ * Returns the size and hash of each local file that an object's settings refer to. Unknown paths are skipped.
+ * @param onLargeFile called before a large file is hashed, so that the caller can start other work in the meantime
+ */
+export async function inspectLocalFiles(
+  kind: Kind,
+  object: Value,
+  onLargeFile?: () => void,
+): Promise<LocalFiles> {
   const fields = getFields(object)!;
   const paths = (kind.localFiles ?? [])
     .map((name) => fields.get(name)?.data)
     .filter((path) => typeof path === "string");
-  return new Map(await Promise.all(paths.map(async (path) => [path, await inspectLocalFile(path)] as const)));
+  return new Map(
+    await Promise.all(paths.map(async (path) => [path, await inspectLocalFile(path, onLargeFile)] as const)),
+  );
 }
 
-async function inspectLocalFile(path: string): Promise<LocalFile> {
+async function inspectLocalFile(path: string, onLargeFile?: () => void): Promise<LocalFile> {
   try {
     checkConfiguredPath(path, "read");
     const size = await getRegularFileSize(path);
+    if (size >= largeFileBytes) onLargeFile?.();
     if (size > maxDiffBytes) return { state: "file", size, sha256: await hashFile(path) };
     const bytes = await readRegular(path);
     const sha256 = createHash("sha256").update(bytes).digest("hex");
