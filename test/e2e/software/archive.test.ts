@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
@@ -57,6 +57,14 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
       expect(await sh(`find ${path} ! -user plain; stat -c %a ${path}/current/run`)).toBe("755");
     },
   );
+
+  test("syncs the extracted files once, before it moves them into place", async () => {
+    await sh(`printf '#!/bin/sh\\necho "$*" $(ls tree) - $(ls /opt/synced) >>/run/syncs' >/usr/local/bin/sync
+chmod +x /usr/local/bin/sync`);
+    onTestFinished(async () => void (await sh("rm /usr/local/bin/sync")));
+    await settled("archive", { path: "/opt/synced", ...from("app-1.tar") });
+    expect(await sh("cat /run/syncs")).toBe("-f . app-1 -");
+  });
 
   describe.each(["gnu", "busybox"])("%s", (tools) => {
     beforeAll(async () => {

@@ -1,7 +1,7 @@
 /**
  * @module Builds the scripts that install and remove the files of an archive. The archive is extracted into a private
- * directory inside the destination, and the files are then renamed into place. An invalid archive therefore changes
- * nothing, and a running program can be replaced.
+ * directory inside the destination, flushed to disk with one syncfs(2), and then renamed into place. An invalid archive
+ * therefore changes nothing, a crash leaves no truncated file, and a running program can be replaced.
  */
 
 import { randomBytes } from "node:crypto";
@@ -168,6 +168,7 @@ ${extract(desired)}
   c3x_stat_listed entries | awk ${reconcileProgram} made="$c3x_created" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
     c3x_fail 'Nothing was changed. Remove the conflicting path from the host, or add it to exclude.'
   ${keepChangedExclusions(desired.exclude ?? [])}
+  sync -f . 2>/dev/null || sync
   cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was modified during the operation'
   mkdir -p -- "\${manifest%/*}" && umask 077 && cat "$staged/next" >"$manifest.new" && rm -f -- "$manifest.done" || exit
   [ ! -s "$staged/obsolete" ] || c3x_remove_listed <"$staged/obsolete" || exit
