@@ -1,4 +1,4 @@
-# Functions for apt. Needs c3x_try (retry-while-locked.ts).
+# Functions for apt. Needs c3x_try (retry-while-locked.ts) and read-only.sh.
 
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 unset LANGUAGE
@@ -6,7 +6,7 @@ unset LANGUAGE
 # c3x_apt ARGUMENT...
 # Runs apt-get non-interactively, keeping locally modified configuration files, and stores the output in $c3x_out.
 c3x_apt() {
-  c3x_try apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
+  c3x_try c3x_run_apt apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
 }
 
 # c3x_parse_simulation

@@ -1,9 +1,19 @@
-# Runs apt commands without writing to the host.
+# Runs apt commands with little overhead, and optionally without writing to the host.
+
+# c3x_run_apt PROGRAM ARGUMENT...
+# Runs apt-get or apt-cache without the planner's debug log (/var/log/apt/eipp.log.xz), which is slow to compress.
+# Unless APT::Architectures is set, apt also runs "dpkg --print-foreign-architectures" up to eight times. dpkg has no
+# foreign architectures if its "arch" file is missing. An empty list item then avoids those calls, and apt ignores it.
+c3x_run_apt() {
+  c3x_verb=$1
+  shift
+  [ -e /var/lib/dpkg/arch ] || set -- -o APT::Architectures::= "$@"
+  LC_ALL=C "$c3x_verb" -o Dir::Log::Planner= "$@"
+}
 
 # c3x_read_only PROGRAM ARGUMENT...
 # Runs apt-get or apt-cache without writing to disk. As root, they would rebuild stale cache files, so any stale cache
 # is disabled. srcpkgcache.bin is still used if it is current, because parsing the package lists takes seconds.
-# Even a simulation would write the planner's log (/var/log/apt/eipp.log.xz), and compressing it is slow.
 c3x_read_only() {
   c3x_verb=$1
   shift
@@ -11,7 +21,7 @@ c3x_read_only() {
     set -- -o Dir::Cache::pkgcache= "$@"
     c3x_is_current srcpkgcache || set -- -o Dir::Cache::srcpkgcache= "$@"
   fi
-  LC_ALL=C "$c3x_verb" -o Dir::Log::Planner= "$@"
+  c3x_run_apt "$c3x_verb" "$@"
 }
 
 # c3x_is_current CACHE FILE...
