@@ -18,7 +18,7 @@ ${tryWithLock(options, patterns, raw("c3x_relay "))}`;
 
 /**
  * Returns a script that defines `c3x_try COMMAND…`. That function retries the command while the lock is held, and
- * stores its output in `$c3x_out`.
+ * stores its output in `$c3x_out`. The time limit starts when a command first finds the lock held.
  *
  * @param wrapper the words that precede each command
  */
@@ -26,7 +26,7 @@ export const tryWithLock = (
   { lockTimeout }: LockWaitOptions,
   { locked, succeeded = raw("'0 '*"), errorFilter }: SuccessAndLockPatterns,
   wrapper: Script = raw(""),
-): Script => script`c3x_deadline=${lockTimeout === 0 ? 0 : script`$(($(date +%s) + ${lockTimeout}))`}
+): Script => script`c3x_deadline=
 c3x_print_output() {
   ${errorFilter === undefined ? raw("") : script`printf '%s\n' "$1" | ${errorFilter} >&2 ||`}
     printf '%s\n' "$1" >&2
@@ -38,7 +38,8 @@ c3x_try() {
     case "$c3x_status $c3x_out" in
       ${succeeded}) return 0 ;;
       ${locked})
-        if [ "$(date +%s)" -lt "$c3x_deadline" ]; then sleep 1; continue; fi
+        c3x_now=$(date +%s)
+        if [ "$c3x_now" -lt "\${c3x_deadline:=$((c3x_now + ${lockTimeout}))}" ]; then sleep 1; continue; fi
         echo 'another process holds the package manager lock' >&2 ;;
     esac
     c3x_print_output "$c3x_out"
