@@ -44,9 +44,12 @@ export const createOperationMark = (
 
 /**
  * A script that prints the `CONN3X_OPERATION` value of every process whose environment is readable. It prints nothing
- * on hosts without `/proc`.
+ * on hosts without `/proc`. Usually no process is tagged, which one `grep` can show. Its status is 2 if a process has
+ * ended or is unreadable, and higher if the argument list is too long.
  */
-export const listMarks: Script = script`printf '%s\0' /proc/[0-9]*/environ |
+export const listMarks: Script = script`grep -qs CONN3X_OPERATION= /proc/[0-9]*/environ 2>/dev/null
+case $? in 1 | 2) exit 0 ;; esac
+printf '%s\0' /proc/[0-9]*/environ |
   xargs -0 cat 2>/dev/null | tr '\0' '\n' | sed -n 's/^CONN3X_OPERATION=//p'`;
 
 export interface RunningCommandMarker {
