@@ -42,9 +42,8 @@ async function sendWrites(
       progress: first.work.progress,
     }));
     const { session } = group[0]!.members[0].work;
-    // The steps whose edits are merged into one write have no operations of their own that would log them.
-    for (const { members } of group)
-      if (members.length > 1) for (const { work } of members) work.progress.logChange?.(session);
+    // Log all steps with the first request, so that the host starts only one `logger` process.
+    for (const { members } of group) for (const { work } of members) work.progress.logChange?.(session);
     for (const [i, performed] of queueOperations(session, jobs, chain).entries()) {
       const [first, ...others] = group[i]!.members;
       results.set(first, settle(verify(first, performed)));
