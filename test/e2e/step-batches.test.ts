@@ -138,34 +138,35 @@ command { run = "touch /run/third" }
   });
 
   test.each([
-    ["one file", ["a"]],
-    ["several files", ["a", "b", "c"]],
-  ])("destroy removes files that the host wrote after the connection was lost: %s", async (_, names) => {
+    ["one file", ["a"], "mv"],
+    ["several files", ["a", "b", "c"], "perl"],
+  ])("destroy removes files that the host wrote after losing the connection: %s", async (_, names, tool) => {
+    const standIn = `/usr/local/bin/${tool}`;
     await must(`mkdir /srv/l
-cat >/usr/local/bin/mv <<'END'
+cat >${standIn} <<'END'
 #!/bin/sh
 kill -9 $(grep -ls '^sshd.*deploy@' /proc/[0-9]*/cmdline | cut -d/ -f3) 2>/dev/null
 while ! [ -e /run/go-on ]; do sleep 0.1; done
-exec /bin/mv "$@"
+exec /bin/${tool} "$@"
 END
-chmod +x /usr/local/bin/mv`);
+chmod +x ${standIn}`);
     configure(steps("file", ...names.map((name) => ({ path: `/srv/l/${name}`, content: "x" }))));
     expect((await program.run(directory, ["apply", "-auto-approve"])).status).toBe(1);
-    await must("sed -i /^kill/d /usr/local/bin/mv; touch /run/go-on");
+    await must(`sed -i /^kill/d ${standIn}; touch /run/go-on`);
     await expect.poll(() => must("ls -A /srv/l")).toBe(`${names.join("\n")}\n`);
     const { status, output } = await program.run(directory, ["destroy", "-auto-approve"]);
     expect(status, output).toBe(0);
-    await must("rmdir /srv/l && rm /run/go-on /usr/local/bin/mv");
+    await must(`rmdir /srv/l && rm /run/go-on ${standIn}`);
   });
 
   test("after a kill in the middle of a batch, destroy removes the new files and keeps the pre-existing one", async () => {
     await must(`mkdir /srv/k; printf x >/srv/k/old
-cat >/usr/local/bin/mv <<'END'
+cat >/usr/local/bin/perl <<'END'
 #!/bin/sh
-/bin/mv "$@"
-case $* in *second) touch /run/waits; while [ -e /run/waits ]; do sleep 0.1; done ;; esac
+touch /run/waits; while [ -e /run/waits ]; do sleep 0.1; done
+exec /bin/perl "$@"
 END
-chmod +x /usr/local/bin/mv`);
+chmod +x /usr/local/bin/perl`);
     // Consecutive new files are sent in one request, which the host completes. The existing file `old` starts a new
     // request.
     const names = ["first", "second", "third", "old", "last"];
@@ -178,7 +179,7 @@ chmod +x /usr/local/bin/mv`);
     child.kill("SIGKILL");
     await once(child, "close");
     await must(
-      "while grep -qs '^sshd.*deploy@' /proc/[0-9]*/cmdline; do sleep 0.1; done; rm /run/waits /usr/local/bin/mv",
+      "while grep -qs '^sshd.*deploy@' /proc/[0-9]*/cmdline; do sleep 0.1; done; rm /run/waits /usr/local/bin/perl",
     );
     await expect.poll(() => must("ls -A /srv/k")).toBe("first\nold\nsecond\nthird\n");
     const { status, output } = await program.run(directory, ["destroy", "-auto-approve"]);

@@ -12,6 +12,7 @@ import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PutFileRequest } from "./put-file-request.ts";
 import { hashContent, hasSelinux, newFileMode, octal, putCommands, putFunctions } from "./put-file-script.ts";
+import renameNewLibrary from "./rename-new.sh";
 import { lines, raw, type Script, script } from "./script.ts";
 import { sweep, temporaryName } from "./temporary-files.ts";
 import { enterParent } from "./walk/safe-walk.ts";
@@ -85,8 +86,8 @@ ${lines(files.map((file) => script`${file.print} ${raw(isPrivate(file) ? ">|" : 
 ${forEachValue("chown", files, formatOwner)}
 ${forEachValue("chmod", files, ({ mode = newFileMode }) => octal(mode))}
 sync -d -- ${all} || exit
-rename() { ! [ -e "$2" ] && ! [ -L "$2" ] && mv -f -- "$1" "$2" && printf . || exit; }
-${lines(files.map(({ temporary, target }) => script`rename "$${temporary}" "$${target}"`))}
+${raw(renameNewLibrary)}
+c3x_rename_new ${raw(files.map(({ temporary, target }) => `"$${temporary.text}" "$${target.text}"`).join(" "))} || exit
 trap - EXIT`;
 }
 

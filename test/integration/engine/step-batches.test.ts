@@ -263,11 +263,23 @@ test("records all steps of a transaction if the connection is lost before the re
 });
 
 test.each([
-  ["new files", [file("f"), file("g"), file("h")], "g", "$PPID $(ps -o ppid= $PPID)", "f g\n"],
-  ["edits of one file", [line("f", "1"), line("f", "2")], "f", "$PPID", "f\n"],
-])("%s are recorded when their writer is killed after a rename", async (_, steps, last, killed, left) => {
-  const mv = `#!/bin/sh\nPATH=\${PATH#*:} mv "$@"\ncase $* in */${last}) kill -9 ${killed} ;; esac\n`;
-  writeFileSync(join(directory, "mv"), mv, { mode: 0o755 });
+  [
+    "new files",
+    [file("f"), file("g"), file("h")],
+    // This stand-in renames only the first two files.
+    { tool: "perl", args: '"$1" "$2" "$3" "$4" "$5" "$6" "$7"', killed: "$PPID $(ps -o ppid= $PPID)" },
+    "f g\n",
+  ],
+  [
+    "edits of one file",
+    [line("f", "1"), line("f", "2")],
+    { tool: "mv", args: '"$@"', killed: "$PPID" },
+    "f\n",
+  ],
+])("%s are recorded when their writer is killed after a rename", async (_, steps, standIn, left) => {
+  const { tool, args, killed } = standIn;
+  const text = `#!/bin/sh\nPATH=\${PATH#*:} ${tool} ${args}\nkill -9 ${killed}\n`;
+  writeFileSync(join(directory, tool), text, { mode: 0o755 });
   vi.stubEnv("PATH", `${directory}:${process.env.PATH}`);
   onTestFinished(() => void vi.unstubAllEnvs());
   const { failed } = await apply(steps);

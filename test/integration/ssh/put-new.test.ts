@@ -73,6 +73,7 @@ test.each<[string, readonly FileSpec[], number, string?]>([
   ["unusual directory names", ["a\\b/f", "$d e/f", "l/g"], 3, "mkdir 'a\\b' '$d e' d; ln -s d l"],
   ["a file that already exists", ["a", "b", "c"], 3, "echo old >b; chmod 600 b"],
   ["a link that already exists", ["a", "b", { path: "c", follow: false }], 3, "ln -s t b; ln -s u c"],
+  ["the second of two files that already exists", ["a", "b"], 2, "echo old >b; chmod 600 b"],
   ["a directory in place of a file", ["a", "b", "c"], 1, "mkdir b"],
   ["one file under two names", [{ path: "d/f", mode: 0o600 }, "l/f"], 2, "mkdir d; ln -s d l"],
   ["missing parents", ["a", { path: "d/e/f", parents: true }, "x/f", "b"], 2],
@@ -100,13 +101,13 @@ test("cancels the rest of the pipeline after a failed write", async () => {
 });
 
 const login = resolveLogin({ address: "192.0.2.1" });
-const tools = ["stat", "sha256sum", "chmod", "sync", "mv", "dd"];
+const tools = ["stat", "sha256sum", "chmod", "sync", "mv", "perl", "dd"];
 
 /**
  * Runs the batch script locally and records the tools that it calls.
  * @param failing a `case` pattern for the calls that must fail, matched against `TOOL ARGUMENTS`
  */
-function runWithTracing(shell: string, failing: string) {
+function runWithTracing(shell: string, failing: string, names = ["a", "b", "c"]) {
   reset();
   const bin = join(demo.host.root, "tools");
   mkdirSync(bin, { recursive: true });
@@ -115,7 +116,7 @@ function runWithTracing(shell: string, failing: string) {
     const text = `#!/bin/sh\necho ${tool} >>${bin}/calls\ncase "${tool} $*" in ${failing}) echo '${tool}: Input/output error' >&2; exit 1 ;; esac\nPATH=\${PATH#*:} exec ${tool} "$@"\n`;
     writeFileSync(join(bin, tool), text, { mode: 0o755 });
   }
-  const files = toPutRequests(["a", "b", "c"]);
+  const files = toPutRequests(names);
   const input = createPutNewJob(login, files);
   const { status, stdout, stderr } = spawnSync(shell, { input, env: { PATH: `${bin}:${process.env.PATH}` } });
   const { placed, error } = parsePutResult(login, files, { status: status!, stdout, stderr });
@@ -123,24 +124,19 @@ function runWithTracing(shell: string, failing: string) {
   return { placed, error: error?.message, calls, left: sh("ls -A").trim().split("\n").join(" ") };
 }
 
-test.each(["sh", "bash"])("%s runs each tool once, and renames each file", (shell) => {
-  expect(runWithTracing(shell, "none").calls).toEqual([
-    "stat",
-    "sha256sum",
-    "chmod",
-    "sync",
-    "mv",
-    "mv",
-    "mv",
-  ]);
+test.each(["sh", "bash"])("%s runs each tool once, and renames more than two files with Perl", (shell) => {
+  const prepare = ["stat", "sha256sum", "chmod", "sync"];
+  expect(runWithTracing(shell, "none").calls).toEqual([...prepare, "perl"]);
+  expect(runWithTracing(shell, "none", ["a", "b"]).calls).toEqual([...prepare, "mv", "mv"]);
 });
 
 test.each([
   ["sync does not accept file names", "'sync -d'*", { placed: 3, left: "a b c" }],
   ["sha256sum does not accept file names", "'sha256sum --'*", { placed: 3, left: "a b c" }],
+  ["Perl fails", "perl*", { placed: 3, left: "a b c" }],
   [
     "a rename fails",
-    "mv*/b",
+    "perl* | mv*/b",
     { placed: 1, left: "a", error: expect.stringMatching(/new\/b .*: Input\/output error$/) },
   ],
 ])("leaves no temporary files if %s", (_, failing, expected) => {
