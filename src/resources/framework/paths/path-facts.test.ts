@@ -58,6 +58,17 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(outside).not.toHaveProperty("facts.enclosed");
   });
 
+  test("checks a directory once for adjacent queries, and ignores a list in the environment", () => {
+    const paths: PathQueryKey[] = [[path("closed/open/file"), false]];
+    const query = buildPathsScript(paths, false).text;
+    const input = `set -x\n${query}\necho -\n${query}`;
+    const env = { ...process.env, c3x_surveyed_dirs: `\n${path("closed")}\n` };
+    const { stdout, stderr } = spawnSync(program!, args, { input, env, encoding: "utf8" });
+    for (const output of stdout.split(/^-\n/m))
+      expect(parsePaths(Buffer.from(output), paths, false)).toMatchObject([{ facts: { enclosed: true } }]);
+    expect(stderr.match(/^\++ c3x_stat_existing /gm)).toHaveLength(1);
+  });
+
   test("reports files, directories and missing paths in one response", () => {
     const [dir, missing, plain, below, deep] = find([
       "dir",

@@ -9,15 +9,29 @@ c3x_nl='
 #   c3x_unsafe_dirs  Symbolic links, and directories whose entries other users can replace.
 #   c3x_sticky_dirs  Directories to which other users can only add entries.
 #   c3x_closed_dirs  Directories that only their owner can enter, and the directories below them.
-c3x_unsafe_dirs=$c3x_nl c3x_sticky_dirs=$c3x_nl c3x_closed_dirs=$c3x_nl
+# $c3x_surveyed_dirs lists the checked directories, except those with a newline. Adjacent queries that share a subshell
+# (see tidy in script.ts) keep all four lists. The process ID prevents values in the environment from being used.
+[ "${c3x_survey_pid-}" = "$$" ] ||
+  c3x_survey_pid=$$ c3x_surveyed_dirs=$c3x_nl c3x_unsafe_dirs=$c3x_nl c3x_sticky_dirs=$c3x_nl c3x_closed_dirs=$c3x_nl
 
 # c3x_survey DIR...
 # Adds each directory that other users can modify to $c3x_unsafe_dirs or $c3x_sticky_dirs. Parents must be listed before
 # their children. If stat fails, all of the directories are treated as unsafe.
 c3x_survey() {
   c3x_flags=
-  for d do if [ -e "$d" ] || [ -L "$d" ]; then c3x_flags=${c3x_flags}e; else c3x_flags=${c3x_flags}m; fi; done
-  if ! c3x_s=$(c3x_stat_existing "$c3x_flags" "$@")$c3x_nl; then
+  c3x_earlier=$c3x_surveyed_dirs
+  for d do
+    shift
+    case $d in
+      *"$c3x_nl"*) ;;
+      *)
+        case $c3x_earlier in *"$c3x_nl$d$c3x_nl"*) continue ;; esac
+        c3x_surveyed_dirs=$c3x_surveyed_dirs$d$c3x_nl ;;
+    esac
+    set -- "$@" "$d"
+    if [ -e "$d" ] || [ -L "$d" ]; then c3x_flags=${c3x_flags}e; else c3x_flags=${c3x_flags}m; fi
+  done
+  if case $c3x_flags in *e*) ! c3x_s=$(c3x_stat_existing "$c3x_flags" "$@")$c3x_nl ;; *) false ;; esac; then
     for d do c3x_unsafe_dirs=$c3x_unsafe_dirs$d$c3x_nl; done
     return
   fi
