@@ -28,7 +28,8 @@ function canonicalAddress(name: string): string {
   // The URL parser normalises short forms in the same way as inet_aton(3), so `10.1` becomes `10.0.0.1`.
   if (numericIPv4.test(lowerCase) && URL.canParse(`http://${lowerCase}`))
     return new URL(`http://${lowerCase}`).hostname;
-  if (!isIPv6(lowerCase)) return lowerCase;
+  // The first call of `isIPv6` compiles a large regular expression.
+  if (!lowerCase.includes(":") || !isIPv6(lowerCase)) return lowerCase;
   const [address, ...zone] = lowerCase.split("%");
   return [canonicalIPv6(address!), ...zone].join("%");
 }
