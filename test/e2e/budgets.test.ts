@@ -80,7 +80,7 @@ systemctl restart ssh`),
     await expectAtMost({ roundTrips: 1, processes: 25, kilobytes: 52 }, "plan", "-detailed-exitcode");
   });
 
-  test("a login does not make sshd sign with the host keys that it announces", async () => {
+  test("a login neither queries the private key nor makes sshd sign with its other host keys", async () => {
     await must("echo LogLevel DEBUG1 >/etc/ssh/sshd_config.d/log.conf; systemctl restart ssh");
     configure(renderSteps({ directory: () => ({ path: "/srv" }) }, [0]));
     await run("plan");
@@ -89,6 +89,7 @@ systemctl restart ssh`),
     );
     expect(log).toContain("server_input_channel_open");
     expect(log).not.toContain("hostkeys-prove");
+    expect(log.match(/userauth-request for user root/g)).toHaveLength(1);
   });
 
   test("a first apply of 21 file-related steps stays within its budget", once, async () => {
@@ -98,7 +99,7 @@ systemctl restart ssh`),
       ...renderSteps({ line: (n) => ({ path: "/srv/d1/lines", line: `line ${n}`, create: true }) }, upTo(5)),
       ...renderSteps({ link: (n) => ({ path: `/srv/d1/l${n}`, target: "lines" }) }, upTo(2)),
     ]);
-    await expectAtMost({ roundTrips: 4, processes: 75, kilobytes: 120 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 4, processes: 58, kilobytes: 120 }, "apply", "-auto-approve");
   });
 
   test("a first apply of a package, a service and a handler stays within its budget", once, async () => {
@@ -110,13 +111,15 @@ systemctl restart ssh`),
     ]);
     // The budget includes the two reads, with eight processes, that are only repeated if the controller stalls for a second.
     const programs = await expectAtMost(
-      { roundTrips: 9, processes: 139, kilobytes: 73 },
+      { roundTrips: 9, processes: 126, kilobytes: 73 },
       "apply",
       "-auto-approve",
     );
     const runs = (name: string) => programs.filter((path) => path.endsWith(`/${name}`)).length;
     // Each apt call is slow because it reads all package lists. Three are needed: simulate, update and install.
     expect([runs("apt-get"), runs("apt-cache")]).toEqual([3, 0]);
+    // apt checks two features of dpkg, unpacks and configures. It does not query the architectures.
+    expect(runs("dpkg")).toBe(4);
     expect(runs("systemctl")).toBeLessThanOrEqual(7);
   });
 
