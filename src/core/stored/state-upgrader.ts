@@ -112,11 +112,33 @@ function decodeDifferences(
       fields.set(name, value);
     }
   }
-  const login = logins.get(loginText);
+  const login = logins.get(loginText) ?? decodeLogin(schema, members, loginText, logins);
   if (login === undefined || text.slice(position) !== previous.suffix) return undefined;
   fields.set("ssh", login);
   const value = hasSameType ? { type: previous.value.type, data: fields } : objectOfSchema(schema, fields);
   return { members, suffix: previous.suffix, value };
+}
+
+/** The length in characters from which a member takes longer to decode than the rest of its object. */
+const minLargeMemberLength = 10_000;
+
+/**
+ * Decodes and records a new login without the large members of its object, such as the `files` of a tree. All hosts can
+ * then share those values. Returns undefined if the object is invalid without them.
+ */
+function decodeLogin(
+  schema: ResourceSchema,
+  members: readonly Member[],
+  loginText: string,
+  logins: Logins,
+): Value | undefined {
+  const texts = members.map(({ name, prefix, text }) =>
+    holdsLogin(name) || text.length < minLargeMemberLength ? text : `${prefix}null`,
+  );
+  const { value } = upgradeState("", schema, schema.version, `${texts.join("")}}`);
+  const login = value && getFields(value)!.get("ssh");
+  if (login !== undefined) logins.set(loginText, login);
+  return login;
 }
 
 /** Reads the member at a position if it has the name of `old`. Returns `old` itself if its value is also the same. */

@@ -79,3 +79,18 @@ test("shares a login that was parsed before, and returns the same results as wit
   expect(first).toBeDefined();
   expect(second).toBe(first);
 });
+
+test("shares a large attribute between hosts, and still validates each login", () => {
+  const { schema } = kinds.get("conn3x_tree")!;
+  const files = Object.fromEntries(Array.from({ length: 1000 }, (_, i) => [`d${i}`, "directory"]));
+  const texts = [{ address: "one" }, { address: "two" }, { port: 1e300 }].map((ssh) =>
+    JSON.stringify({ path: "/a", source: "a", files, ssh }),
+  );
+  const upgradeAll = (upgrade: typeof upgradeState) =>
+    texts.map((text) => upgrade("conn3x_tree", schema, schema.version, text));
+  const results = upgradeAll(createStateUpgrader());
+  expect(results).toEqual(upgradeAll(upgradeState));
+  const [first, second] = results.map(({ value }) => value && getPath(value, at("files")));
+  expect(first).toBeDefined();
+  expect(second).toBe(first);
+});
