@@ -5,8 +5,16 @@ import { Unknown } from "../../values/value.ts";
 /** Checks whether a value is unknown or contains an unknown value at any depth. */
 export function hasUnknown(value: Plain | undefined): boolean {
   if (value instanceof Unknown) return true;
-  return typeof value === "object" && value !== null && Object.values(value).some(hasUnknown);
+  if (typeof value !== "object" || value === null || largeKnownValues.has(value)) return false;
+  const elements = Object.values(value);
+  if (elements.some(hasUnknown)) return true;
+  if (elements.length >= minLargeLength) largeKnownValues.add(value);
+  return false;
 }
+
+/** The large values without unknowns. The hooks check a map such as the `files` of a tree many times for each host. */
+const largeKnownValues = new WeakSet<object>();
+const minLargeLength = 100;
 
 /** Removes `Unknown` ("known after apply") from the type `T`, including from the elements of a list or map. */
 export type WithoutUnknowns<T> = T extends Unknown

@@ -183,7 +183,8 @@ function parseTree(record: Sections, known: TreeFacts["groups"]): ReadResult<Tre
   const root = parseUntrustedOwner(record);
   return {
     state: "present",
-    facts: { entries, groups, realPath: record.get("real"), ...(root && { root }) },
+    // The groups come first, because they differ between hosts and so end a comparison of two hosts' facts at once.
+    facts: { groups, entries, realPath: record.get("real"), ...(root && { root }) },
   };
 }
 
