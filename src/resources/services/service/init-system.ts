@@ -112,6 +112,11 @@ export interface InitSystem {
    */
   readonly phases?: Readonly<Record<"restart" | "settle" | "watch", (unit: string) => Script>>;
   readonly enable: (unit: string, known?: KnownUnitState) => Script;
+  /**
+   * Returns a script that enables and starts a service with one command, or undefined if the service needs the checks of
+   * {@link enable} and {@link start}.
+   */
+  readonly enableAndStart?: (unit: string, facts: ServiceFacts) => Script | undefined;
   readonly disable: (unit: string) => Script;
   /** Returns a script that masks a service. It is undefined if the init system does not support masking. */
   readonly mask?: (unit: string) => Script;

@@ -146,18 +146,17 @@ export function changeService(
     if (script !== undefined) operations.push(serviceOperation(verb, name, script, system));
   };
   if (differs("masked") && desired.masked === false) add("unmask", system.unmask);
+  const starts = desired.running === true && differs("running") && !isCompletedOneshot(facts, prior);
+  const combined = starts && desired.enabled === true ? system.enableAndStart?.(name, facts) : undefined;
+  if (combined !== undefined) return [serviceOperation("enable and start", name, combined, system)];
   if (differs("enabled")) {
     if (desired.enabled === true) add("enable", system.enable);
     else add("disable", system.disable);
   }
   // Run the start command even if the service is already starting, because the command blocks until the service is
   // ready.
-  if (
-    desired.running === true &&
-    ((differs("running") && !isCompletedOneshot(facts, prior)) || facts.starting === true)
-  ) {
-    add("start", system.start);
-  } else if (desired.running === false && differs("running")) add("stop", system.stop);
+  if (starts || (desired.running === true && facts.starting === true)) add("start", system.start);
+  else if (desired.running === false && differs("running")) add("stop", system.stop);
   if (differs("masked") && desired.masked === true) add("mask", system.mask);
   return operations;
 }

@@ -313,7 +313,7 @@ describe("starting a unit", () => {
   };
 
   test.each([
-    ["a new unit", {}, true, ["enable", "start", "show"]],
+    ["a new unit", {}, true, ["enable", "show"]],
     ["a unit that stays disabled", {}, null, ["daemon-reload", "start", "show"]],
     [
       "a unit that ran before",

@@ -244,6 +244,12 @@ ${verifyStaysUp(unit)}`,
   // `systemctl enable` reads the unit files from the disk, and then reloads them (see --no-reload in systemctl(1)).
   enable: (unit, known) =>
     known?.isCurrent ? script`systemctl enable -- ${unit}` : withCanonicalName("enable")(unit),
+  // The state "disabled" rules out a SysV script, for which `--now` has no effect in some versions of systemd.
+  enableAndStart: (unit, { isCurrent, neverStarted, fileState }) =>
+    isCurrent && neverStarted && fileState === "disabled"
+      ? script`systemctl enable --now -- ${unit} || exit
+${verifyStaysUp(unit)}`
+      : undefined,
   disable: withCanonicalName("disable"),
   mask: withCanonicalName("mask"),
   unmask: withCanonicalName("unmask"),
