@@ -10,21 +10,25 @@
 #   e  Like f, but only its owner can enter one of the directories above it.
 #   a  Absent.              u  Unknown, because an ancestor cannot be searched. "test -e" fails in both cases.
 c3x_print_types() {
+  # The lines are collected, because sshd would send a packet for each write.
+  c3x_types=
   for p do
-    if c3x_needs_walk "$p"; then c3x_inspect_path "$p"
-    elif [ -L "$p" ]; then echo x
-    elif [ -d "$p" ]; then echo d
+    if c3x_needs_walk "$p"; then printf %s "$c3x_types"; c3x_types=; c3x_inspect_path "$p"; continue
+    elif [ -L "$p" ]; then q=x
+    elif [ -d "$p" ]; then q=d
     elif [ -f "$p" ]; then
-      if ! [ -r "$p" ]; then echo n; elif c3x_is_enclosed "$p"; then echo e; else echo f; fi
-    elif [ -e "$p" ]; then echo o
+      if ! [ -r "$p" ]; then q=n; elif c3x_is_enclosed "$p"; then q=e; else q=f; fi
+    elif [ -e "$p" ]; then q=o
     else
       q=$p
       # Find the nearest existing ancestor. The loop also ends if a hand-edited state file supplied a path without a
       # slash.
       while case $q in */*) q=${q%/*} ;; *) q= ;; esac; [ -n "$q" ] && ! [ -e "$q" ]; do :; done
-      if [ -n "$q" ] && [ -d "$q" ] && ! [ -x "$q" ]; then echo u; else echo a; fi
+      if [ -n "$q" ] && [ -d "$q" ] && ! [ -x "$q" ]; then q=u; else q=a; fi
     fi
+    c3x_types=$c3x_types$q$c3x_nl
   done
+  printf %s "$c3x_types"
 }
 
 # c3x_stat_all WORD...
