@@ -8,13 +8,13 @@
 import { randomBytes } from "node:crypto";
 import largeFileHashLibrary from "./large-file-hashes.sh";
 import { quote, raw, type Script } from "./script.ts";
-import { registerFragment } from "./shared-script-fragments.ts";
+import { registerLibrary } from "./shared-script-fragments.ts";
 
 /** The size in bytes from which a file is large. Shell code recognises it as a size with eight digits. */
 export const largeFileBytes = 10_000_000;
 
 /** Defines `c3x_hash_large` and its helpers. The script must include `safetyCheckFunctions`. */
-export const largeFileHashFunctions: Script = registerFragment(raw(largeFileHashLibrary));
+export const largeFileHashFunctions: Script = registerLibrary(raw(largeFileHashLibrary));
 
 /** The number of hashes that are kept for one host. It limits the size of requests, whatever a host reports. */
 const maxKnownHashes = 64;

@@ -20,7 +20,7 @@ import renameTemporary from "./rename-temporary.sh";
 import { renameOver } from "./replace-by-rename.ts";
 import type { Script } from "./script.ts";
 import { lines, raw, script } from "./script.ts";
-import { registerFragment } from "./shared-script-fragments.ts";
+import { registerFragment, registerLibrary } from "./shared-script-fragments.ts";
 import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
 import { enterParent, walkFunctions } from "./walk/safe-walk.ts";
 import { safetyCheckFunctions } from "./walk/safety-checks.ts";
@@ -45,7 +45,7 @@ export const newFileMode = 0o644;
 /** The expected file content, as bytes or as a SHA-256 hash and a size in bytes. It is used to verify the upload. */
 type ExpectedFileContent = Buffer | { readonly sha256: string; readonly size?: number };
 
-const writeFunctions = registerFragment(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
+const writeFunctions = registerLibrary(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
 
 /** Defines the shell functions that {@link putCommands} needs. */
 export const putFunctions = lines([walkFunctions, safetyCheckFunctions, sweepFunction, writeFunctions]);

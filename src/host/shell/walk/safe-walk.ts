@@ -4,7 +4,7 @@
  */
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { lines, raw, type Script, script } from "../script.ts";
-import { registerFragment } from "../shared-script-fragments.ts";
+import { registerLibrary } from "../shared-script-fragments.ts";
 import ancestorsLibrary from "./ancestors.sh";
 import newDirectoryLibrary from "./new-directory.sh";
 import printErrorLibrary from "./print-error.sh";
@@ -15,7 +15,7 @@ import { squattedParentCheck } from "./squatting-check.ts";
  * Defines the shell functions that change the working directory without following untrusted symlinks. The main ones are
  * `c3x_cd DIR`, `c3x_cd_create DIR` and `c3x_cd_parent PATH FOLLOW`.
  */
-export const walkFunctions: Script = registerFragment(
+export const walkFunctions: Script = registerLibrary(
   lines([
     raw(safeWalkLibrary),
     raw(ancestorsLibrary),

@@ -4,11 +4,11 @@
  */
 
 import { raw, type Script } from "../script.ts";
-import { registerFragment } from "../shared-script-fragments.ts";
+import { registerLibrary } from "../shared-script-fragments.ts";
 import safetyChecksLibrary from "./safety-checks.sh";
 
 /**
  * Defines the shell functions, such as `c3x_is_safe_to`, that check whether a file is safe to operate on if an attacker
  * could have planted it. The script must include `walkFunctions` first.
  */
-export const safetyCheckFunctions: Script = registerFragment(raw(safetyChecksLibrary));
+export const safetyCheckFunctions: Script = registerLibrary(raw(safetyChecksLibrary));

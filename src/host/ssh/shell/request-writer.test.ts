@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
+import { quote } from "../../shell/script.ts";
 import { walkFunctions } from "../../shell/walk/safe-walk.ts";
 import { createRequestPipeline } from "./request-pipeline.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
@@ -56,5 +57,12 @@ describe.each(shells)("in %s", (shell) => {
     const [first, second] = [write([request], 1), write([request], 2)];
     expect(run(first + second)).toEqual(["/usr:0", "/usr:0"]);
     expect(second.length).toBeLessThan(300);
+  });
+
+  test("passes shared shell functions on to another shell", () => {
+    const script = `${walkFunctions.text}\nc3x_cd /usr && printf '%s' "$PWD"`;
+    const nested = `sh -c ${quote(script)}`;
+    const requests = [{ script }, { script: nested, isCommandLine: true }, { script: nested }];
+    expect(runRequests(requests)).toEqual(["/usr:0", "/usr:0", "/usr:0"]);
   });
 });

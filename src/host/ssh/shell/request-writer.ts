@@ -23,13 +23,22 @@ const allCompletedStatus = 99;
 
 /** Returns a function that converts requests to shell input and numbers them from `firstId`. */
 export function createRequestWriter(token: string, terminal: boolean) {
-  const sent = new Set<string>();
-  const abbreviate = (text: string, library: string, i: number): string => {
-    if (!text.includes(library)) return text;
-    const definition = sent.has(library) ? "" : `conn3x_l${i}='${library}'\n`;
-    sent.add(library);
-    return definition + text.split(library).join(`'"$conn3x_l${i}"'`);
-  };
+  const defined = new Set<string>();
+  let definitions = "";
+  /** Replaces the shared fragments in a request with references, and adds the definitions that the shell lacks. */
+  const abbreviate = (line: string, { isCommandLine }: ShellRequest): string =>
+    sharedFragments.reduce((text, { escaped, library }, i) => {
+      const parts = text.split(escaped);
+      if (parts.length === 1) return text;
+      // A command line passes its script to another shell, which does not inherit functions. On a terminal, the
+      // shell may expand aliases and history in unquoted code.
+      const isFunction = library !== undefined && !isCommandLine && !terminal;
+      const name = `conn3x_${isFunction ? "f" : "l"}${i}`;
+      if (!defined.has(name))
+        definitions += isFunction ? `${name}() {\n${library}\n}\n` : `${name}='${escaped}'\n`;
+      defined.add(name);
+      return parts.join(isFunction ? name : `'"$${name}"'`);
+    }, line);
   return (requests: readonly ShellRequest[], firstId: number): string => {
     const lines = requests.map(({ script, isTidy, isCommandLine, link }, i) => {
       const id = firstId + i;
@@ -44,6 +53,8 @@ export function createRequestWriter(token: string, terminal: boolean) {
       const end = `exit ${allCompletedStatus} ) </dev/null; [ $? = ${allCompletedStatus} ] || exit\n`;
       return `${follows ? "" : "( "}${line}${isFollowed ? "" : end}`;
     });
-    return sharedFragments.reduce(abbreviate, lines.join(""));
+    definitions = "";
+    const text = lines.map((line, i) => abbreviate(line, requests[i]!)).join("");
+    return definitions + text;
   };
 }

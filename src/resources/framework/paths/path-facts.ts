@@ -10,7 +10,7 @@
 import { parseFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { largeFileHashFunctions } from "../../../host/shell/large-file-hashes.ts";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
-import { registerFragment } from "../../../host/shell/shared-script-fragments.ts";
+import { registerLibrary } from "../../../host/shell/shared-script-fragments.ts";
 import { walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
@@ -104,7 +104,7 @@ export const pathsQuery: SharedFactQuery<PathFacts | DanglingLink, PathQueryKey>
   parse: (stdout, subjects) => parsePaths(stdout, subjects, true),
 };
 
-const pathFactsFunctions = registerFragment(raw(pathFactsLibrary));
+const pathFactsFunctions = registerLibrary(raw(pathFactsLibrary));
 
 /**
  * Returns a script that prints the type and metadata of paths for {@link parsePaths}.

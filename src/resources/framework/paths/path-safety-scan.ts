@@ -8,7 +8,7 @@
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { registerFragment } from "../../../host/shell/shared-script-fragments.ts";
+import { registerLibrary } from "../../../host/shell/shared-script-fragments.ts";
 import { squattingCheckFunctions } from "../../../host/shell/walk/squatting-check.ts";
 import { removeExtraSlashes, withAncestors } from "../../../values/host-path.ts";
 import inspectPathLibrary from "./inspect-path.sh";
@@ -22,12 +22,14 @@ import surveyLibrary from "./path-survey.sh";
 export const encodeSubject = ([path, follow]: PathQueryKey): string =>
   `${follow ? "y" : "n"}${removeExtraSlashes(path)}`;
 
+const surveyFunctions = registerLibrary(raw(surveyLibrary));
+
 /**
  * Returns a script that checks who can modify the parent directories of the paths. It also defines the shell function
  * `c3x_needs_walk`, which tests whether a path must be resolved one component at a time to prevent symlink attacks.
  */
 export const buildSurveyScript = (paths: readonly string[]): Script =>
-  lines([raw(surveyLibrary), ...chunkPaths(listAncestors(paths)).map((some) => script`c3x_survey ${some}`)]);
+  lines([surveyFunctions, ...chunkPaths(listAncestors(paths)).map((some) => script`c3x_survey ${some}`)]);
 
 /** Returns the ancestor directories of all paths, with each parent before its children. */
 function listAncestors(paths: readonly string[]): readonly string[] {
@@ -41,7 +43,7 @@ function listAncestors(paths: readonly string[]): readonly string[] {
  * Defines the shell function `c3x_inspect_path PATH`, which safely reads the metadata of a single path. Include it
  * after `walkFunctions` and `safetyCheckFunctions`.
  */
-export const inspectPathFunction: Script = registerFragment(
+export const inspectPathFunction: Script = registerLibrary(
   lines([squattingCheckFunctions, raw(inspectPathLibrary)]),
 );
 
