@@ -5,13 +5,9 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { HashedContent, StreamedContent } from "../../host/ssh/index.ts";
 import { checkAccess } from "../../platform/files/file-access-boundary.ts";
-import {
-  getRegularFileSize,
-  readChunksSync,
-  readRegular,
-  streamFile,
-} from "../../platform/files/read-regular.ts";
+import { getRegularFileSize, readChunksSync, readRegular } from "../../platform/files/read-regular.ts";
 import type { LocalContent } from "../../resources/framework/operation.ts";
+import { once } from "../../values/memoize.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { hashFile } from "../read/hash-file.ts";
 
@@ -74,9 +70,13 @@ export function openArchiveContent({ localPath, sha256 }: LocalContent, buffer: 
  */
 const maxInlineBytes = 32 * 1024;
 
+/** The memory for reading streamed files. Concurrent uploads can share it, because each chunk is copied at once. */
+const getStreamBuffer = once(() => Buffer.allocUnsafeSlow(256 * 1024));
+
+/** Reads synchronously, because passing each read to another thread takes more CPU time than the read itself. */
 async function* streamChunks(path: string): AsyncIterable<Buffer> {
   try {
-    for await (const piece of streamFile(path)) yield piece as Buffer;
+    for (const chunk of readChunksSync(path, getStreamBuffer())) yield Buffer.from(chunk);
   } catch (error) {
     throw readFailure(path, error);
   }
