@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
@@ -232,4 +232,18 @@ describe("the timeout for file uploads", () => {
     const answer = await shortened(() => run({ script: "sleep 1.5; wc -c", stdin: large }));
     expect(answer[1].trim()).toBe("8000000");
   });
+});
+
+it("leaves no timer after a command that would delay the exit of the process", async () => {
+  const ownPool = createSessionPool();
+  const own = ownPool.session(resolveLogin(host.login));
+  const setTimer = vi.spyOn(globalThis, "setTimeout");
+  onTestFinished(() => setTimer.mockRestore());
+  await own.run({ script: "true" });
+  // The first shell exits in the meantime.
+  await own.run({ script: "true" });
+  await ownPool.close();
+  const isPending = (timer: NodeJS.Timeout) => timer.hasRef() && !Reflect.get(timer, "_destroyed");
+  const shortTimers = setTimer.mock.results.filter((_, i) => setTimer.mock.calls[i]![1]! <= 300);
+  expect(shortTimers.filter(({ value }) => isPending(value)).length).toBe(0);
 });

@@ -70,6 +70,7 @@ export async function runCommand(
   let timer: NodeJS.Timeout | undefined;
   let closeTimer: NodeJS.Timeout | undefined;
   let stopFeeding: (() => void) | undefined;
+  let isOver = false;
 
   const results = createResultCollector({
     expects: (id) => id === 1,
@@ -110,6 +111,8 @@ export async function runCommand(
         request.onOutput?.((maxBytes) => shell.rest(stream, maxBytes));
     },
     exited(status) {
+      // Nothing would clear a new timer, which would delay the exit of this process.
+      if (isOver) return;
       const end = performance.now() + toTimerDelay(login.connectTimeout);
       const whenQuiet = (): void => {
         const quiet = performance.now() - shell.lastActivity();
@@ -139,12 +142,13 @@ export async function runCommand(
   try {
     return await outcome.promise;
   } finally {
+    isOver = true;
     clearTimeout(timer);
     stopFeeding?.();
     stream?.stop();
     // Give the remote shell time to exit before closing the channel, because sshd counts the channel towards
     // `MaxSessions` until the shell exits.
-    closeTimer = setTimeout(() => shell.close(), quietPeriodMs);
+    closeTimer = setTimeout(() => shell.close(), quietPeriodMs).unref();
   }
 }
 
