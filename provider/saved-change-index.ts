@@ -1,5 +1,6 @@
 /** @module Finds the saved changes that a final plan is consistent with, without comparing it with each of them. */
-import { isElements, isEntries, isWhollyKnown } from "../src/values/nested-values.ts";
+import { isEntries } from "../src/values/compact-entries.ts";
+import { isElements, isWhollyKnown } from "../src/values/nested-values.ts";
 import type { Value } from "../src/values/value.ts";
 import { valueKey } from "../src/values/value-lookup-key.ts";
 import type { SavedChange } from "./saved-plan-changes.ts";

@@ -3,7 +3,8 @@
  * work on a login by identity, but every message decodes to a new copy.
  */
 import { sshSettingsName } from "../../src/core/index.ts";
-import { getPath, isEntries, isWhollyKnown } from "../../src/values/nested-values.ts";
+import { isEntries } from "../../src/values/compact-entries.ts";
+import { getPath, isWhollyKnown } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import type { Value } from "../../src/values/value.ts";
 import { valuesEqual } from "../../src/values/value-equality.ts";

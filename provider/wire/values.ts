@@ -1,9 +1,10 @@
 /** @module Converts between typed values and the protocol's `DynamicValue` messages. */
 import { create } from "@bufbuild/protobuf";
+import { isEntries } from "../../src/values/compact-entries.ts";
 import { fromJson, parseJson } from "../../src/values/json/json.ts";
 import { decodeMsgpack, encodeMsgpack } from "../../src/values/msgpack/msgpack.ts";
 import { MsgpackValueError } from "../../src/values/msgpack/value-error.ts";
-import { isElements, isEntries, isWhollyKnown } from "../../src/values/nested-values.ts";
+import { isElements, isWhollyKnown } from "../../src/values/nested-values.ts";
 import { formatPath, type Path } from "../../src/values/path.ts";
 import type { Type } from "../../src/values/type.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";

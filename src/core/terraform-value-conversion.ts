@@ -3,9 +3,10 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
+import { CompactEntries, isEntries, type Layout } from "../values/compact-entries.ts";
 import { memoize } from "../values/memoize.ts";
-import { isEntries, rebuild } from "../values/nested-values.ts";
-import { fromPlain, type Plain, type PlainObject, plainEntries, toPlain } from "../values/plain-data.ts";
+import { rebuild } from "../values/nested-values.ts";
+import { fromPlain, type Plain, type PlainObject, toPlain } from "../values/plain-data.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 
@@ -19,35 +20,27 @@ const plainField = (value: Value, name: string): Plain =>
 /** Converts an object value to a plain object. The object itself must be known, but its attributes may be unknown. */
 export function plainObject(object: Value): PlainObject {
   if (!isEntries(object.data)) throw new TypeError("expected an object");
-  const blank = findBlank(object.data);
-  if (blank === undefined) return plainEntries(object.data, plainField);
-  const plain = { ...blank };
-  object.data.forEach((value, name) => {
-    if (value.data !== null) plain[name] = plainField(value, name);
-  });
+  // Several checks in a row convert the same object.
+  if (latest?.object !== object) latest = { object, plain: convertEntries(CompactEntries.from(object.data)) };
+  return latest.plain;
+}
+
+let latest: { readonly object: Value; readonly plain: PlainObject } | undefined;
+
+function convertEntries({ layout, slots }: CompactEntries): PlainObject {
+  const plain = { ...getBlank(layout) };
+  for (let i = 0; i < slots.length; i++)
+    if (slots[i]!.data !== null) plain[layout.names[i]!] = plainField(slots[i]!, layout.names[i]!);
   return plain;
 }
 
-/** The objects whose properties are all null, with their names in order, by the number of properties. */
-const blanks: { readonly names: readonly string[]; readonly object: Record<string, Plain> }[][] = [];
-
-/** The limit for the number of blank objects of one size. Each resource type needs one or two. */
-const maxBlanks = 16;
-
 /**
- * Returns an object with the same keys as `fields` and null values. V8 turns an object into a hash table if more than a
+ * Returns an object with the names of a layout and null values. V8 turns an object into a hash table if more than a
  * dozen properties are added one by one, which makes it several times larger and slower to copy than a cloned object.
  */
-function findBlank(fields: ReadonlyMap<string, Value>): Record<string, Plain> | undefined {
-  const names = [...fields.keys()];
-  const candidates = blanks[names.length] ?? [];
-  const known = candidates.find((blank) => blank.names.every((name, i) => name === names[i]));
-  if (known !== undefined) return known.object;
-  if (candidates.length === maxBlanks) return undefined;
-  const object = Object.fromEntries(names.map((name) => [name, null]));
-  blanks[names.length] = [...candidates, { names, object }];
-  return object;
-}
+const getBlank = memoize(
+  ({ names }: Layout): Record<string, Plain> => Object.fromEntries(names.map((name) => [name, null])),
+);
 
 /**
  * Returns the object with its attributes updated from `plain`. Unchanged attributes keep their original value, which

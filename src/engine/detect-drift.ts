@@ -4,6 +4,7 @@ import type { Configuration } from "../compiler/index.ts";
 import { decodePrivate, lastApplied, type Provider } from "../core/index.ts";
 import { parseDriftPolicy } from "../revision/drift-policy.ts";
 import { type InstanceKey, instanceAddress } from "../values/address.ts";
+import { isEntries } from "../values/compact-entries.ts";
 import type { Value } from "../values/value.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
@@ -153,7 +154,7 @@ function getLastAppliedObject({ before, stored, type }: RefreshedInstance): Valu
 /** Removes the settings listed in `drift.ignore` from the drift reported for a resource instance. */
 function withoutIgnoredDrift(change: Plan["changes"][number]): Plan["changes"][number] {
   const fields = change.before.data;
-  if (!(fields instanceof Map)) return change;
+  if (!isEntries(fields)) return change;
   const { ignore } = parseDriftPolicy(fields as ReadonlyMap<string, Value>);
   if (ignore.size === 0) return change;
   const drift = change.decision.drift.filter(({ path: [step] }) => {

@@ -1,7 +1,7 @@
 /** @module Determines the resource ID to show in progress messages during refresh and apply. */
 
+import { isEntries } from "../values/compact-entries.ts";
 import type { ValuePathWithMarks } from "../values/marks.ts";
-import { isEntries } from "../values/nested-values.ts";
 import { at, isWithinPath } from "../values/path.ts";
 import { withDerivedMarks } from "../values/schema/sensitive-paths.ts";
 import type { Value } from "../values/value.ts";

@@ -4,7 +4,8 @@
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { hasErrors } from "../diagnostics/diagnostic.ts";
-import { isElements, isEntries, isWhollyKnown } from "../values/nested-values.ts";
+import { isEntries } from "../values/compact-entries.ts";
+import { isElements, isWhollyKnown } from "../values/nested-values.ts";
 import { at, type Path, pathEquals } from "../values/path.ts";
 import { type Plain, toPlain } from "../values/plain-data.ts";
 import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../values/schema/schema.ts";

@@ -3,7 +3,8 @@
  * Values that were already known must not change.
  */
 
-import { isElements, isEntries, isWhollyKnown } from "../values/nested-values.ts";
+import { isEntries } from "../values/compact-entries.ts";
+import { isElements, isWhollyKnown } from "../values/nested-values.ts";
 import type { Path, PathStep } from "../values/path.ts";
 import { isUnknown, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";

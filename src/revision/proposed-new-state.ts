@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
+import { isEntries } from "../values/compact-entries.ts";
 import { isWhollyKnown } from "../values/nested-values.ts";
 import { toPlain } from "../values/plain-data.ts";
 import { withoutWriteOnly } from "../values/schema/attribute-flags.ts";
@@ -20,7 +21,7 @@ export type ResourceAttributesAndBlocks = ReadonlyMap<string, Value>;
 
 /** Returns the attributes and blocks of an object value, or undefined if the value is null. */
 export const getFields = (object: Value): ResourceAttributesAndBlocks | undefined =>
-  object.data instanceof Map ? (object.data as ResourceAttributesAndBlocks) : undefined;
+  isEntries(object.data) ? object.data : undefined;
 
 /**
  * Computes the proposed value of every attribute and block, following the rules of the plugin protocol:

@@ -1,6 +1,7 @@
 /** @module Finds the paths at which two values differ (rule X3). */
 
-import { isElements, isEntries } from "../values/nested-values.ts";
+import { isEntries } from "../values/compact-entries.ts";
+import { isElements } from "../values/nested-values.ts";
 import type { Path } from "../values/path.ts";
 import { typeEquals } from "../values/type.ts";
 import type { Value } from "../values/value.ts";

@@ -1,8 +1,9 @@
 /** @module Converts values between types according to OpenTofu's rules. */
 import { BigFloat } from "./big-float.ts";
+import { isEntries } from "./compact-entries.ts";
 import { objectOfType, withoutOptional } from "./concrete-type.ts";
 import { withMarks } from "./marks.ts";
-import { isElements, isEntries, stepType } from "./nested-values.ts";
+import { isElements, stepType } from "./nested-values.ts";
 import type { Path, PathStep } from "./path.ts";
 import { hoistMarks, isSetOfUnknownSize } from "./set.ts";
 import { dynamicType, listOf, mapOf, objectOf, setOf, type Type, tupleOf, typeEquals } from "./type.ts";

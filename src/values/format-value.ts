@@ -3,9 +3,10 @@
  * that evaluates to that value.
  */
 import { BigFloat } from "./big-float.ts";
+import { isEntries } from "./compact-entries.ts";
 import { friendlyTypeName } from "./format-type.ts";
 import { goQuote } from "./lexical-rules.ts";
-import { isElements, isEntries } from "./nested-values.ts";
+import { isElements } from "./nested-values.ts";
 import { compareText, sortedEntries } from "./set-order.ts";
 import type { Type } from "./type.ts";
 import { isMarked, Unknown, type Value } from "./value.ts";

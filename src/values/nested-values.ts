@@ -1,5 +1,7 @@
 /** @module Reads the nested parts of a value, and creates copies in which a part is replaced. */
+
 import { BigFloat } from "./big-float.ts";
+import { CompactEntries, isEntries, mapEntries, withEntry } from "./compact-entries.ts";
 import type { Path, PathStep } from "./path.ts";
 import { sortedSet } from "./set-order.ts";
 import { dynamicType, objectOf, type Type, tupleOf } from "./type.ts";
@@ -19,19 +21,14 @@ export function isElements(data: ValuePayload): data is readonly Value[] {
   return Array.isArray(data);
 }
 
-/** Checks whether a value's data is a `Map`, as it is for a known map or object. */
-export function isEntries(data: ValuePayload): data is ReadonlyMap<string, Value> {
-  return data instanceof Map;
-}
-
 /** Checks whether a value contains no unknown values at any depth. */
 export function isWhollyKnown(value: Value): boolean {
   const { data } = value;
   if (data === null || typeof data !== "object") return true;
   if (isElements(data)) return data.every(isWhollyKnown);
+  if (data instanceof CompactEntries) return data.slots.every(isWhollyKnown);
   if (!isEntries(data)) return !isUnknown(value);
-  // Most settings are null, so testing for that here saves most of the calls.
-  for (const child of data.values()) if (child.data !== null && !isWhollyKnown(child)) return false;
+  for (const child of data.values()) if (!isWhollyKnown(child)) return false;
   return true;
 }
 
@@ -63,14 +60,14 @@ export function rebuild(value: Value, change: (child: Value, step: PathStep) => 
     return updated === undefined ? value : withElements(value, updated);
   }
   if (!isEntries(data)) return value;
-  let updated: Map<string, Value> | undefined;
-  data.forEach((child, name) => {
+  let hasSameTypes = true;
+  const updated = mapEntries(data, (child, name) => {
     const replacement = change(child, type.kind === "object" ? { attribute: name } : { key: name });
-    if (replacement === child) return;
-    updated ??= new Map(data);
-    updated.set(name, replacement);
+    hasSameTypes &&= replacement.type === child.type;
+    return replacement;
   });
-  return updated === undefined ? value : withEntries(value, updated);
+  if (updated === data) return value;
+  return hasSameTypes ? withTypeAndData(value, type, updated) : withEntries(value, updated);
 }
 
 const withElements = (value: Value, updated: readonly Value[]): Value =>
@@ -128,13 +125,11 @@ export function getStringAt(value: Value | undefined, path: Path): string | unde
  */
 export function getStep(value: Value, step: PathStep): Value | undefined {
   const { type, data } = value;
-  if (data instanceof Unknown) {
-    const inner = stepType(type, step);
-    return inner === undefined ? undefined : { type: inner, data };
-  }
-  if (isElements(data)) return "index" in step ? data[step.index] : undefined;
   if (isEntries(data)) return "index" in step ? undefined : data.get(getStepName(step));
-  return undefined;
+  if (isElements(data)) return "index" in step ? data[step.index] : undefined;
+  if (!(data instanceof Unknown)) return undefined;
+  const inner = stepType(type, step);
+  return inner === undefined ? undefined : { type: inner, data };
 }
 
 function getStepName(step: Exclude<PathStep, { readonly index: number }>): string {
@@ -187,6 +182,6 @@ function withChild(value: Value, step: PathStep, child: Value, same: boolean): V
     return isElements(data) ? withElements(value, data.with(step.index, child)) : value;
   }
   if (!isEntries(data)) return value;
-  const updated = new Map(data).set(getStepName(step), child);
+  const updated = withEntry(data, getStepName(step), child);
   return same ? withTypeAndData(value, type, updated) : withEntries(value, updated);
 }

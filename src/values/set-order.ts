@@ -4,7 +4,9 @@
  * The rules follow cty. Strings are ordered by their UTF-8 bytes, numbers by value, and false before true. Unknown and
  * null values come last. All other values are ordered by a string representation that cty calls the set hash.
  */
+
 import { BigFloat } from "./big-float.ts";
+import { isEntries } from "./compact-entries.ts";
 import { goQuote } from "./lexical-rules.ts";
 import { valuesEqual } from "./value-equality.ts";
 import { Unknown, type Value } from "./value-representation.ts";
@@ -100,7 +102,7 @@ function distinctByKey(elements: readonly Value[]): Value[] {
 function containsUnknown({ data }: Value): boolean {
   if (data instanceof Unknown) return true;
   if (Array.isArray(data)) return data.some(containsUnknown);
-  return data instanceof Map && [...data.values()].some(containsUnknown);
+  return isEntries(data) && [...data.values()].some(containsUnknown);
 }
 
 function compareElements(a: Value, b: Value): number {
@@ -122,7 +124,7 @@ function orderKey({ type, data }: Value): string {
   if (typeof data === "boolean") return data ? "T" : "F";
   if (typeof data === "string") return goQuote(data);
   if (data instanceof BigFloat) return formatTenDigits(data);
-  if (data instanceof Map) {
+  if (isEntries(data)) {
     const entries = sortedEntries(data);
     if (type.kind === "object") return `<${entries.map(([, value]) => `${orderKey(value)};`).join("")}>`;
     return `{${entries.map(([key, value]) => `${goQuote(key)}:${orderKey(value)};`).join("")}}`;

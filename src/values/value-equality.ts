@@ -1,6 +1,7 @@
 /** @module Compares values for structural equality. */
 
 import { BigFloat } from "./big-float.ts";
+import { isEntries } from "./compact-entries.ts";
 import { typeEquals } from "./type.ts";
 import { Unknown, type Value, type ValuePayload } from "./value-representation.ts";
 
@@ -21,11 +22,11 @@ function dataEqual(a: ValuePayload, b: ValuePayload): boolean {
   if (isList(a)) {
     return isList(b) && a.length === b.length && a.every((element, i) => valuesEqual(element, b[i]!));
   }
-  if (a instanceof Map) {
-    if (!(b instanceof Map) || a.size !== b.size) return false;
+  if (isEntries(a)) {
+    if (!isEntries(b) || a.size !== b.size) return false;
     for (const key of a.keys()) {
       const other: Value | undefined = b.get(key);
-      if (other === undefined || !valuesEqual(a.get(key), other)) return false;
+      if (other === undefined || !valuesEqual(a.get(key)!, other)) return false;
     }
     return true;
   }

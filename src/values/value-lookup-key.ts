@@ -1,8 +1,9 @@
 /** @module Computes keys for looking up values by their content. */
 import { createHash } from "node:crypto";
 import { BigFloat } from "./big-float.ts";
+import { isEntries } from "./compact-entries.ts";
 import { memoize } from "./memoize.ts";
-import { isElements, isEntries } from "./nested-values.ts";
+import { isElements } from "./nested-values.ts";
 import { Unknown, type Value } from "./value.ts";
 
 /**

@@ -8,12 +8,14 @@
  * | string, bool         | a JavaScript string (NFC), boolean           |
  * | number               | a {@link BigFloat} (512 bits of mantissa)    |
  * | list, set, tuple     | an array of values; a set is deduplicated and sorted |
- * | map, object          | a `Map` from key or attribute name to value  |
+ * | map, object          | a `ReadonlyMap` from key or attribute name to value |
  * | any of them          | `null`, or an {@link Unknown}                |
  *
  * A value whose type is dynamic is either null or unknown.
  */
+
 import { BigFloat } from "./big-float.ts";
+import { CompactEntries } from "./compact-entries.ts";
 import { sortedSet } from "./set-order.ts";
 import {
   boolType,
@@ -75,7 +77,10 @@ export const tupleValue = (data: readonly Value[]): Value => ({
 });
 /** Creates an object whose type is inferred from the values of its attributes. */
 export function objectValue(attributes: Readonly<Record<string, Value>> | ReadonlyMap<string, Value>): Value {
-  const data = attributes instanceof Map ? attributes : new Map(Object.entries(attributes));
+  const data: ReadonlyMap<string, Value> =
+    attributes instanceof Map || attributes instanceof CompactEntries
+      ? attributes
+      : new Map(Object.entries(attributes));
   const types = Object.fromEntries([...data].map(([name, value]: [string, Value]) => [name, value.type]));
   return { type: objectOf(types), data };
 }

@@ -2,6 +2,7 @@
  * Tests write-only settings, using the `secret_content` of a file. No provider response may contain the secret or data
  * from which it could be guessed. Edits, drift detection and the `drift` block must still work.
  */
+
 import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
@@ -14,6 +15,7 @@ import {
   normalizeSettings,
   type StoredInstance,
 } from "../../src/sdk/testing/engine-simulator.ts";
+import { isEntries } from "../../src/values/compact-entries.ts";
 import { fromPlain, isPlainObject, type PlainObject, toPlain } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { Unknown, type Value } from "../../src/values/value.ts";
@@ -118,7 +120,7 @@ test("produces a consistent plan if the secret differs when the plan is repeated
 
 /** Removes `mode` and `revision`, which may differ between the plans for reasons other than the secret. */
 const withoutMode = ({ type, data }: Value): Value => {
-  if (!(data instanceof Map)) throw new Error("Expected an object.");
+  if (!isEntries(data)) throw new Error("Expected an object.");
   return { type, data: new Map([...data].filter(([name]) => name !== "mode" && name !== "revision")) };
 };
 

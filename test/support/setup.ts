@@ -1,8 +1,10 @@
 /**
  * @module Runs before each test file. Files share a process, so this resets the global state that the previous file may have left.
  */
+
 import fc from "fast-check";
-import { afterAll, vi } from "vitest";
+import { afterAll, expect, vi } from "vitest";
+import { CompactEntries } from "../../src/values/compact-entries.ts";
 import { clearSecretRegistry } from "../../src/values/secrets/secret-registry.ts";
 
 // Otherwise, secrets registered by one test file would be masked in the messages of the next.
@@ -21,3 +23,12 @@ afterAll(() => {
 
 // In CI, property tests always try the same cases, so that a failure is caused by the change under test.
 if (process.env.CI === "true") fc.configureGlobal({ seed: 20261130 });
+
+// Compact entries are an optimisation, so they are equal to a map with the same entries.
+expect.addEqualityTesters([
+  function (a: unknown, b: unknown, testers) {
+    if (!(a instanceof CompactEntries || b instanceof CompactEntries)) return undefined;
+    const toMap = (value: unknown) => (value instanceof CompactEntries ? new Map(value) : value);
+    return this.equals(toMap(a), toMap(b), testers);
+  },
+]);

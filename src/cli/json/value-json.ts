@@ -1,7 +1,8 @@
 /** @module Converts values to JSON for display, with sensitive parts redacted. */
 import type { Json } from "../../engine/json/index.ts";
 import { BigFloat } from "../../values/big-float.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { isElements } from "../../values/nested-values.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { isHidden } from "../render/value-lines.ts";
 

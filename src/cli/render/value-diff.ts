@@ -3,7 +3,8 @@
  * unified diff, and unchanged values are replaced by a count.
  */
 import { isBinary } from "../../diagnostics/terminal-text.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { isElements } from "../../values/nested-values.ts";
 import { isWithinPath, type Path, pathEquals } from "../../values/path.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";

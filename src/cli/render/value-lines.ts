@@ -2,8 +2,9 @@
 
 import { isBinary } from "../../diagnostics/terminal-text.ts";
 import { BigFloat } from "../../values/big-float.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { isIdentifier } from "../../values/lexical-rules.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isElements } from "../../values/nested-values.ts";
 import type { Path, PathStep } from "../../values/path.ts";
 import { isMarked, isNull, isUnknown, type Value } from "../../values/value.ts";
 import { type ChangeSymbol, type LineAnnotation, line, type PlanOutputLine } from "./plan-line.ts";

@@ -1,7 +1,8 @@
 /** @module Indexes the provider's `credentials` and `circuit_credentials` settings. */
 
+import { isEntries } from "../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
-import { isEntries, isWhollyKnown } from "../../values/nested-values.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { Type } from "../../values/type.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";

@@ -6,8 +6,9 @@
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
 import { stripControlSequences } from "../../diagnostics/terminal-text.ts";
 import { createRedactor, type SessionPool } from "../../host/ssh/index.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { memoize } from "../../values/memoize.ts";
-import { getPath, isElements, isEntries } from "../../values/nested-values.ts";
+import { getPath, isElements } from "../../values/nested-values.ts";
 import { at, isWithinPath, type Path } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import {

@@ -4,7 +4,8 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { findCircuitLogin, sshBlock } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { getPath, isEntries } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";

@@ -4,9 +4,11 @@
  * The hooks of a built-in kind are pure functions of its settings. Their types give them no access to the `ssh` block
  * or to the stored `revision`, so two objects that are equal in everything else have the same results.
  */
+
 import type { Kind } from "../../resources/framework/kind.ts";
 import { isFromPlugin } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { CompactEntries } from "../../values/compact-entries.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isSharingEnabled } from "../../values/sharing/sharing-switch.ts";
 import type { Value } from "../../values/value.ts";
@@ -22,13 +24,11 @@ export function haveSameSettings(a: Value, b: Value): boolean {
   const second = getFields(b);
   if (first === undefined || second === undefined) return a.data === b.data;
   if (first.size !== second.size) return false;
-  // Objects with the same origin list their attributes in the same order, and copying is faster than looking them up.
-  const names = [...first.keys()];
-  const otherNames = [...second.keys()];
-  const values = [...first.values()];
-  const otherValues = [...second.values()];
+  const { layout, slots: values } = CompactEntries.from(first);
+  const { names } = layout;
+  const others = CompactEntries.from(second);
   for (let i = 0; i < names.length; i++) {
-    const other = names[i] === otherNames[i] ? otherValues[i] : second.get(names[i]!);
+    const other = others.layout === layout ? others.slots[i] : others.get(names[i]!);
     if (values[i] !== other && (other === undefined || !isSameSetting(names[i]!, values[i]!, other)))
       return false;
   }

@@ -1,8 +1,10 @@
 /** @module Decides on the action once for each distinct combination of configuration and prior state. */
+
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import type { InstancePlanInput, PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { withEntry } from "../../values/compact-entries.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
 import { RecentResults } from "../../values/sharing/recent-results.ts";
 import { isSameData } from "../../values/sharing/same-data.ts";
@@ -77,9 +79,12 @@ export const haveSameField = (name: "ssh" | "revision", a: Value, b: Value): boo
 
 /** Gives the planned object of another instance the login of this instance, and its revision if that stays the same. */
 function moveToInstance({ schema }: Kind, planned: Value, { config, prior }: InstancePlanInput): Value {
-  const fields = new Map(getFields(planned));
-  fields.set("ssh", withoutWriteOnly(schema.blocks.ssh!, getFields(config)!.get("ssh")!));
+  let fields = withEntry(
+    getFields(planned)!,
+    "ssh",
+    withoutWriteOnly(schema.blocks.ssh!, getFields(config)!.get("ssh")!),
+  );
   if (typeof fields.get("revision")!.data === "string")
-    fields.set("revision", getFields(prior)!.get("revision")!);
+    fields = withEntry(fields, "revision", getFields(prior)!.get("revision")!);
   return { type: planned.type, data: fields };
 }

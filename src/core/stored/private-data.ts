@@ -5,6 +5,7 @@
  */
 
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { asObject, isJsonObject, isStringArray, type JsonObject } from "../../values/json/json-tree.ts";
@@ -210,7 +211,7 @@ const parsePrivateField = memoizeByString(1000, (text): { readonly json?: JsonOb
 
 /** Returns the object as it was last applied, by restoring the drifted attributes of the stored object. */
 export function lastApplied(stored: Value, data: PrivateData): Value {
-  if (data.applied.size === 0 || !(stored.data instanceof Map)) return stored;
+  if (data.applied.size === 0 || !isEntries(stored.data)) return stored;
   return objectValue(new Map([...getFields(stored)!, ...data.applied]));
 }
 

@@ -2,8 +2,10 @@
  * @module Upgrades many stored objects efficiently. Consecutive objects of a type usually differ only in their login,
  * their revision and a few settings, so only those attributes are decoded. The other values are shared.
  */
+
 import { sshSettingsName } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { CompactEntries, compactObject } from "../../values/compact-entries.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
@@ -78,7 +80,7 @@ function splitMembers(text: string, value: Value, logins: Logins): DecodedObject
   if (new Set(members.map(({ name }) => name)).size < members.length) return undefined;
   const login = logins.get(loginText) ?? getFields(value)!.get("ssh")!;
   logins.set(loginText, login);
-  return { members, suffix: text.slice(end), value: setPath(value, at("ssh"), login) };
+  return { members, suffix: text.slice(end), value: setPath(compactObject(value), at("ssh"), login) };
 }
 
 /**
@@ -92,8 +94,8 @@ function decodeDifferences(
   text: string,
   logins: Logins,
 ): DecodedObject | undefined {
-  const fields = new Map<string, Value>();
-  getFields(previous.value)!.forEach((value, name) => void fields.set(name, value));
+  const { layout, slots } = CompactEntries.from(getFields(previous.value)!);
+  const values = slots.slice();
   const members: Member[] = [];
   let position = 0;
   let loginText = "";
@@ -108,13 +110,15 @@ function decodeDifferences(
     else if (member !== old) {
       const value = decodeAttribute(schema, member);
       if (value === undefined) return undefined;
-      hasSameType &&= value.type === fields.get(name)!.type;
-      fields.set(name, value);
+      const slot = layout.positions.get(name)!;
+      hasSameType &&= value.type === values[slot]!.type;
+      values[slot] = value;
     }
   }
   const login = logins.get(loginText) ?? decodeLogin(schema, members, loginText, logins);
   if (login === undefined || text.slice(position) !== previous.suffix) return undefined;
-  fields.set("ssh", login);
+  values[layout.positions.get("ssh")!] = login;
+  const fields = new CompactEntries(layout, values);
   const value = hasSameType ? { type: previous.value.type, data: fields } : objectOfSchema(schema, fields);
   return { members, suffix: previous.suffix, value };
 }

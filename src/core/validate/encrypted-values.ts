@@ -4,7 +4,8 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isSopsText } from "../../lang/decryption/index.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { isElements } from "../../values/nested-values.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 

@@ -4,7 +4,8 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { isElements, isEntries, isWhollyFinite } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { isElements, isWhollyFinite } from "../../values/nested-values.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { sshBlock } from "../../host/login/index.ts";
-import { isEntries } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { fromPlain } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { stringType } from "../../values/type.ts";

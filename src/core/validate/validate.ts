@@ -6,6 +6,7 @@ import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.
 import type { Kind } from "../../resources/framework/kind.ts";
 import { validateIgnoreList } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
@@ -84,7 +85,7 @@ const getBlockChecks = memoize((schema: BlockSchema): BlockValidationRules => {
  * combined.
  */
 export function validateBlock(schema: BlockSchema, block: Value, path: Path): readonly Diagnostic[] {
-  if (!(block.data instanceof Map)) return [];
+  if (!isEntries(block.data)) return [];
   const fields = getFields(block)!;
   const { checked, groups, blocks } = getBlockChecks(schema);
   const valueErrors: Diagnostic[] = [];

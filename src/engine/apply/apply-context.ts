@@ -5,6 +5,7 @@
 import { type ApplyResponse, failureReason, type Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { splitResourceAddress } from "../../values/address.ts";
+import { mapEntries } from "../../values/compact-entries.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at, isWithinPath } from "../../values/path.ts";
@@ -126,13 +127,12 @@ export function journalUpdate(
 }
 
 /** Returns a copy of an object in which every attribute that is not fully known is null. */
-export function withUnknownsAsNull({ type, data }: Value): Value {
-  const fields = new Map<string, Value>();
-  (data as ReadonlyMap<string, Value>).forEach((value, name) => {
-    fields.set(name, isWhollyKnown(value) ? value : nullValue(value.type));
-  });
-  return { type, data: fields };
-}
+export const withUnknownsAsNull = ({ type, data }: Value): Value => ({
+  type,
+  data: mapEntries(data as ReadonlyMap<string, Value>, (value) =>
+    isWhollyKnown(value) ? value : nullValue(value.type),
+  ),
+});
 
 /**
  * Returns the reason why the whole apply must stop (an interrupt, or a failure to save the state), or undefined if it

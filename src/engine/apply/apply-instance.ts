@@ -6,7 +6,6 @@ import { type ApplyRequest, type ApplyResponse, plansAdoption } from "../../core
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
-import { pack } from "../../values/packed-value.ts";
 import { at } from "../../values/path.ts";
 import { displayName, stepPath } from "../../values/step-name.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
@@ -167,8 +166,7 @@ export function handleApplyResponse(
   if (deposedKey !== undefined) context.deposedKeys.set(instance, deposedKey);
   const object = markedObject(type, response.state, plan.marks);
   if (!checkPostconditions(context, instance, self, object, emitEnd)) return;
-  // Store the result in a compact form to save memory, since most results are never referenced.
-  context.values.set(resource, key, pack(object));
+  context.values.set(resource, key, object);
   reportAll(context, locateDiagnostics(instance, problems));
   if (!isSkippedHandler && decision.action === "replace") context.counter.recordReplacement(instance);
   else context.counter.count(updates || isSkippedHandler ? "updated" : "created");

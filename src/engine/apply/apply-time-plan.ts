@@ -6,7 +6,6 @@ import { findContradiction } from "../../revision/plan-consistency.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
-import { unpack } from "../../values/packed-value.ts";
 import { formatPath } from "../../values/path.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { displayName } from "../../values/step-name.ts";
@@ -80,7 +79,7 @@ export function reuseOriginalPlan({
   decision,
 }: PlannedInstance): ApplyTimePlan {
   return {
-    config: unpack(config),
+    config,
     planned,
     plannedPrivate,
     marks,

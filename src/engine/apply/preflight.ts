@@ -8,7 +8,6 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
-import { unpack } from "../../values/packed-value.ts";
 import { displayName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
@@ -54,7 +53,7 @@ export async function runPreflightCheck(
  */
 export function readAgain(instance: PlannedInstance, provider: Provider): Promise<ReadResponse> {
   const { existing, type } = instance;
-  const config = unpack(instance.config);
+  const config = instance.config;
   const login = isNull(config) ? existing!.login : (config.data as ReadonlyMap<string, Value>).get("ssh");
   return provider.readResource({
     type: type.name,
@@ -93,7 +92,7 @@ async function checkForUnplannedObject(
   provider: Provider,
 ): Promise<PreflightFailure | undefined> {
   const { type, decision, subject, planned } = instance;
-  const config = unpack(instance.config);
+  const config = instance.config;
   if (!isWhollyKnown(config)) return undefined;
   const existedAtPlan = decision.found === "different";
   if (existedAtPlan && decision.removing === undefined) return undefined;

@@ -8,8 +8,8 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import type { Scope } from "../../lang/eval/scope.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { isEntries } from "../../values/nested-values.ts";
 import { compareText } from "../../values/set-order.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 

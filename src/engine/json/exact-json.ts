@@ -4,8 +4,9 @@
  */
 
 import { BigFloat } from "../../values/big-float.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { jsonText, toJson } from "../../values/json/json.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isElements } from "../../values/nested-values.ts";
 import { sortedEntries } from "../../values/set-order.ts";
 import { numberType } from "../../values/type.ts";
 import { isUnknown, type Value } from "../../values/value.ts";

@@ -3,7 +3,8 @@
 import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import { isSecretName } from "../../diagnostics/source-masking.ts";
-import { getPath, isElements, isEntries } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { getPath, isElements } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isNull, objectValue } from "../../values/value.ts";
 import { encryptsState } from "../encryption/encrypts-state.ts";

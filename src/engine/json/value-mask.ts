@@ -5,7 +5,8 @@
  * 1.12.
  */
 
-import { isElements, isEntries, isWhollyKnown } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { isMarked, isUnknown, type Value } from "../../values/value.ts";
 import type { Json } from "./snapshot.ts";

@@ -8,7 +8,6 @@ import {
 } from "../../core/index.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { unpack } from "../../values/packed-value.ts";
 import { isUnknown, nullValue } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
@@ -44,7 +43,7 @@ export function applyForecasts(
   );
   for (const [{ instance }, errors] of failing) {
     const { subject, loaded, config, marks } = instance;
-    for (const error of withoutSecrets(errors, unpack(config), marks))
+    for (const error of withoutSecrets(errors, config, marks))
       problems.escalate(withInstanceLocation(subject, loaded?.resource, error));
   }
   const steps = [...idle].map(({ instance }) => instance);

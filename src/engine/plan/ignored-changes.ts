@@ -4,7 +4,8 @@
  * 1.12 for map elements that exist only in the configuration or only in the state.
  */
 
-import { getStep, isEntries, rebuild } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { getStep, rebuild } from "../../values/nested-values.ts";
 import type { Path, PathStep } from "../../values/path.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { nullValue, objectValue, type Value } from "../../values/value.ts";

@@ -16,7 +16,6 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
-import { pack } from "../../values/packed-value.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
@@ -175,7 +174,7 @@ function toPlannedInstance(
     priorPrivate: priorPrivateData(existing, interruptedCreate),
     unsettled,
     self,
-    config: unchanged ?? pack(config),
+    config: unchanged ?? config,
     planned,
     plannedPrivate: final.private,
     marks: withSchemaMarks(marks, type, planned),

@@ -7,7 +7,6 @@ import type { Decision } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress, splitResourceAddress } from "../../values/address.ts";
 import { markPaths, type ValuePathWithMarks, withMarks } from "../../values/marks.ts";
 import { getPath } from "../../values/nested-values.ts";
-import type { PackedValue } from "../../values/packed-value.ts";
 import { formatPath, isWithinPath, type Path } from "../../values/path.ts";
 import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
@@ -48,7 +47,7 @@ export interface PlannedInstance {
   readonly hasPendingNotification?: true;
   readonly self: InstanceBindings;
   /** The instance's evaluated configuration with sensitivity marks removed, or null for a deletion. */
-  readonly config: PackedValue;
+  readonly config: Value;
   /** The planned attribute values with sensitivity marks removed, or null for a deletion. */
   readonly planned: Value;
   readonly plannedPrivate: Uint8Array;

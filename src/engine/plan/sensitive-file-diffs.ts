@@ -2,9 +2,11 @@
  * @module Hides the file diffs of a plan that could reveal a sensitive value. The provider cannot do this completely,
  * because it plans one instance at a time and OpenTofu does not tell it which values are sensitive.
  */
+
 import { providerSchema, type RealNames } from "../../core/index.ts";
 import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
@@ -146,7 +148,7 @@ const minSecretLength = 4;
 /** Returns the lines of all strings in a value. */
 function listLines({ data }: Value): readonly string[] {
   if (typeof data === "string") return data.split(/\r?\n/).filter((line) => line.length >= minSecretLength);
-  if (data instanceof Map) return [...data.values()].flatMap(listLines);
+  if (isEntries(data)) return [...data.values()].flatMap(listLines);
   return isElements(data) ? data.flatMap(listLines) : [];
 }
 

@@ -5,9 +5,10 @@
 
 import { getEndpoint, type SshEndpoint } from "../../host/login/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { containsAnyMark, unmarkDeep } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
-import { getPath, isEntries, isWhollyKnown } from "../../values/nested-values.ts";
+import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
 import { objectValue, type Value } from "../../values/value.ts";

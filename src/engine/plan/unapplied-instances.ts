@@ -3,7 +3,8 @@
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, planSkippedFields } from "../../revision/skipped-instances.ts";
-import { getPath, isElements, isEntries } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { getPath, isElements } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { objectOfSchema } from "../../values/schema/schema.ts";
 import { displayName } from "../../values/step-name.ts";

@@ -5,7 +5,6 @@
 import type { ApplyResponse, Provider } from "../../core/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
-import { unpack } from "../../values/packed-value.ts";
 import { collectStrings } from "../../values/secrets/secret-registry.ts";
 import { unknownValue } from "../../values/value.ts";
 import {
@@ -255,7 +254,7 @@ function setEmptyResult(
  */
 function withoutAssumptions(instance: PlannedInstance): PlannedInstance {
   const { found: _, ...decision } = instance.decision;
-  const isUndecided = isSkippedByCondition(getFields(unpack(instance.config))!) === undefined;
+  const isUndecided = isSkippedByCondition(getFields(instance.config)!) === undefined;
   return { ...instance, decision, ...(isUndecided && { planned: unknownValue(instance.planned.type) }) };
 }
 

@@ -1,7 +1,6 @@
 /** @module Adds to the plan of a procedure the conditions under which its steps act. */
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
-import { unpack } from "../../values/packed-value.ts";
 import { findReferencedInstances, indexByResource } from "../plan/change-reasons.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
@@ -29,7 +28,7 @@ export function describeProcedurePlan(procedure: string, { plan, others }: Plann
 
 /** Returns whether `when` is false, or undefined if it depends on the result of an earlier step. */
 const isSkipped = ({ config }: PlannedInstance): boolean | undefined =>
-  isSkippedByCondition(getFields(unpack(config))!);
+  isSkippedByCondition(getFields(config)!);
 
 function getCondition(instance: PlannedInstance): ProcedureCondition {
   const phase = getPhase(instance);

@@ -7,7 +7,7 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { instanceAddress } from "../../values/address.ts";
-import { isEntries } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { stringValue } from "../../values/value.ts";
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";

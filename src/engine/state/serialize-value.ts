@@ -1,9 +1,10 @@
 /** @module Serialises values as JSON for state files, with object keys in the same order as in OpenTofu. */
 
 import { BigFloat } from "../../values/big-float.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { jsonText, typeToJson } from "../../values/json/json.ts";
 import { memoize } from "../../values/memoize.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isElements } from "../../values/nested-values.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Type } from "../../values/type.ts";
 import { isNull, objectValue, type Value } from "../../values/value.ts";
@@ -28,11 +29,16 @@ export function serializeValue(value: Value, type: Type, isInstance = false): st
   if (!isEntries(data)) throw new RangeError("An unknown value cannot be stored in the state");
   let head = "";
   const parts = ["{"];
-  for (const [name, label] of value.type.kind === "object"
-    ? attributeLabels(value.type.attributes)
-    : labels([...data.keys()])) {
+  const members =
+    value.type.kind === "object" ? attributeLabels(value.type.attributes) : labels([...data.keys()]);
+  for (const { name, label, unset } of members) {
     const inner = data.get(name)!;
     const wanted = memberType(type, name, inner);
+    // Most settings are null. In a dynamic attribute, a null may have to be stored with its type.
+    if (inner.data === null && wanted.kind !== "dynamic") {
+      parts.push(unset);
+      continue;
+    }
     parts.push(label);
     // The `ssh` block is often the same for many instances. Concatenating
     // with `+` lets V8 share that string in memory, whereas `join` would copy it.
@@ -44,11 +50,12 @@ export function serializeValue(value: Value, type: Type, isInstance = false): st
   return head + parts.join("");
 }
 
-/** Sorts the keys of an object and pairs each key with its JSON prefix, such as `,"name":`. */
+/** Sorts the keys of an object. Each gets its JSON prefix, such as `,"name":`, and that prefix followed by `null`. */
 const labels = (names: readonly string[]) =>
-  names
-    .toSorted(compareText)
-    .map((name, i) => [name, `${i === 0 ? "" : ","}${JSON.stringify(name)}:`] as const);
+  names.toSorted(compareText).map((name, i) => {
+    const label = `${i === 0 ? "" : ","}${JSON.stringify(name)}:`;
+    return { name, label, unset: `${label}null` };
+  });
 
 const attributeLabels = memoize((attributes: object) => labels(Object.keys(attributes)));
 

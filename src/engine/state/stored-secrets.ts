@@ -1,8 +1,9 @@
 /** @module Finds the sensitive values that a state contains, for `conn3x state list -secrets`. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { instanceAddress } from "../../values/address.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { unmarkDeep } from "../../values/marks.ts";
-import { children, getPath, isElements, isEntries } from "../../values/nested-values.ts";
+import { children, getPath, isElements } from "../../values/nested-values.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { readSensitivePaths } from "./sensitive-paths.ts";

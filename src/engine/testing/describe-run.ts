@@ -1,5 +1,7 @@
 /** @module Runs the embedded engine and describes everything that it produced, so that two runs can be compared. */
+
 import { existsSync, readFileSync } from "node:fs";
+import { CompactEntries } from "../../values/compact-entries.ts";
 import { startRun } from "../run.ts";
 import type { RunOptions } from "../run-options.ts";
 
@@ -47,6 +49,6 @@ function serialize(name: string, value: unknown): unknown {
   if (name === "file") return undefined;
   if (name === "type" && typeof value === "object") return (value as { kind?: string } | null)?.kind;
   if (value instanceof Uint8Array) return Buffer.from(value).toString();
-  if (value instanceof Map || value instanceof Set) return [...value];
+  if (value instanceof Map || value instanceof CompactEntries || value instanceof Set) return [...value];
   return typeof value === "bigint" ? String(value) : value;
 }

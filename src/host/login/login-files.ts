@@ -5,7 +5,8 @@
  * block. The private data of an instance therefore records which entry of the map supplied its paths.
  */
 
-import { isEntries, setPath } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { stringType } from "../../values/type.ts";
 import { isNull, isUnknown, nullValue, type Value } from "../../values/value.ts";

@@ -7,7 +7,8 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isEntries, isWhollyKnown } from "../../values/nested-values.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { getMemberName, listFallbackNames, parseEntryName } from "./login-secrets-map-key.ts";

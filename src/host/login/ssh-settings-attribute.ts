@@ -10,10 +10,11 @@
  * other code sees an `ssh` block and a null `ssh_settings`.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { withMarks } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isElements } from "../../values/nested-values.ts";
 import type { Path } from "../../values/path.ts";
 import {
   type AttributeSchema,

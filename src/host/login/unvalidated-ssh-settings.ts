@@ -3,9 +3,10 @@
  * validate both.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { friendlyTypeName } from "../../values/format-type.ts";
 import { unmark } from "../../values/marks.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isElements } from "../../values/nested-values.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 
 /** A host entry or SSH setting to validate. It comes either from unevaluated HCL or from an evaluated value. */

@@ -3,8 +3,9 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { BigFloat } from "../../values/big-float.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isElements } from "../../values/nested-values.ts";
 import { numberType, stringType, type Type } from "../../values/type.ts";
 import { Unknown, unknownValue, type Value } from "../../values/value.ts";
 import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";

@@ -1,7 +1,8 @@
 /** @module Implements the `==` operator, whose result is true, false or unknown. */
 
+import { isEntries } from "../../values/compact-entries.ts";
 import { marksDeep } from "../../values/marks.ts";
-import { isElements, isEntries, isWhollyKnown } from "../../values/nested-values.ts";
+import { isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import { hasDynamic, type Type, typeEquals } from "../../values/type.ts";
 import { Unknown, type Value, type ValueMark } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";

@@ -1,9 +1,10 @@
 /** @module Evaluates `for` expressions: `[for …]` and `{for …}`. */
 
+import { isEntries } from "../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { friendlyTypeName } from "../../values/format-type.ts";
 import { withMarks } from "../../values/marks.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isElements } from "../../values/nested-values.ts";
 import { sortedEntries } from "../../values/set-order.ts";
 import { boolType, stringType } from "../../values/type.ts";
 import {

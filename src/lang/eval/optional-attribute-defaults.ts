@@ -1,8 +1,10 @@
 /**
  * @module Applies the defaults of optional object attributes to a value before it is converted to its type constraint.
  */
+
+import { isEntries } from "../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
-import { isElements, isEntries } from "../../values/nested-values.ts";
+import { isElements } from "../../values/nested-values.ts";
 import { mapOf } from "../../values/type.ts";
 import { unify } from "../../values/unify.ts";
 import { isUnknown, objectValue, tupleValue, type Value } from "../../values/value.ts";

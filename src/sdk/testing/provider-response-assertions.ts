@@ -5,8 +5,9 @@
 import { expect } from "vitest";
 import type { PlanResponse } from "../../core/index.ts";
 import type { InstancePlanAction } from "../../revision/plan-decision.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { encodeMsgpack } from "../../values/msgpack/msgpack.ts";
-import { getPath, isElements, isEntries, isWhollyKnown } from "../../values/nested-values.ts";
+import { getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import { type BlockSchema, type ResourceSchema, schemaType } from "../../values/schema/schema.ts";

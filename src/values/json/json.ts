@@ -5,6 +5,7 @@
  * `{"value": …, "type": …}`.
  */
 import { BigFloat } from "../big-float.ts";
+import { isEntries } from "../compact-entries.ts";
 import { objectOfType } from "../concrete-type.ts";
 import {
   type ConversionError,
@@ -13,7 +14,7 @@ import {
   prependErrorStep,
 } from "../convert.ts";
 import { friendlyConstraintName } from "../format-type.ts";
-import { isElements, isEntries } from "../nested-values.ts";
+import { isElements } from "../nested-values.ts";
 import type { PathStep } from "../path.ts";
 import { markedSet } from "../set.ts";
 import {

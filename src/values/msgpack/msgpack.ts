@@ -10,7 +10,9 @@
  * - A value whose declared type is dynamic is a two-element array of the JSON-encoded type and the value.
  * - An unknown value is extension 0, or extension 12 with a map of refinements if it has any.
  */
+
 import { BigFloat } from "../big-float.ts";
+import { CompactEntries, getLayout, isEntries } from "../compact-entries.ts";
 import { jsonText, parseJson, typeFromJson, typeToJson } from "../json/json.ts";
 import { memoize } from "../memoize.ts";
 import type { PathStep } from "../path.ts";
@@ -65,7 +67,7 @@ function writeValue(value: Value, type: Type, path: PathStep[]): MsgpackItem {
   if (typeof data === "boolean" && type.kind === "bool") return data;
   if (data instanceof BigFloat && type.kind === "number") return writeNumber(data);
   if (Array.isArray(data)) return writeElements(data, type, path);
-  if (data instanceof Map) return writeEntries(data, type, path);
+  if (isEntries(data)) return writeEntries(data, type, path);
   throw typeMismatchError(type, value);
 }
 
@@ -215,13 +217,14 @@ function readMap(map: unknown, declared: Type, path: PathStep[]): Value {
   return { type: mapOf(commonType(declared, [...data.values()])), data };
 }
 
+const getTypeLayout = memoize((type: ObjectType) => getLayout(listAttributes(type).map(({ name }) => name)));
+
 function readObject(map: unknown, type: ObjectType, path: PathStep[]): Value {
   const attributes = listAttributes(type);
   const size = countEntries(map);
   if (size !== attributes.length) throw sizeMismatchError(type, size);
-  const data = new Map<string, Value>();
   let asDeclared = true;
-  for (const { name, property, step, declared } of attributes) {
+  const values = attributes.map(({ property, step, declared }) => {
     const item = (map as Readonly<Record<string, unknown>>)[property];
     if (item === undefined) {
       // The sizes are equal, so another key has taken the place of the missing attribute.
@@ -232,9 +235,10 @@ function readObject(map: unknown, type: ObjectType, path: PathStep[]): Value {
     path.push(step);
     const value = readValue(item, declared, path);
     asDeclared &&= value.type === declared || typeEquals(value.type, declared);
-    data.set(name, value);
     path.pop();
-  }
+    return value;
+  });
+  const data = new CompactEntries(getTypeLayout(type), values);
   if (asDeclared) return { type, data };
   return { type: objectOf(Object.fromEntries([...data].map(([name, value]) => [name, value.type]))), data };
 }

@@ -3,8 +3,9 @@
  * and file paths that are built from settings.
  */
 
+import { isEntries } from "../compact-entries.ts";
 import { memoize } from "../memoize.ts";
-import { isElements, isEntries } from "../nested-values.ts";
+import { isElements } from "../nested-values.ts";
 import { nullValue, objectValue, type Value } from "../value.ts";
 import type { DerivedPath } from "./schema.ts";
 import { type BlockSchema, isConfigurable } from "./schema.ts";

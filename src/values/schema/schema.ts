@@ -9,6 +9,7 @@
  * ```
  */
 
+import { compactObject } from "../compact-entries.ts";
 import { objectOfType } from "../concrete-type.ts";
 import type { JsonObject } from "../json/json-tree.ts";
 import { memoize } from "../memoize.ts";
@@ -459,7 +460,7 @@ export const schemaType = memoize((schema: BlockSchema): Type => {
  * @param fields a value for every attribute and block of the schema
  */
 export const objectOfSchema = (schema: BlockSchema, fields: ReadonlyMap<string, Value>): Value =>
-  objectOfType(schemaType(schema) as Extract<Type, { kind: "object" }>, fields);
+  compactObject(objectOfType(schemaType(schema) as Extract<Type, { kind: "object" }>, fields));
 
 /** Returns the attributes of a schema as pairs of name and declaration. */
 export const attributeEntries = memoize(

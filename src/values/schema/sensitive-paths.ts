@@ -3,9 +3,10 @@
  * attributes that could reveal a sensitive value, such as the hash of a short secret.
  */
 
+import { isEntries } from "../compact-entries.ts";
 import type { ValuePathWithMarks } from "../marks.ts";
 import { memoize } from "../memoize.ts";
-import { isElements, isEntries } from "../nested-values.ts";
+import { isElements } from "../nested-values.ts";
 import type { Path } from "../path.ts";
 import type { Value } from "../value.ts";
 import { writeOnlySettings } from "./attribute-flags.ts";
@@ -43,10 +44,20 @@ export function findSensitivePaths(
   return more.length === 0 ? always : [...always, ...more];
 }
 
+/** Returns the nested blocks that can contain a sensitive attribute inside a repeated block. */
+const listBlocksWithRepetition = memoize(
+  (schema: BlockSchema): readonly { readonly name: string; readonly block: BlockSchema }[] =>
+    blockEntries(schema).flatMap(([name, block]) =>
+      (block.repeated && schemaMarks(block).length > 0) || listBlocksWithRepetition(block).length > 0
+        ? [{ name, block }]
+        : [],
+    ),
+);
+
 function elementMarks(schema: BlockSchema, object: Value, at: Path): readonly ValuePathWithMarks[] {
   if (!isEntries(object.data)) return [];
   const found: ValuePathWithMarks[] = [];
-  for (const [name, block] of blockEntries(schema)) {
+  for (const { name, block } of listBlocksWithRepetition(schema)) {
     const value = object.data.get(name);
     if (value === undefined || value.data === null || (isElements(value.data) && value.data.length === 0))
       continue;

@@ -7,7 +7,8 @@
  */
 
 import { BigFloat } from "../big-float.ts";
-import { children, isElements, isEntries } from "../nested-values.ts";
+import { isEntries } from "../compact-entries.ts";
+import { children, isElements } from "../nested-values.ts";
 import type { Value } from "../value.ts";
 import { StringSearchTrie } from "./string-search-trie.ts";
 

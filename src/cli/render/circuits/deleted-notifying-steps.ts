@@ -4,7 +4,8 @@
  * attribute of each notifying step.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
-import { getPath, isElements, isEntries } from "../../../values/nested-values.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
+import { getPath, isElements } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 

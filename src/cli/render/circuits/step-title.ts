@@ -5,8 +5,8 @@
 
 import type { PlannedChange } from "../../../engine/index.ts";
 import { kinds } from "../../../resources/index.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
-import { isEntries } from "../../../values/nested-values.ts";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { toPlain } from "../../../values/plain-data.ts";
 import { isNull, isUnknown } from "../../../values/value.ts";

@@ -4,7 +4,7 @@
  */
 import { instanceAddress } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { isPackedValueKnown } from "../../../values/packed-value.ts";
+import { isWhollyKnown } from "../../../values/nested-values.ts";
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import type { StepBatchTask, TaskGraphInput } from "../apply-task.ts";
@@ -98,9 +98,7 @@ function getStepFamily(
   if (role !== "step" || runOnce || runOn || retries || ignoreErrors) return undefined;
   if (lifecycle.preconditions.length + lifecycle.postconditions.length > 0) return undefined;
   const of = ({ type, config, planned, decision }: PlannedInstance) =>
-    isPackedValueKnown(config) && !decision.createFirst
-      ? stepBatches!.familyOf(type.name, planned)
-      : undefined;
+    isWhollyKnown(config) && !decision.createFirst ? stepBatches!.familyOf(type.name, planned) : undefined;
   const family = of(instances[0]!);
   return family !== undefined && instances.every((one) => of(one) === family) ? family : undefined;
 }

@@ -4,8 +4,9 @@
  */
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
-import { isElements, isEntries, isWhollyKnown } from "../../../values/nested-values.ts";
+import { isElements, isWhollyKnown } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import { createScopeFactory } from "../names/scope-factory.ts";

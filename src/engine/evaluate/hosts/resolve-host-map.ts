@@ -6,7 +6,7 @@ import { hostNameVariable } from "../../../compiler/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { createInnerScope, type ReferenceResolution } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
-import { isEntries } from "../../../values/nested-values.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, stringValue, unknownValue, type Value } from "../../../values/value.ts";

@@ -20,9 +20,10 @@ import {
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsMark, unmark, unmarkDeep } from "../../../values/marks.ts";
-import { isElements, isEntries, isWhollyFinite, isWhollyKnown } from "../../../values/nested-values.ts";
+import { isElements, isWhollyFinite, isWhollyKnown } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { toPlain } from "../../../values/plain-data.ts";
 import {

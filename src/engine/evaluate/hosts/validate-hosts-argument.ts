@@ -6,7 +6,7 @@ import { type Circuit, hostsLocalName } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { isEntries } from "../../../values/nested-values.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { isMarked, objectValue, unknownValue, type Value } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../diagnostic-collector.ts";

@@ -10,8 +10,8 @@ import type { SourceRange } from "../../../diagnostics/source.ts";
 import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
-import { isEntries } from "../../../values/nested-values.ts";
 import type { LoadedResource } from "../load-configuration.ts";
 import { circuitNames } from "../resources/instance-identity.ts";
 

@@ -6,7 +6,6 @@ import { collapseSshBlock } from "../../../host/login/index.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
-import { type PackedValue, unpack } from "../../../values/packed-value.ts";
 import type { Type } from "../../../values/type.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
@@ -25,7 +24,7 @@ interface ResourceValueEntry {
   readonly expansion: InstanceExpansion;
   /** The unknown value that is returned for instances that have not been planned or applied yet. */
   readonly pending: Value;
-  readonly instances: Map<InstanceKey, PackedValue>;
+  readonly instances: Map<InstanceKey, Value>;
   readonly usesSshSettings: boolean;
   readonly load: ValueLoader | undefined;
   /** The results of {@link load}. They are kept apart, because loading a value must not change the version. */
@@ -65,7 +64,7 @@ export class ResourceValueStore implements ResourceValueReader {
     });
   }
 
-  set(address: string, key: InstanceKey, value: PackedValue): void {
+  set(address: string, key: InstanceKey, value: Value): void {
     const known = this.#resources.get(address)!;
     known.instances.set(key, value);
     known.whole = undefined;
@@ -121,9 +120,9 @@ function getInstanceValue(
       return loaded.get(key)!;
     }
   }
-  const packed = instances.get(key) ?? pending;
-  const value = usesSshSettings ? collapseSshBlock(unpack(packed)) : unpack(packed);
-  if (value !== packed) instances.set(key, value);
+  const stored = instances.get(key) ?? pending;
+  const value = usesSshSettings ? collapseSshBlock(stored) : stored;
+  if (value !== stored) instances.set(key, value);
   return value;
 }
 

@@ -11,6 +11,7 @@ import { conflictingLoginFormsError, sshSettingsName } from "../../../host/login
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
+import { CompactEntries, getLayout } from "../../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsMark } from "../../../values/marks.ts";
 import { formatPath } from "../../../values/path.ts";
@@ -121,9 +122,12 @@ export function createBodyDecoder(
   // Share one type object across all instances to save memory. If an attribute accepts any type, the type can differ
   // between instances and cannot be shared.
   const type = hasDynamicType(schema) ? undefined : schemaType(schema);
+  const layout = getLayout(readers.map(([name]) => name));
   const decodeFields: FieldwiseBodyDecoder["decodeFields"] = (getValue) => {
-    const values = new Map<string, Value>();
-    readers.forEach((reader, i) => void values.set(reader[0], getValue(reader[0], reader[1], i)));
+    const values = new CompactEntries(
+      layout,
+      readers.map((reader, i) => getValue(reader[0], reader[1], i)),
+    );
     return type === undefined ? objectValue(values) : { type, data: values };
   };
   return {

@@ -5,8 +5,9 @@ import { sshSettingsSchema, toSshBlock } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import type { Attribute } from "../../../lang/hcl/syntax-tree.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
 import { withMarks } from "../../../values/marks.ts";
-import { isElements, isEntries } from "../../../values/nested-values.ts";
+import { isElements } from "../../../values/nested-values.ts";
 import { at, type Path } from "../../../values/path.ts";
 import {
   type AttributeSchema,

@@ -3,7 +3,8 @@
  * Requests to the provider do not include the resource address, so instances are matched by their attribute values.
  */
 
-import { getPath, isElements, isEntries, isWhollyKnown } from "../../../values/nested-values.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
+import { getPath, isElements, isWhollyKnown } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";

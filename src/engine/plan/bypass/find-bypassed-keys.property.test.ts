@@ -1,8 +1,10 @@
 /** @module Compares runs with `-limit` to the same runs without the bypass, in which every instance is loaded. */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { CompactEntries } from "../../../values/compact-entries.ts";
 import { listLeftOut, type Plan } from "../../plan.ts";
 import type { RunOptions } from "../../run-options.ts";
 import { memoryProject, thingStep, unitHandler } from "../../testing/memory-project.ts";
@@ -72,7 +74,9 @@ function normalize(result: unknown): string {
     (name, value) => {
       if (["planTime", "range", "prior", "private", "lineage"].includes(name)) return undefined;
       if (name === "type" && typeof value === "object") return undefined;
-      return value instanceof Map || value instanceof Set ? [...value] : value;
+      return value instanceof Map || value instanceof CompactEntries || value instanceof Set
+        ? [...value]
+        : value;
     },
     1,
   );

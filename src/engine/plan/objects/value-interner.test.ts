@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isEntries } from "../../../values/nested-values.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
 import { stringType } from "../../../values/type.ts";
 import { boolValue, nullValue, objectValue, stringValue, type Value } from "../../../values/value.ts";
 import { createValueInterner, internLogin } from "./value-interner.ts";

@@ -3,7 +3,7 @@
  * and a run can have thousands of instances.
  */
 
-import { isEntries } from "../../../values/nested-values.ts";
+import { isEntries, withEntry } from "../../../values/compact-entries.ts";
 import type { Value } from "../../../values/value.ts";
 import { valuesEqual } from "../../../values/value-equality.ts";
 
@@ -39,5 +39,5 @@ export function internLogin(object: Value, host: string | undefined, share: Valu
   const own = isEntries(object.data) ? object.data.get("ssh") : undefined;
   if (own === undefined || !isEntries(object.data)) return object;
   const shared = share(loginKey(host), own);
-  return shared === own ? object : { ...object, data: new Map(object.data).set("ssh", shared) };
+  return shared === own ? object : { ...object, data: withEntry(object.data, "ssh", shared) };
 }

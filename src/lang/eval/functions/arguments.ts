@@ -4,7 +4,8 @@
  */
 
 import { BigFloat } from "../../../values/big-float.ts";
-import { isElements, isEntries } from "../../../values/nested-values.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
+import { isElements } from "../../../values/nested-values.ts";
 import { dynamicType, numberType, stringType, type Type } from "../../../values/type.ts";
 import { numberValue, stringValue, type Value } from "../../../values/value.ts";
 import type { RegExpSyntaxError } from "../../regexp/go-regexp.ts";

@@ -1,5 +1,7 @@
 /** @module Implements the functions that measure, slice, combine and generate lists and tuples. */
+
 import { BigFloat } from "../../../values/big-float.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { marksDeep, withMarks } from "../../../values/marks.ts";
 import { isElements } from "../../../values/nested-values.ts";
@@ -46,7 +48,7 @@ const length: EagerFunction = {
     if (data instanceof Unknown) return unknownValue(numberType, { notNull: true });
     if (typeof data === "string") return toIntegerValue(characterCount(data));
     if (isSetOfUnknownSize(value!)) return unknownValue(numberType, { notNull: true });
-    return toIntegerValue(isElements(data) ? data.length : data instanceof Map ? data.size : 0);
+    return toIntegerValue(isElements(data) ? data.length : isEntries(data) ? data.size : 0);
   },
 };
 

@@ -1,4 +1,5 @@
 /** @module Implements the functions for maps and objects, and `coalesce`. */
+import { isEntries } from "../../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { sortedEntries } from "../../../values/set-order.ts";
 import {
@@ -50,7 +51,7 @@ const keys: EagerFunction = {
       const names = new Map(Object.keys(type.attributes).map((name) => [name, map!]));
       return tupleValue(sortedEntries(names).map(([name]) => stringValue(name)));
     }
-    if (!(data instanceof Map)) return unknownValue(type.kind === "map" ? listOf(stringType) : dynamicType);
+    if (!isEntries(data)) return unknownValue(type.kind === "map" ? listOf(stringType) : dynamicType);
     return listValue(
       stringType,
       sortedEntries(entries(map)).map(([name]) => stringValue(name)),

@@ -5,7 +5,8 @@
  */
 import type { Node, Scalar } from "yaml";
 import { BigFloat } from "../../../values/big-float.ts";
-import { isElements, isEntries } from "../../../values/nested-values.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
+import { isElements } from "../../../values/nested-values.ts";
 import { dynamicType, stringType } from "../../../values/type.ts";
 import { nullValue, objectValue, stringValue, tupleValue, type Value } from "../../../values/value.ts";
 import { type FunctionError, functionError, isFunctionError } from "../function-definition.ts";

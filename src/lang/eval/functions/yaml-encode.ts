@@ -3,7 +3,8 @@
  *
  * The `yaml` package folds and escapes strings differently, so a switch of engines would rewrite files.
  */
-import { isElements, isEntries } from "../../../values/nested-values.ts";
+import { isEntries } from "../../../values/compact-entries.ts";
+import { isElements } from "../../../values/nested-values.ts";
 import { sortedEntries } from "../../../values/set-order.ts";
 import type { Value } from "../../../values/value.ts";
 
