@@ -171,11 +171,21 @@ export function parsePaths(
   subjects: readonly PathQueryKey[],
   hash: boolean,
 ): readonly ReadResult<PathFacts | DanglingLink>[] {
-  const { found, rest } = takePaths(stdout, subjects, hash);
-  if (rest.length > 0)
-    throw new ResponseError("could not be read: the host returned unexpected lines after the file metadata");
-  return found;
+  return recentResponses.get(`${subjects.length} ${hash}`, { stdout, subjects }, () => {
+    const { found, rest } = takePaths(stdout, subjects, hash);
+    if (rest.length > 0)
+      throw new ResponseError(
+        "could not be read: the host returned unexpected lines after the file metadata",
+      );
+    return found;
+  });
 }
+
+/** Hosts that are in the same state return the same bytes. */
+const recentResponses = new RecentResults<
+  { stdout: Buffer; subjects: readonly PathQueryKey[] },
+  readonly ReadResult<PathFacts | DanglingLink>[]
+>((a, b) => a.stdout.equals(b.stdout) && isSameData(a.subjects, b.subjects));
 
 /** The parsed results of a path query, and the output that follows them. */
 export interface PathQueryResults {
@@ -196,7 +206,7 @@ export function takePaths(
 ): PathQueryResults {
   let position = 0;
   const next = () => {
-    const end = stdout.indexOf("\n", position);
+    const end = stdout.indexOf(newline, position);
     if (end < 0) throw new ResponseError("could not be read: the host returned incomplete file metadata");
     const line = stdout.toString("utf8", position, end);
     position = end + 1;
@@ -217,6 +227,8 @@ export function takePaths(
   });
   return { found, apart, rest: stdout.subarray(position) };
 }
+
+const newline = 0x0a;
 
 const hasStat = (kind: unknown): kind is string => typeof kind === "string" && /^[defno]$/.test(kind);
 
