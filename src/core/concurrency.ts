@@ -4,8 +4,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Returns the outcome of a promise as a value, so that a failure can be handled later. */
-export const settle = async <T>(work: Promise<T>): Promise<PromiseSettledResult<T>> =>
-  (await Promise.allSettled([work]))[0];
+export const settle = <T>(work: Promise<T>): Promise<PromiseSettledResult<T>> =>
+  work.then(asFulfilled, asRejected);
+
+const asFulfilled = <T>(value: T): PromiseFulfilledResult<T> => ({ status: "fulfilled", value });
+const asRejected = (reason: unknown): PromiseRejectedResult => ({ status: "rejected", reason });
 
 /** Returns the value of a settled promise, or throws the reason for its rejection. */
 export function unwrapSettled<T>(result: PromiseSettledResult<T>): T {

@@ -1,4 +1,5 @@
 /** @module Collects the inputs from which `src/revision` decides on the action of one instance. */
+
 import { hasEndpointChanged, hasUnknownIdentity } from "../../host/login/index.ts";
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
@@ -17,6 +18,7 @@ import { getSshBlock } from "../apply/apply-response.ts";
 import { getPlanSchema } from "../later-edits/plan-edits.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
+import { noLocalFiles } from "../read/local-files.ts";
 import { readLocalTree } from "../read/scan-local-directory.ts";
 import { decideOnce } from "../sharing/shared-decision.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
@@ -43,8 +45,6 @@ export async function decideChange(
     ? outcome
     : decideWith(context, kind, { ...input, sameSecrets }, data, local, tree);
 }
-
-const noLocalFiles: LocalFiles = new Map();
 
 /**
  * Returns the result of {@link decideChange} for a configured instance, or undefined if the instance has local files or

@@ -12,13 +12,13 @@ import { HostError, type Session } from "../../host/ssh/index.ts";
 import {
   type CompositeFactQuery,
   isResponseError,
+  lookup,
   type ReadPurpose,
   type ReadResult,
   ResponseError,
   type SharedFactLookup,
   type SharedFactQuery,
   unreadable,
-  useSharedQuery,
   withRealNames,
 } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -77,47 +77,75 @@ export function createFactReader(
   preflight?: PreflightFacts,
 ): FactReader {
   const enqueue = createQueryBatcher();
-  return {
-    async read<F, S extends Plain>(
-      session: Session,
-      kind: ReadableResourceType<F, S>,
-      object: PlainObject,
-      look: ReadPurpose,
-    ): Promise<ReadResult<F>> {
-      const subject = kind.facts.subject(object);
-      const { type, facts } = kind;
-      const acts = look === "act";
-      const store = (facts.reusesPreflight ?? facts.reusesRefresh) && preflight;
-      const getKey = () => JSON.stringify([type, subject]);
-      // Every read discards an earlier refresh, so that only the read which directly follows it can use it.
-      const recent = acts || facts.reusesRefresh ? store?.take(session, getKey()) : undefined;
-      let found = acts || look === "plan_check" ? (recent as ReadResult<F> | undefined) : undefined;
-      if (found === undefined) {
-        const split = acts ? undefined : facts.split?.(subject);
-        const query = split ?? useSharedQuery(facts)(subject);
-        const ownKey = acts ? `${type} acts` : type;
-        const items = query.lookups.map((part) =>
-          enqueue(session, type, part, split ? part.query : ownKey, acts),
+
+  /** Queries the host. Thousands of reads can wait at the same time, so a waiting read holds as little as possible. */
+  function query<F, S extends Plain>(
+    session: Session,
+    { type, facts }: ReadableResourceType<F, S>,
+    subject: S,
+    acts: boolean,
+  ): Promise<ReadResult<F>> {
+    const split = acts ? undefined : facts.split?.(subject);
+    if (split === undefined) {
+      const { key, results } = enqueue(
+        session,
+        type,
+        lookup(facts, subject),
+        acts ? `${type} acts` : type,
+        acts,
+      );
+      return results.then((all) => all.get(key) as ReadResult<F>);
+    }
+    const items = split.lookups.map((part) => enqueue(session, type, part, part.query, acts));
+    return items.length === 1
+      ? items[0]!.results.then((all) => joinResults(split, [all.get(items[0]!.key)!]))
+      : Promise.all(items.map(({ results }) => results)).then((responses) =>
+          joinResults(
+            split,
+            items.map(({ key }, i) => responses[i]!.get(key)!),
+          ),
         );
-        const responses =
-          items.length === 1
-            ? [await items[0]!.results]
-            : await Promise.all(items.map(({ results }) => results));
-        found = joinResults(
-          query,
-          items.map(({ key }, i) => responses[i]!.get(key)!),
-        );
-      }
-      if (look === (facts.reusesRefresh ? "refresh" : "in_place")) store?.record(session, getKey(), found);
+  }
+
+  function read<F, S extends Plain>(
+    session: Session,
+    kind: ReadableResourceType<F, S>,
+    object: PlainObject,
+    look: ReadPurpose,
+  ): Promise<ReadResult<F>> {
+    const { type, facts } = kind;
+    const subject = facts.subject(object);
+    const acts = look === "act";
+    const store = (facts.reusesPreflight ?? facts.reusesRefresh) ? preflight : undefined;
+    // Every read discards an earlier refresh, so that only the read which directly follows it can use it.
+    const recent = acts || facts.reusesRefresh ? store?.take(session, getReadKey(type, subject)) : undefined;
+    const complete = (found: ReadResult<F>): ReadResult<F> | Promise<ReadResult<F>> => {
+      if (look === (facts.reusesRefresh ? "refresh" : "in_place"))
+        store?.record(session, getReadKey(type, subject), found);
       names.record(getHostIdentity(session), found.realNames);
       // Canonical IDs are not recorded for the whole host, because a database and a user may have the same ID.
       const named = withHostIds(kind.id, object, found);
       if (named.state !== "present") return named;
       const probe = kind.followUp?.buildProbe(named.facts, object, look);
       return probe === undefined ? named : runFollowUpQuery(session, kind, probe, named);
+    };
+    return recent !== undefined && (acts || look === "plan_check")
+      ? Promise.resolve(complete(recent as ReadResult<F>))
+      : query(session, kind, subject, acts).then(complete);
+  }
+
+  return {
+    read(session, kind, object, look) {
+      try {
+        return read(session, kind, object, look);
+      } catch (error) {
+        return Promise.reject(error);
+      }
     },
   };
 }
+
+const getReadKey = (type: string, subject: Plain): string => JSON.stringify([type, subject]);
 
 /**
  * Creates a function that queues an item to read, such as a path or package name. Items with the same batch key are

@@ -14,6 +14,9 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import type { Value } from "../../values/value.ts";
 import { hashFile } from "./hash-file.ts";
 
+/** The local files of an object that refers to none. */
+export const noLocalFiles: LocalFiles = new Map();
+
 /**
  * Returns the size and hash of each local file that an object's settings refer to. Unknown paths are skipped.
  * @param onLargeFile called before a large file is hashed, so that the caller can start other work in the meantime
@@ -27,6 +30,7 @@ export async function inspectLocalFiles(
   const paths = (kind.localFiles ?? [])
     .map((name) => fields.get(name)?.data)
     .filter((path) => typeof path === "string");
+  if (paths.length === 0) return noLocalFiles;
   return new Map(
     await Promise.all(paths.map(async (path) => [path, await inspectLocalFile(path, onLargeFile)] as const)),
   );

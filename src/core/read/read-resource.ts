@@ -35,7 +35,7 @@ import {
   UnknownSshSettingsFailure,
 } from "../provider-context.ts";
 import { findSharedRead, type SharedRead } from "../sharing/shared-read.ts";
-import { isAnotherMachine } from "../stored/machine-id.ts";
+import { isAnotherMachine, type MachineId } from "../stored/machine-id.ts";
 import { decodePlanned, encodePlanned, type PlannedPrivateData } from "../stored/planned-private-data.ts";
 import {
   decodePrivate,
@@ -99,46 +99,81 @@ async function readWithCredentials(
   };
 }
 
+/**
+ * Reads an object and compares it with the state. The comparison is a separate function, because an async function
+ * reserves memory for all of its variables while it waits, and thousands of reads wait at the same time.
+ */
 async function readFromHost(
   context: ProviderContext,
   kind: AnyStepImplementation,
   request: ReadRequest,
   why: "refresh" | "again",
 ): Promise<ReadResponse> {
-  const stored = getSshBlock(request.current);
   try {
-    const data = decodePrivate(kind.schema, request.private);
-    // Look the object up by its last applied settings, because the stored settings may include drift from an earlier
-    // refresh.
-    const applied = lastApplied(request.current, data);
-    const session = getSession(context, request.login ?? stored);
-    if (why === "refresh") context.writes.startOver(getHostIdentity(session));
-    if (why === "refresh") recordRefresh({ context, session, kind });
-    const shared = findSharedRead(context.shared(kind).reads, kind, applied);
-    const [found, { machine, warning }] = await Promise.all([
-      context.facts.read(session, kind, shared.object, "refresh"),
-      context.machines.identify(session),
-    ]);
-    const loginFiles = context.configured.now.loginFiles.findEntry(request.login ?? stored, data.loginFiles);
-    const host = { machine, loginFiles, readAt: getReadEndpoint(request) };
-    const response = isAnotherMachine(data.machine, machine, mayBeClone(stored, request.login, data.readAt))
-      ? replacedMachineResponse(request, [machineChangedWarning(session)])
-      : (buildUnchangedResponse(request, kind, shared, host, found) ??
-        (await buildConfirmedResponse(
-          context,
-          request,
-          kind,
-          { applied, data: withRefreshedFields(data, host), session },
-          found,
-        )));
-    if (why === "refresh")
-      recordPeer(context, kind, { state: response.state, private: response.private, isApplied: false });
-    // A missing object leaves the state, but its directories must pass to the instance that creates it again.
-    if (isNull(response.state) && !response.rebuilt) shareDirectories({ context, session, kind }, data);
-    return withWarning(withWarning(response, warning), invalidPrivateDataWarning(request));
+    const read = startRead(context, kind, request, why);
+    const [found, identity] = await read.pending;
+    const response = compareWithState(read, found, identity.machine);
+    return finishRead(read, response instanceof Promise ? await response : response, identity.warning);
   } catch (error) {
     return unreadResponse(request, readFailureDiagnostic(error));
   }
+}
+
+function startRead(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  request: ReadRequest,
+  why: "refresh" | "again",
+) {
+  const data = decodePrivate(kind.schema, request.private);
+  // Look the object up by its last applied settings, because the stored settings may include drift from an earlier
+  // refresh.
+  const applied = lastApplied(request.current, data);
+  const session = getSession(context, request.login ?? getSshBlock(request.current));
+  if (why === "refresh") context.writes.startOver(getHostIdentity(session));
+  if (why === "refresh") recordRefresh({ context, session, kind });
+  const shared = findSharedRead(context.shared(kind).reads, kind, applied);
+  const pending = Promise.all([
+    context.facts.read(session, kind, shared.object, "refresh"),
+    context.machines.identify(session),
+  ]);
+  return { context, kind, request, why, data, applied, session, shared, pending };
+}
+
+type StartedRead = ReturnType<typeof startRead>;
+
+function compareWithState(
+  { context, kind, request, data, applied, session, shared }: StartedRead,
+  found: ReadResult<unknown>,
+  machine: MachineId | undefined,
+): ReadResponse | Promise<ReadResponse> {
+  const stored = getSshBlock(request.current);
+  const loginFiles = context.configured.now.loginFiles.findEntry(request.login ?? stored, data.loginFiles);
+  if (isAnotherMachine(data.machine, machine, mayBeClone(stored, request.login, data.readAt)))
+    return replacedMachineResponse(request, [machineChangedWarning(session)]);
+  const host = { machine, loginFiles, readAt: getReadEndpoint(request) };
+  return (
+    buildUnchangedResponse(request, kind, shared, host, found) ??
+    buildConfirmedResponse(
+      context,
+      request,
+      kind,
+      { applied, data: withRefreshedFields(data, host), session },
+      found,
+    )
+  );
+}
+
+function finishRead(
+  { context, kind, request, why, data, session }: StartedRead,
+  response: ReadResponse,
+  warning: Diagnostic | undefined,
+): ReadResponse {
+  if (why === "refresh")
+    recordPeer(context, kind, { state: response.state, private: response.private, isApplied: false });
+  // A missing object leaves the state, but its directories must pass to the instance that creates it again.
+  if (isNull(response.state) && !response.rebuilt) shareDirectories({ context, session, kind }, data);
+  return withWarning(withWarning(response, warning), invalidPrivateDataWarning(request));
 }
 
 /** Returns the address and port that the refresh connects to, if they differ from the values in the state. */

@@ -65,12 +65,13 @@ export async function decideMembers(
   found: readonly ReadResult<unknown>[],
 ): Promise<readonly BatchedStep[]> {
   const members: BatchedStep[] = [];
+  const changing: BatchedStep[] = [];
   for (const [i, work] of steps.entries()) {
-    const changing = members.filter(({ operations }) => operations.length > 0);
     // If determining the operations fails, the step is applied alone later and reports the error then.
     const member = await decideMember(work, found[i]!, changing).catch(() => undefined);
     if (member === undefined) break;
     members.push(member);
+    if (member.operations.length > 0) changing.push(member);
   }
   return members;
 }

@@ -43,18 +43,27 @@ export function createHostLimiter(size: number = defaultMaxHosts): HostConcurren
   const running = new Map<string, number>();
   const waiting = new Map<string, (() => void)[]>();
 
-  const begin = async <T>(host: string, work: () => Promise<T>): Promise<T> => {
-    running.set(host, (running.get(host) ?? 0) + 1);
-    try {
-      return await work();
-    } finally {
-      const left = running.get(host)! - 1;
-      if (left > 0) running.set(host, left);
-      else {
-        running.delete(host);
-        openNext();
-      }
+  const end = (host: string): void => {
+    const left = running.get(host)! - 1;
+    if (left > 0) running.set(host, left);
+    else {
+      running.delete(host);
+      openNext();
     }
+  };
+
+  // An async function would keep several more objects alive for each of thousands of waiting tasks.
+  const begin = <T>(host: string, work: () => Promise<T>): Promise<T> => {
+    running.set(host, (running.get(host) ?? 0) + 1);
+    let task: Promise<T>;
+    try {
+      task = work();
+    } catch (error) {
+      task = Promise.reject(error);
+    }
+    const release = () => end(host);
+    task.then(release, release);
+    return task;
   };
 
   const openNext = (): void => {

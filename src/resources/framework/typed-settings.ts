@@ -202,11 +202,11 @@ export class TypedSettingsConverter<S> {
       filled ??= { ...object };
       filled[regular] ??= object[name]!;
     }
-    for (const [name, value] of this.#defaults) {
-      if (object[name] !== null && object[name] !== undefined) continue;
+    this.#defaults.forEach((value, name) => {
+      if ((object[name] ?? null) !== null) return;
       filled ??= { ...object };
       filled[name] = value;
-    }
+    });
     return filled ?? object;
   }
 

@@ -5,15 +5,19 @@ import { isDeepStrictEqual } from "node:util";
 export function isSameData(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  if (Array.isArray(a))
-    return Array.isArray(b) && a.length === b.length && a.every((element, i) => isSameData(element, b[i]));
+  if (Array.isArray(a)) return Array.isArray(b) && haveSameElements(a, b);
   if (a instanceof Map && b instanceof Map) return isSameMap(a, b);
   if (!isLiteral(a) || !isLiteral(b)) return isDeepStrictEqual(a, b);
   const names = Object.keys(a);
-  return (
-    names.length === Object.keys(b).length &&
-    names.every((name) => Object.hasOwn(b, name) && isSameData(a[name], b[name]))
-  );
+  if (names.length !== Object.keys(b).length) return false;
+  for (const name of names) if (!Object.hasOwn(b, name) || !isSameData(a[name], b[name])) return false;
+  return true;
+}
+
+function haveSameElements(a: readonly unknown[], b: readonly unknown[]): boolean {
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (!isSameData(a[i], b[i])) return false;
+  return true;
 }
 
 /** Compares two maps, whose keys must be identical. */
