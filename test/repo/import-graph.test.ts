@@ -38,8 +38,8 @@ const layers = parseTable({
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh
     host/inventory revision core plugins`,
-  engine: `values values/schema diagnostics platform/files platform/http platform/process lang/regexp lang/hcl lang/eval host/ssh
-    host/login host/inventory revision compiler core`,
+  engine: `values values/schema diagnostics platform/files platform/v8 platform/http platform/process lang/regexp lang/hcl lang/eval
+    host/ssh host/login host/inventory revision compiler core`,
   "engine/json":
     "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",
   "engine/history":

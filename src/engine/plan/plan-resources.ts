@@ -3,6 +3,7 @@
  */
 
 import { mayInvalidate } from "../../core/index.ts";
+import { adaptOptimization } from "../../platform/v8/flags.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress } from "../../values/address.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -191,7 +192,9 @@ function expandInstances(
   const dependencies: InstanceToPlan["dependencies"] = (referring) =>
     changingDependencies(referring, planning.planned);
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
-  return planning.bypassed.omit(address, listInstanceKeys(expansion)).map((key) => {
+  const keys = planning.bypassed.omit(address, listInstanceKeys(expansion));
+  adaptOptimization(keys.length * planning.loaded.resources.size);
+  return keys.map((key) => {
     const self = getInstanceBindings(expansion, key);
     const refreshed = stored?.get(key);
     const subject = refreshed?.subject ?? getInstanceSubject(resource, address, key, expansion);

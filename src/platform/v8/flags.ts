@@ -15,6 +15,22 @@ const hasInterruptBudget = process.versions.v8.startsWith("11.3.");
  */
 export function delayOptimization(): void {
   if (hasInterruptBudget) setFlagsFromString("--interrupt-budget=1000000");
+  isOptimizationDelayed = hasInterruptBudget;
+}
+
+let isOptimizationDelayed = false;
+
+/** The number of resource instances from which optimised code saves more CPU time than compiling it costs. */
+const minInstancesToOptimize = 2000;
+
+/**
+ * Ends the delay of {@link delayOptimization} if a run has many resource instances. With 40,000 instances, a plan then
+ * needs a sixth less CPU time.
+ */
+export function adaptOptimization(instanceCount: number): void {
+  if (!isOptimizationDelayed || instanceCount < minInstancesToOptimize) return;
+  setFlagsFromString("--interrupt-budget=135000");
+  isOptimizationDelayed = false;
 }
 
 /**
@@ -58,4 +74,5 @@ export function restoreFlags(): void {
   setFlagsFromString("--semi-space-growth-factor=2");
   setFlagsFromString("--flush-bytecode");
   if (hasInterruptBudget) setFlagsFromString("--interrupt-budget=67584");
+  isOptimizationDelayed = false;
 }

@@ -7,6 +7,7 @@ import type { DriftDescriptionsByAttribute, Provider, ReadResponse, RealNames } 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { SshEndpoint } from "../../../host/login/index.ts";
 import { storesSshSettings } from "../../../host/login/index.ts";
+import { adaptOptimization } from "../../../platform/v8/flags.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import type { ValuePathWithMarks } from "../../../values/marks.ts";
@@ -156,6 +157,7 @@ async function refreshEach(
       problems.report(unknownTypeError(address));
       continue;
     }
+    adaptOptimization(resource.instances.size * options.resources.size);
     for (const stored of objectsOf(resource)) {
       const unread = loadStoredInstance(options, address, type, stored, share, problems);
       if (unread !== undefined) instances.push(unread);
@@ -265,7 +267,7 @@ function storedMarks(
   return [...stored.filter(({ path }) => !reported.includes(formatPath(path))), ...sensitive];
 }
 
-async function readInstance(
+function readInstance(
   { provider, events, loaded, ends, isFinal }: RefreshOptions,
   unread: RefreshedInstance,
   problems: DiagnosticCollector,
@@ -274,7 +276,7 @@ async function readInstance(
   const id = getEventId(type, before, unread.marks);
   const isEnding = ends === true || !loaded.resources.has(unread.resource);
   events({ kind: "refresh_start", subject, id, at: now() });
-  const response = await provider.readResource({
+  const reading = provider.readResource({
     type: type.name,
     current: before,
     private: unread.private,
@@ -284,8 +286,11 @@ async function readInstance(
     ...(isFinal && { isFinal }),
     precedesPlan: !isEnding && !isFinal && unread.importing === undefined,
   });
-  events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });
-  return withReadResponse(unread, response, problems);
+  // A callback holds less memory than a suspended async function, and thousands of reads wait at the same time.
+  return reading.then((response) => {
+    events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });
+    return withReadResponse(unread, response, problems);
+  });
 }
 
 function withReadResponse(
