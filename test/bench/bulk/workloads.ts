@@ -84,6 +84,7 @@ const largeFile = (megabytes: number): Workload => ({
   ],
 });
 
+// The budgets of `archive` and `directory` are not goals. Each is about 1.3 times the measured ratio, to catch a regression.
 const archive: Workload = {
   name: "archive of 5,000 files",
   hostCount: 1,
@@ -94,8 +95,9 @@ const archive: Workload = {
     {
       name: "first extraction",
       peer: overSsh("tar -x and sync", "sh -c 'mkdir data && tar -xzC data && sync -f data'", "data.tar.gz"),
+      budget: 2.5,
     },
-    { name: "no changes", peer: overSsh("tar -d", "tar -dzC data", "data.tar.gz") },
+    { name: "no changes", peer: overSsh("tar -d", "tar -dzC data", "data.tar.gz"), budget: 0.9 },
   ],
 };
 
@@ -110,8 +112,9 @@ const recurse: Workload = {
       name: "new owner",
       prepare: createEmptyFiles,
       peer: overSsh("chown -R", "chown -R plain:plain data"),
+      budget: 6,
     },
-    { name: "no changes", peer: overSsh("chown -R", "chown -R plain:plain data") },
+    { name: "no changes", peer: overSsh("chown -R", "chown -R plain:plain data"), budget: 2 },
   ],
 };
 
@@ -125,6 +128,7 @@ const purge: Workload = {
       name: "removal",
       prepare: createEmptyFiles,
       peer: overSsh("find -delete", "find data -mindepth 1 -delete"),
+      budget: 2.3,
     },
   ],
 };
