@@ -16,6 +16,8 @@ export interface OperationProgress {
   done: number;
   /** Whether a command was started, regardless of its outcome. */
   beganCommand?: boolean;
+  /** Whether a script with `isCompound` was started, regardless of its outcome. */
+  beganCompoundScript?: boolean;
   /** Whether a wait was started, regardless of its outcome. */
   beganWait?: boolean;
 }
@@ -28,15 +30,18 @@ export const hasUnfinishedRun = ({ schema }: AnyStepImplementation, progress: Op
   !isObservable(schema) && (progress.beganCommand === true || progress.beganWait === true);
 
 /**
- * Checks whether a failed step may have changed its host. For a plug-in, this is assumed as soon as a command has
- * started, because it may have failed halfway through.
+ * Checks whether a failed step may have changed its host. This is assumed as soon as a compound script or a plug-in's
+ * command has started, because it may have failed halfway through.
  */
 export const hasTouchedHost = (
   { program }: AnyStepImplementation,
   error: unknown,
-  { done, beganCommand = false }: OperationProgress,
+  { done, beganCommand = false, beganCompoundScript = false }: OperationProgress,
 ): boolean =>
-  done > 0 || (error instanceof HostError ? error.started : program !== undefined && beganCommand);
+  done > 0 ||
+  (error instanceof HostError
+    ? error.started
+    : beganCompoundScript || (program !== undefined && beganCommand));
 
 /** Checks whether a remote command may still be running after an error, such as a timeout or a lost connection. */
 export const mayStillBeRunning = (error: unknown): boolean =>

@@ -205,6 +205,7 @@ async function performOne(
       await putFile(session, operation, isQuiet, queueing);
       return undefined;
     case "script":
+      if (operation.isCompound) progress.beganCompoundScript = true;
       return reportScriptWarnings(
         session,
         operation,

@@ -88,6 +88,11 @@ export interface ScriptOperation {
    * `dedicatedChannel`, it lets the script use the host's persistent shell while that is idle. Defaults to false.
    */
   readonly isContained?: boolean;
+  /**
+   * Whether the script makes several changes, so that the host counts as changed even if the script fails. Defaults to
+   * false.
+   */
+  readonly isCompound?: boolean;
   /** Troubleshooting advice in complete sentences, which is added to the error if the script fails. */
   readonly advice?: string;
   /**

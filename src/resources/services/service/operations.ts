@@ -8,6 +8,7 @@ import {
   type Planned,
   runningServiceKey,
   type Script,
+  type ScriptOperation,
   type ServiceStart,
   suggestName,
 } from "../../framework/index.ts";
@@ -148,7 +149,8 @@ export function changeService(
   if (differs("masked") && desired.masked === false) add("unmask", system.unmask);
   const starts = desired.running === true && differs("running") && !isCompletedOneshot(facts, prior);
   const combined = starts && desired.enabled === true ? system.enableAndStart?.(name, facts) : undefined;
-  if (combined !== undefined) return [serviceOperation("enable and start", name, combined, system)];
+  if (combined !== undefined)
+    return [{ ...serviceOperation("enable and start", name, combined, system), isCompound: true }];
   if (differs("enabled")) {
     if (desired.enabled === true) add("enable", system.enable);
     else add("disable", system.disable);
@@ -181,7 +183,7 @@ export function detectServiceStart(
   return { serviceKey: runningServiceKey(desired.name), isComplete: after.hasNoSocket === true };
 }
 
-const serviceOperation = (verb: string, name: string, script: Script, init: InitSystem): Operation => ({
+const serviceOperation = (verb: string, name: string, script: Script, init: InitSystem): ScriptOperation => ({
   do: "script",
   script,
   purpose: `${verb} the service ${name}`,

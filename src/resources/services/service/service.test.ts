@@ -313,7 +313,7 @@ describe("starting a unit", () => {
   };
 
   test.each([
-    ["a new unit", {}, true, ["enable", "show"]],
+    ["a new unit", {}, true, ["enable --now", "show"]],
     ["a unit that stays disabled", {}, null, ["daemon-reload", "start", "show"]],
     [
       "a unit that ran before",
@@ -329,6 +329,6 @@ describe("starting a unit", () => {
     const [found] = parse(Buffer.from(`systemd\nlinks\n\n${show.join("")}`), ["web"]);
     const operations = serviceKind.operate(want({ running: true, enabled }), found!) as ScriptOperation[];
     const scripts = operations.map(({ script }) => script.text).join("\n");
-    expect(scripts.match(/(?<=systemctl )[a-z-]+/g)).toEqual(expected);
+    expect(scripts.match(/(?<=systemctl )[a-z-]+(?: --now)?/g)).toEqual(expected);
   });
 });
