@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { largeFileBytes } from "../../host/shell/large-file-hashes.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
@@ -22,19 +23,31 @@ test.each([
     purposes.push(options?.purpose);
     return Promise.reject(new HostError("unreachable", "web", "no answer"));
   };
+  let session: Session | undefined;
   const provider = createProvider({
     sessions: {
-      session: (login) => ({ login, query, access: { current() {} } }) as unknown as Session,
+      session(login) {
+        session ??= { login, query, access: { current() {} } } as unknown as Session;
+        return session;
+      },
       close: async () => {},
     },
   });
   const type = schemaType(provider.schema.resources.get("conn3x_file")!);
-  const { diagnostics } = await provider.planResource({
+  const request = {
     type: "conn3x_file",
     config: fromPlain({ path: "/srv/data", source, when, ssh: { address: "web", user: "root" } }, type),
     prior: fromPlain(null, type),
     priorPrivate: new Uint8Array(),
-  });
+  };
+  const { diagnostics } = await provider.planResource(request);
   expect(purposes[0]).toBe(firstPurpose);
   expect(diagnostics.map(({ code }) => code)).toEqual(when ? ["host-unreachable"] : []);
+
+  // Later steps do not try the unreachable host again.
+  await setImmediate();
+  purposes.length = 0;
+  await provider.planResource(request);
+  await setImmediate();
+  expect(purposes).toEqual([]);
 });

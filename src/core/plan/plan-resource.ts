@@ -155,7 +155,7 @@ function startLogin(context: ProviderContext, { prior, config }: PlanRequest): v
   const fields = getFields(config)!;
   if (!isNull(prior) || isSkippedByCondition(fields) !== false) return;
   const session = findSession(context, fields.get("ssh"));
-  if (session !== undefined) void context.machines.getId(session);
+  if (session !== undefined && !context.failedSessions.has(session)) void context.machines.getId(session);
 }
 
 /**
