@@ -207,7 +207,8 @@ function parseGroup(text: string, now: number): { readonly group: PathGroup; rea
   const paths: ListedPath[] = [];
   const samples = new Map<string, string>();
   let isReusable = true;
-  for (const match of text.matchAll(/\nentry:(\w+):((\d+):(\d+)):([^:\n]*):[^:\n]*:\.\/([^\n]*)/g)) {
+  // A sample is sent back to the host as a shell word, which cannot contain a NUL character.
+  for (const match of text.matchAll(/\nentry:(\w+):((\d+):(\d+)):([^:\n]*):[^:\n]*:\.\/([^\n\0]*)/g)) {
     const name = match[6]!;
     const { kind, link, mode } = parseTypeAndMode(match[1]!);
     const sha256 = hashes.get(name);

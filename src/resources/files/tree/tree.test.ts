@@ -76,3 +76,10 @@ test("deletes the root only if the step created it", () => {
     { purpose: "remove the directory /srv/site" },
   ]);
 });
+
+test("builds the next query although the host has listed a name with a NUL character", () => {
+  const found = parse({ time: "100", group: ["", "entry:41ed:0:0:1:-:./css\0", ""] });
+  const earlier = found.state === "present" ? found.facts : expect.unreachable();
+  const query = treeKind.facts.buildScript([treeKind.facts.subject(object())], false, [earlier]);
+  expect(query.text).not.toContain("\0");
+});
