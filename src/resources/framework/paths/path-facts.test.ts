@@ -175,3 +175,11 @@ describe("parsePaths", () => {
     });
   });
 });
+
+test("shares the results of identical responses only if the paths are also the same", () => {
+  const parse = (path: string, response = "@/real\na\n") =>
+    parsePaths(Buffer.from(response), [[path, false]], false);
+  expect(parse("/a")).toBe(parse("/a"));
+  expect(parse("/b")).not.toEqual(parse("/a"));
+  expect(parse("/a", "u\n")).toMatchObject([{ state: "unreadable" }]);
+});

@@ -171,7 +171,7 @@ export function parsePaths(
   subjects: readonly PathQueryKey[],
   hash: boolean,
 ): readonly ReadResult<PathFacts | DanglingLink>[] {
-  return recentResponses.get(`${subjects.length} ${hash}`, { stdout, subjects }, () => {
+  return recentResponses.get(`${subjects.length} ${hash}`, { stdout, subjects, hash }, () => {
     const { found, rest } = takePaths(stdout, subjects, hash);
     if (rest.length > 0)
       throw new ResponseError(
@@ -183,9 +183,9 @@ export function parsePaths(
 
 /** Hosts that are in the same state return the same bytes. */
 const recentResponses = new RecentResults<
-  { stdout: Buffer; subjects: readonly PathQueryKey[] },
+  { stdout: Buffer; subjects: readonly PathQueryKey[]; hash: boolean },
   readonly ReadResult<PathFacts | DanglingLink>[]
->((a, b) => a.stdout.equals(b.stdout) && isSameData(a.subjects, b.subjects));
+>((a, b) => a.hash === b.hash && a.stdout.equals(b.stdout) && isSameData(a.subjects, b.subjects));
 
 /** The parsed results of a path query, and the output that follows them. */
 export interface PathQueryResults {
