@@ -155,7 +155,7 @@ function getLastAppliedObject({ before, stored, type }: RefreshedInstance): Valu
 function withoutIgnoredDrift(change: Plan["changes"][number]): Plan["changes"][number] {
   const fields = change.before.data;
   if (!isEntries(fields)) return change;
-  const { ignore } = parseDriftPolicy(fields as ReadonlyMap<string, Value>);
+  const { ignore } = parseDriftPolicy(fields);
   if (ignore.size === 0) return change;
   const drift = change.decision.drift.filter(({ path: [step] }) => {
     return step === undefined || !("attribute" in step) || !ignore.has(step.attribute);

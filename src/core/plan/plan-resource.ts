@@ -31,7 +31,7 @@ import { inheritComputedValues, lacksInheritedValue } from "../objects/object-pe
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { inspectLocalFiles } from "../read/local-files.ts";
+import { inspectLocalFiles, noLocalFiles } from "../read/local-files.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
 import { sharesResults } from "../sharing/same-settings.ts";
 import { haveSameField } from "../sharing/shared-decision.ts";
@@ -57,7 +57,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
     const unchanged = planUnchanged(context, kind, request);
     if (unchanged !== undefined) return unchanged;
     const local: LocalFiles = isNull(request.config)
-      ? new Map()
+      ? noLocalFiles
       : await inspectLocalFiles(kind, request.config, () => startLogin(context, request));
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);

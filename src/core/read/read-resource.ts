@@ -2,19 +2,15 @@
  * @module Refreshes one instance from its host.
  */
 
-import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { compareHostIds, getEndpoint, getHostIdentity, mayBeClone } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
-import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
-import { describeDifferences } from "../../resources/framework/drift-descriptions.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import type { PlainObject } from "../../values/plain-data.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
@@ -51,6 +47,7 @@ import {
 } from "../stored/refreshed-private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
+import { describeDrift } from "./describe-drift.ts";
 import { type AnyStepImplementation, belongsToInstance, exactNames } from "./step-facts.ts";
 
 /**
@@ -391,23 +388,4 @@ async function buildReadResponse(
     ),
     diagnostics: kind.refreshWarnings?.(found.facts, object) ?? [],
   };
-}
-
-/**
- * Builds human-readable descriptions of drift during the refresh, while the raw data from the host is still available.
- * This is skipped with `-untrusted`, because the descriptions could quote text from the host.
- */
-function describeDrift(
-  { differences: hooks }: AnyStepImplementation,
-  expected: PlainObject,
-  found: PlainObject,
-  facts: unknown,
-): Pick<ReadResponse, "differences"> {
-  if (hooks === undefined || isCheckoutUntrusted()) return {};
-  const described = Object.keys(hooks).flatMap((name) => {
-    if (isDeepStrictEqual(expected[name], found[name])) return [];
-    const differences = describeDifferences(hooks, name, { expected, found }, { facts });
-    return differences === undefined ? [] : [[name, differences] as const];
-  });
-  return described.length === 0 ? {} : { differences: Object.fromEntries(described) };
 }

@@ -52,8 +52,7 @@ export async function runPreflightCheck(
  * available.
  */
 export function readAgain(instance: PlannedInstance, provider: Provider): Promise<ReadResponse> {
-  const { existing, type } = instance;
-  const config = instance.config;
+  const { existing, type, config } = instance;
   const login = isNull(config) ? existing!.login : (config.data as ReadonlyMap<string, Value>).get("ssh");
   return provider.readResource({
     type: type.name,
@@ -91,8 +90,7 @@ async function checkForUnplannedObject(
   instance: PlannedInstance,
   provider: Provider,
 ): Promise<PreflightFailure | undefined> {
-  const { type, decision, subject, planned } = instance;
-  const config = instance.config;
+  const { type, decision, subject, planned, config } = instance;
   if (!isWhollyKnown(config)) return undefined;
   const existedAtPlan = decision.found === "different";
   if (existedAtPlan && decision.removing === undefined) return undefined;

@@ -54,7 +54,8 @@ export const raw = (text: string): Script => new Script(text);
  * Marks a read-only script as safe to run in the same subshell as other scripts, which saves a process on the host.
  *
  * The script must not exit or change shell options, traps, file descriptors, `IFS` or the environment, unless it does
- * so in a nested subshell. It must also set each variable before reading it, unless it caches a result on purpose.
+ * so in a nested subshell. It must also set each variable before reading it, except for a cache that
+ * adjacent scripts share, as in `path-survey.sh`.
  */
 export const tidy = ({ text }: Script): Script => new Script(text, true);
 

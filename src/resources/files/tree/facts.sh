@@ -58,7 +58,7 @@ c3x_exec_listing() { c3x_exec_stat "entry:$c3x_f_mode:%u:%g:$c3x_f_times-%d-%i:$
 
 # c3x_print_group ./NAME...
 # Prints a "group" section. The version of a group is the hash of its listing. If the version is among $c3x_known_versions, the
-# section contains nothing else. Otherwise, it contains an empty line, the listing and the hash of each regular file.
+# section contains only that version. Otherwise, it contains an empty line, the listing and the hash of each regular file.
 c3x_print_group() {
   if [ -n "$c3x_has_sticky" ]; then
     c3x_section squatted

@@ -1,0 +1,27 @@
+/** @module Describes the drift that a refresh has found. */
+
+import { isDeepStrictEqual } from "node:util";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import { describeDifferences } from "../../resources/framework/drift-descriptions.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import type { ReadResponse } from "../provider.ts";
+import type { AnyStepImplementation } from "./step-facts.ts";
+
+/**
+ * Builds human-readable descriptions of drift during the refresh, while the raw data from the host is still available.
+ * This is skipped with `-untrusted`, because the descriptions could quote text from the host.
+ */
+export function describeDrift(
+  { differences: hooks }: AnyStepImplementation,
+  expected: PlainObject,
+  found: PlainObject,
+  facts: unknown,
+): Pick<ReadResponse, "differences"> {
+  if (hooks === undefined || isCheckoutUntrusted()) return {};
+  const described = Object.keys(hooks).flatMap((name) => {
+    if (isDeepStrictEqual(expected[name], found[name])) return [];
+    const differences = describeDifferences(hooks, name, { expected, found }, { facts });
+    return differences === undefined ? [] : [[name, differences] as const];
+  });
+  return described.length === 0 ? {} : { differences: Object.fromEntries(described) };
+}
