@@ -1,4 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
+import { createPrivateKey, generateKeyPairSync } from "node:crypto";
 import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
@@ -343,5 +344,24 @@ describe("unresponsive hosts", () => {
       await pool.close();
       expect(await caught).toMatchObject({ code: "closed", started: false });
     });
+  });
+});
+
+describe("a private key that cannot sign", () => {
+  let privateKey: string;
+  beforeAll(() => {
+    const jwk = generateKeyPairSync("rsa", { modulusLength: 3072 }).privateKey.export({ format: "jwk" });
+    // OpenSSL loads a key with an even modulus, but fails to sign with it.
+    const modulus = Buffer.from(jwk.n!, "base64url").fill(0, 383);
+    const damaged = createPrivateKey({ key: { ...jwk, n: modulus.toString("base64url") }, format: "jwk" });
+    privateKey = damaged.export({ format: "pem", type: "pkcs1" }).toString();
+  });
+
+  it("does not prevent a login with the next credential", async () => {
+    expect(await attempt({ privateKey, password: "open sesame" })).toBe("in\n");
+  });
+
+  it("fails the login if there is no other credential", async () => {
+    expect((await failure({ privateKey, password: undefined })).code).toBe("login_refused");
   });
 });

@@ -135,6 +135,10 @@ export interface Ssh2Error extends Error {
   readonly code?: string | number;
 }
 
+/** Checks whether `ssh2` failed to sign with a private key, for example because the key is damaged. */
+export const isSigningError = ({ level, message }: Ssh2Error): boolean =>
+  level === "client-authentication" && message.startsWith("Error signing data with key");
+
 /**
  * Describes an error from `ssh2`, the operating system or the host. An error without a `level` or `code` comes from
  * parsing a malformed packet, so it is described as a protocol violation.

@@ -20,6 +20,7 @@ import type { Ssh2Error } from "./ssh2-errors.ts";
 import {
   closedEarlyError,
   HandshakeDroppedError,
+  isSigningError,
   type LoginProgress,
   loginTimeoutError,
   passwordExpiredError,
@@ -109,8 +110,8 @@ export async function logIn(
   if (signal.aborted) abort();
 
   const fail = (error: Ssh2Error): void => {
-    // An ssh-agent error affects only the key that is being tried, and `ssh2` moves on to the next one.
-    if (error.level === "agent") return;
+    // An ssh-agent or signing error affects only the key that is being tried, and `ssh2` moves on to the next one.
+    if (error.level === "agent" || isSigningError(error)) return;
     outcome.reject(
       findRootCause(login, progress) ?? translateSsh2Error(login, progress, error, authentication),
     );
