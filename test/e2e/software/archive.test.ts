@@ -66,6 +66,16 @@ chmod +x /usr/local/bin/sync`);
     expect(await sh("cat /run/syncs")).toBe("-f . app-1 -");
   });
 
+  test("keeps a newly excluded file that is modified during the sync", async () => {
+    const archive = { path: "/opt/busy", ...from("app-1.tar"), strip: 1 };
+    const stored = await made("archive", archive);
+    await sh(`printf '#!/bin/sh\\necho data >/opt/busy/bin/run' >/usr/local/bin/sync
+chmod +x /usr/local/bin/sync`);
+    onTestFinished(async () => void (await sh("rm /usr/local/bin/sync")));
+    await converge("archive", { ...archive, exclude: ["b*"] }, stored);
+    expect(await sh("cat /opt/busy/bin/run")).toBe("data");
+  });
+
   describe.each(["gnu", "busybox"])("%s", (tools) => {
     beforeAll(async () => {
       if (tools === "busybox") await sh(busyboxSwitch.on);

@@ -163,12 +163,13 @@ ${extract(desired)}
   [ -z "$owners" ] || chown -hR -- "$owners" tree || exit
   wanted=$(c3x_stat %u:%g tree)
   ${desired.allow_external_links === true ? raw("") : script`if c3x_is_trusted "\${wanted%:*}"; then ${refuseExternalLinks}; fi`}
+  # Syncing can take seconds, so it must precede the checks of the destination.
+  sync -f . 2>/dev/null || sync
   find tree -mindepth 1 -exec stat -c ${statFormat} {} + | awk '{ print $1 " " ENVIRON["c3x_root"] substr($0, index($0, "/")) }' >entries || exit
   [ ! -f "$manifest" ] || cat "$manifest" >previous || exit
   c3x_stat_listed entries | awk ${reconcileProgram} made="$c3x_created" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
     c3x_fail 'Nothing was changed. Remove the conflicting path from the host, or add it to exclude.'
   ${keepChangedExclusions(desired.exclude ?? [])}
-  sync -f . 2>/dev/null || sync
   cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was modified during the operation'
   mkdir -p -- "\${manifest%/*}" && umask 077 && cat "$staged/next" >"$manifest.new" && rm -f -- "$manifest.done" || exit
   [ ! -s "$staged/obsolete" ] || c3x_remove_listed <"$staged/obsolete" || exit
