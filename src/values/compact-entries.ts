@@ -30,6 +30,8 @@ export function getLayout(names: readonly string[]): Layout {
 
 /** The entries of an object, stored as one value for each name of a shared layout. */
 export class CompactEntries implements ReadonlyMap<string, Value> {
+  #isKnown: boolean | undefined;
+
   constructor(
     readonly layout: Layout,
     readonly slots: readonly Value[],
@@ -39,6 +41,15 @@ export class CompactEntries implements ReadonlyMap<string, Value> {
   static from(entries: ReadonlyMap<string, Value>): CompactEntries {
     if (entries instanceof CompactEntries) return entries;
     return new CompactEntries(getLayout([...entries.keys()]), [...entries.values()]);
+  }
+
+  /**
+   * Checks whether all values are wholly known. The result is remembered, because one object is checked in every phase.
+   * @param isWhollyKnown the function of that name in `nested-values.ts`, which depends on this module
+   */
+  areKnown(isWhollyKnown: (value: Value) => boolean): boolean {
+    this.#isKnown ??= this.slots.every(isWhollyKnown);
+    return this.#isKnown;
   }
 
   get size(): number {

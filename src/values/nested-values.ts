@@ -26,7 +26,7 @@ export function isWhollyKnown(value: Value): boolean {
   const { data } = value;
   if (data === null || typeof data !== "object") return true;
   if (isElements(data)) return data.every(isWhollyKnown);
-  if (data instanceof CompactEntries) return data.slots.every(isWhollyKnown);
+  if (data instanceof CompactEntries) return data.areKnown(isWhollyKnown);
   if (!isEntries(data)) return !isUnknown(value);
   for (const child of data.values()) if (!isWhollyKnown(child)) return false;
   return true;

@@ -41,12 +41,15 @@ export function spell({ context, session }: ProvenanceScope, path: string): read
 }
 
 /** Returns the paths that an object uses. With `facts`, it includes those that only the host can resolve. */
-export function listPaths(scope: ProvenanceScope, object: Value, facts?: unknown): readonly string[] {
-  const { schema, otherPaths } = scope.kind;
+export function listPaths(
+  scope: ProvenanceScope,
+  object: Value,
+  facts?: unknown,
+  declared = listOccupiedPaths(scope.kind.schema, object),
+): readonly string[] {
+  const { otherPaths } = scope.kind;
   if (knownSetting(object, "state") === "absent") return [];
-  const occupied = listOccupiedPaths(schema, object).filter(
-    ({ occupant }) => occupant?.fileType !== "absent",
-  );
+  const occupied = declared.filter(({ occupant }) => occupant?.fileType !== "absent");
   return [...occupied.map(({ path }) => path), ...(otherPaths?.(plainObject(object), facts) ?? [])].flatMap(
     (path) => spell(scope, path),
   );
@@ -78,9 +81,10 @@ export function useDirectories(
 ): void {
   // A stored object has no facts, so its records stand in for the paths that only the host can resolve.
   const recorded = isReleased || scope.kind.otherPaths === undefined ? [] : (directories?.keys() ?? []);
-  const paths = [...listPaths(scope, object), ...recorded];
+  const declared = listOccupiedPaths(scope.kind.schema, object);
+  const paths = [...listPaths(scope, object, undefined, declared), ...recorded];
   if (paths.length === 0) return;
-  const files = listOccupiedPaths(scope.kind.schema, object)
+  const files = declared
     .filter(({ occupant }) => occupant?.fileType === "file" || occupant?.fileType === "link")
     .flatMap(({ path }) => spell(scope, path));
   getRegistry(scope).use(getObjectKey(scope, object), { paths, needsParents: !isReleased, files });

@@ -48,7 +48,7 @@ export async function forecastOperations(
 ): Promise<readonly Operation[] | undefined> {
   if (kind.program !== undefined || !isWhollyKnown(config)) return undefined;
   // The result is compared by value, because each plug-in has its own copy of the constant.
-  if (isDeepStrictEqual(found, notKnownYet)) return undefined;
+  if (found.state === "unreadable" && isDeepStrictEqual(found, notKnownYet)) return undefined;
   // With `-untrusted`, an object can be unreadable only because its script was not allowed to run.
   if (found.state === "unreadable" && isCheckoutUntrusted()) return undefined;
   const work = createStepApply(context, kind, {

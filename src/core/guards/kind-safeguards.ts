@@ -6,19 +6,21 @@ import type { Session } from "../../host/ssh/index.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 
-const isOneOf =
-  (names: string) =>
-  ({ name, program }: AnyStepImplementation): boolean =>
-    program === undefined && names.split(" ").includes(name);
+/** @param names the names of kinds, separated by spaces */
+function isOneOf(names: string): (kind: AnyStepImplementation) => boolean {
+  const set = new Set(names.split(" "));
+  return ({ name, program }) => program === undefined && set.has(name);
+}
+
+const isAuthorizedKey = isOneOf("authorized_key");
+const predictsLockouts = isOneOf("sshd sudoers user group firewall_rule firewall_rules swap command");
 
 /**
  * Checks whether the kind predicts lockouts itself, or is not declarative. Its steps are guarded only if they request a
  * new login. `authorized_key` predicts by user name, which does not identify the users of a file that `path` selects.
  */
 export const hasOwnPrediction = (kind: AnyStepImplementation, object: PlainObject): boolean =>
-  isOneOf("authorized_key")(kind)
-    ? typeof object.path !== "string"
-    : isOneOf("sshd sudoers user group firewall_rule firewall_rules swap command")(kind);
+  isAuthorizedKey(kind) ? typeof object.path !== "string" : predictsLockouts(kind);
 
 /** Checks whether the kind verifies `/etc/fstab` itself, and hides the files below its path instead of changing them. */
 export const isMount = isOneOf("mount");

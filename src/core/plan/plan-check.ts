@@ -6,8 +6,7 @@
  * planned changes, because an earlier step may provide it. The apply checks again.
  */
 
-import { createHash } from "node:crypto";
-import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { raw } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
@@ -23,12 +22,10 @@ import type { PlannedValuesAndAction } from "../../revision/decide-instance-acti
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { toSettingChanges } from "../../revision/setting-change.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { containsAnyMark, withMark } from "../../values/marks.ts";
-import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
-import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { pinnedAttributes } from "../../values/schema/attribute-flags.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
-import { isNull, isUnknown, nullValue, Unknown, type Value } from "../../values/value.ts";
+import { isNull, nullValue, Unknown, type Value } from "../../values/value.ts";
 import {
   getPlannedRemovals,
   withAdvisorySettings,
@@ -59,11 +56,12 @@ import {
   type ProviderContext,
   UnknownSshSettingsFailure,
 } from "../provider-context.ts";
-import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
+import { describeExistingObject } from "./existing-object.ts";
 import {
   checkRelatedObject,
   emptyCheckResult,
@@ -87,8 +85,9 @@ export interface PlanCheckInput extends PlannedValuesAndAction {
 export async function checkPlan(
   context: ProviderContext,
   kind: Kind,
-  { planned, decision, diagnostics, config, local, prior, priorPrivate, followsOtherHosts }: PlanCheckInput,
+  input: PlanCheckInput,
 ): Promise<PlanCheckResult> {
+  const { planned, decision, diagnostics, config, local, prior } = input;
   if (decision.action === "none" || decision.action === "delete" || hasErrors(diagnostics))
     return emptyCheckResult;
   const session = tryGetSession(context, planned);
@@ -122,101 +121,137 @@ export async function checkPlan(
       context.machines.register(session),
       ...needs.map((need) => readNeed(context, session, need)),
     ]);
-    const removals = getPlannedRemovals(context, host, kind);
-    const others = followsOtherHosts === true || context.plannedChanges.hasOthers(host, instance);
-    const run = getRunContext(context, session);
-    const stored = isNull(prior)
-      ? undefined
-      : withExplicitSettingsOnly(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
-    const changes = isNew ? [] : toSettingChanges(decision.edits, kind.schema);
-    const checkObject = (hasOtherChanges: boolean) =>
-      withholdContents(
-        kind,
-        kind.planCheck?.(object, found, {
-          ...(stored && {
-            prior: stored,
-            createdPriorContainer: decodePrivate(kind.schema, priorPrivate).holderMade === true,
-          }),
-          changes,
-          removals: removals,
-          hasOtherChanges,
-          ...run,
-        }) ?? [],
-      );
-    const own = checkObject(others);
-    const checked = [
-      ...(warning === undefined ? [] : [warning]),
-      ...own,
-      ...needs.flatMap((need, i) => reportUnmetRequirement(need, needed[i]!, found, others, run.provided)),
-    ];
-    const change = { planned, decision, config, prior, priorPrivate };
-    const operations = readsHost(kind) ? await forecastOperations(context, kind, change, found) : undefined;
-    const shared =
-      decision.action === "update" && !isNew && stored !== undefined && operations?.length
-        ? getReleasedParts(kind, [stored, object], found.realNames)
-        : undefined;
-    const ifShared =
-      shared?.isWhole || shared?.keys.length
-        ? await forecastOperations(context, kind, { ...change, shared }, found)
-        : undefined;
-    const unmet = needs.flatMap((need, i) => deferUnmetRequirement(need, needed[i]!, found, run.provided));
-    // A kind that only manages paths reports the same problems whether or not other steps change the host.
-    const alone = others && kind.reach !== "paths" ? checkObject(false) : own;
-    const expected = listExpectedErrors(alone, unmet.length > 0 ? [] : operations).map((error) =>
-      deferError(
-        withPermissionAdvice(session.login, error),
-        found,
-        session,
-        kind.claims?.(object, found.realNames) ?? [],
-      ),
-    );
-    const advised = checked.map((one) => withPermissionAdvice(session.login, one));
-    return {
-      diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(advised, String(object.id), found), others),
-      // The step that delivers a file applies the later edits, which are not among its own operations.
-      needsNoOperation:
-        operations?.length === 0 &&
-        (!hasLaterEdits(prior, planned) ||
-          hasCompleteEdits(getEditHistory(context, kind, prior, planned, priorPrivate))),
-      needsNoOperationIfShared: ifShared?.length === 0,
-      involvedPackages: forecastInvolvedPackages(kind, object, found),
-      deferredErrors:
-        object.when instanceof Unknown
-          ? []
-          : [
-              ...expected,
-              ...unmet,
-              ...deferTrustRequirements(operations ?? [], session),
-              ...deferErrorsIfUsed(kind, object, found),
-            ],
-      ...getSideEffects(kind, found, object, removals, changes),
-      ...(found.state === "present" && { facts: found.facts }),
-      contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,
-      fileDiffs:
-        found.state === "present"
-          ? kind.diffFiles?.(found.facts, object, (known) =>
-              kind.operate(known, found, isNew ? undefined : stored, undefined, removals),
-            )
-          : undefined,
-      ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
-      ...(isNew ? describeExistingObject(kind, config, object, found, planned) : {}),
-      ...((creating || lacksPinnedValue(kind, object)) && kind.predict !== undefined
-        ? {
-            planned: withPredictedValues(
-              kind,
-              planned,
-              context.plannedChanges.predicted(
-                host,
-                creating ? instance : `${instance} ${JSON.stringify(stored?.revision)}`,
-                kind.predict(found, object, run.provided),
-              ),
-            ),
-          }
-        : {}),
-    };
+    const subject = { session, object, instance, needs, creating, isNew };
+    return await checkAgainstHost(context, kind, input, subject, { found, warning, needed });
   } catch (error) {
     return handleHostError(context, session, error);
   }
+}
+
+/** A step whose object is read for the plan checks. */
+interface CheckedStep {
+  readonly session: Session;
+  /** The planned settings, including the write-only and advisory ones. */
+  readonly object: PlainObject;
+  /** The key of the instance in `PlannedChanges`. */
+  readonly instance: string;
+  readonly needs: readonly Requirement[];
+  /** Whether the step is created or becomes enabled. */
+  readonly creating: boolean;
+  /** See {@link isNewObject}. */
+  readonly isNew: boolean;
+}
+
+/** The results of the reads for one step. */
+interface HostFindings {
+  readonly found: ReadResult<unknown>;
+  /** The warning that the machine is also registered under another address. */
+  readonly warning: Diagnostic | undefined;
+  /** The facts for each of {@link CheckedStep.needs}. */
+  readonly needed: readonly ReadResult<RequirementFacts>[];
+}
+
+/** Evaluates the plan checks of a step against the results of its reads. */
+async function checkAgainstHost(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  { planned, decision, config, local, prior, priorPrivate, followsOtherHosts }: PlanCheckInput,
+  { session, object, instance, needs, creating, isNew }: CheckedStep,
+  { found, warning, needed }: HostFindings,
+): Promise<PlanCheckResult> {
+  const host = getHostIdentity(session);
+  const removals = getPlannedRemovals(context, host, kind);
+  const others = followsOtherHosts === true || context.plannedChanges.hasOthers(host, instance);
+  const run = getRunContext(context, session);
+  const stored = isNull(prior)
+    ? undefined
+    : withExplicitSettingsOnly(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
+  const changes = isNew ? [] : toSettingChanges(decision.edits, kind.schema);
+  const checkObject = (hasOtherChanges: boolean) =>
+    withholdContents(
+      kind,
+      kind.planCheck?.(object, found, {
+        ...(stored && {
+          prior: stored,
+          createdPriorContainer: decodePrivate(kind.schema, priorPrivate).holderMade === true,
+        }),
+        changes,
+        removals,
+        hasOtherChanges,
+        ...run,
+      }) ?? [],
+    );
+  const own = checkObject(others);
+  const checked = [
+    ...(warning === undefined ? [] : [warning]),
+    ...own,
+    ...needs.flatMap((need, i) => reportUnmetRequirement(need, needed[i]!, found, others, run.provided)),
+  ];
+  const change = { planned, decision, config, prior, priorPrivate };
+  const operations = readsHost(kind) ? await forecastOperations(context, kind, change, found) : undefined;
+  const shared =
+    decision.action === "update" && !isNew && stored !== undefined && operations?.length
+      ? getReleasedParts(kind, [stored, object], found.realNames)
+      : undefined;
+  const ifShared =
+    shared?.isWhole || shared?.keys.length
+      ? await forecastOperations(context, kind, { ...change, shared }, found)
+      : undefined;
+  const unmet = needs.flatMap((need, i) => deferUnmetRequirement(need, needed[i]!, found, run.provided));
+  // A kind that only manages paths reports the same problems whether or not other steps change the host.
+  const alone = others && kind.reach !== "paths" ? checkObject(false) : own;
+  const expected = listExpectedErrors(alone, unmet.length > 0 ? [] : operations).map((error) =>
+    deferError(
+      withPermissionAdvice(session.login, error),
+      found,
+      session,
+      kind.claims?.(object, found.realNames) ?? [],
+    ),
+  );
+  const advised = checked.map((one) => withPermissionAdvice(session.login, one));
+  return {
+    diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(advised, String(object.id), found), others),
+    // The step that delivers a file applies the later edits, which are not among its own operations.
+    needsNoOperation:
+      operations?.length === 0 &&
+      (!hasLaterEdits(prior, planned) ||
+        hasCompleteEdits(getEditHistory(context, kind, prior, planned, priorPrivate))),
+    needsNoOperationIfShared: ifShared?.length === 0,
+    involvedPackages: forecastInvolvedPackages(kind, object, found),
+    deferredErrors:
+      object.when instanceof Unknown
+        ? []
+        : [
+            ...expected,
+            ...unmet,
+            ...deferTrustRequirements(operations ?? [], session),
+            ...deferErrorsIfUsed(kind, object, found),
+          ],
+    ...getSideEffects(kind, found, object, removals, changes),
+    ...(found.state === "present" && { facts: found.facts }),
+    contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,
+    fileDiffs:
+      found.state === "present"
+        ? kind.diffFiles?.(found.facts, object, (known) =>
+            kind.operate(known, found, isNew ? undefined : stored, undefined, removals),
+          )
+        : undefined,
+    ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
+    ...(isNew ? describeExistingObject(kind, config, object, found, planned) : {}),
+    ...((creating || lacksPinnedValue(kind, object)) && kind.predict !== undefined
+      ? {
+          planned: withPredictedValues(
+            kind,
+            planned,
+            context.plannedChanges.predicted(
+              host,
+              creating ? instance : `${instance} ${JSON.stringify(stored?.revision)}`,
+              kind.predict(found, object, run.provided),
+            ),
+          ),
+        }
+      : {}),
+  };
 }
 
 /**
@@ -327,55 +362,6 @@ function withPredictedValues(kind: AnyStepImplementation, planned: Value, wanted
     ([name]) => object[name] instanceof Unknown && !kind.schema.attributes[name]?.volatile,
   );
   return withPlain(kind.schema, planned, { ...object, ...Object.fromEntries(known) });
-}
-
-const hashNames = (names: readonly string[]): string =>
-  createHash("sha256").update(JSON.stringify(names)).digest("hex").slice(0, 16);
-
-/**
- * Determines whether the object to be created already exists on the host and, if so, whether it is in the desired
- * state.
- */
-function describeExistingObject(
-  kind: AnyStepImplementation,
-  config: Value,
-  object: PlainObject,
-  found: ReadResult<unknown>,
-  planned: Value,
-): Pick<PlanCheckResult, "existedBefore" | "found" | "removing" | "existing"> {
-  if (found.state === "unreadable") return {};
-  if (found.state === "absent" || !belongsToInstance(kind, found.facts, object))
-    return { existedBefore: false };
-  if (!(kind.isPresent?.(found.facts) ?? true)) return { existedBefore: true };
-  // The object exists, but it cannot be compared with a configuration that contains unknown values.
-  if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
-  const desired = Object.fromEntries(
-    Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
-  );
-  const operations = kind.operate(desired, found);
-  if (operations.length === 0) return { existedBefore: true, found: "as_wanted" };
-  const removing = kind.removes && hashNames(kind.removes(object, found.facts));
-  return {
-    existedBefore: true,
-    found: "different",
-    existing: existingObject(kind, planned, kind.observe(found.facts, desired)),
-    ...(removing === undefined ? {} : { removing }),
-  };
-}
-
-/**
- * Returns the planned object with the values observed on the host. The observed value of a sensitive setting is marked
- * as sensitive too.
- */
-function existingObject(kind: AnyStepImplementation, planned: Value, observed: PlainObject): Value {
-  return rebuild(planned, (value, step) => {
-    const name = "attribute" in step ? step.attribute : "";
-    const attribute = kind.schema.attributes[name];
-    // A setting that is not configured keeps its value on the host, so it is not a difference.
-    if (attribute?.observed !== true || observed[name] === undefined || isUnknown(value)) return value;
-    const there = fromPlain(observed[name], attribute.type);
-    return containsAnyMark(value) || attribute.sensitive === true ? withMark(there, "sensitive") : there;
-  });
 }
 
 /**

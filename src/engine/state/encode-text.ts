@@ -23,8 +23,11 @@ export interface Utf8Chunks {
   readonly hash: string;
 }
 
-/** The number of characters to collect before a chunk is encoded. */
-const chunkLength = 1 << 18;
+/** The usual size of a chunk in bytes. */
+const chunkBytes = 1 << 18;
+
+/** The number of bytes that UTF-8 needs at most for one UTF-16 code unit. */
+const maxBytesPerUnit = 3;
 
 /**
  * Encodes text as UTF-8 chunks and computes its SHA-256 hash. To save memory, the encoded bytes are not kept, but are
@@ -43,12 +46,18 @@ export function encodeText(parts: Iterable<LazyTextChunk>): Utf8Chunks {
 }
 
 function* encodeChunks(parts: readonly LazyTextChunk[]): Generator<Uint8Array> {
-  let waiting = "";
+  let chunk = Buffer.alloc(0);
+  let length = 0;
   for (const part of parts) {
-    waiting += resolvePart(part);
-    if (waiting.length < chunkLength) continue;
-    yield Buffer.from(waiting);
-    waiting = "";
+    const text = resolvePart(part);
+    const needed = text.length * maxBytesPerUnit;
+    if (length + needed > chunk.length) {
+      if (length > 0) yield chunk.subarray(0, length);
+      // The caller may keep a chunk, so its memory cannot be reused.
+      chunk = Buffer.alloc(Math.max(chunkBytes, Buffer.byteLength(text)));
+      length = 0;
+    }
+    length += chunk.write(text, length);
   }
-  yield Buffer.from(waiting);
+  yield chunk.subarray(0, length);
 }

@@ -1,0 +1,59 @@
+/** @module Describes an object that a planned create finds on the host. */
+
+import { createHash } from "node:crypto";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { containsAnyMark, withMark } from "../../values/marks.ts";
+import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import { isUnknown, Unknown, type Value } from "../../values/value.ts";
+import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
+import type { PlanCheckResult } from "./plan-check-result.ts";
+
+const hashNames = (names: readonly string[]): string =>
+  createHash("sha256").update(JSON.stringify(names)).digest("hex").slice(0, 16);
+
+/**
+ * Determines whether the object to be created already exists on the host and, if so, whether it is in the desired
+ * state.
+ */
+export function describeExistingObject(
+  kind: AnyStepImplementation,
+  config: Value,
+  object: PlainObject,
+  found: ReadResult<unknown>,
+  planned: Value,
+): Pick<PlanCheckResult, "existedBefore" | "found" | "removing" | "existing"> {
+  if (found.state === "unreadable") return {};
+  if (found.state === "absent" || !belongsToInstance(kind, found.facts, object))
+    return { existedBefore: false };
+  if (!(kind.isPresent?.(found.facts) ?? true)) return { existedBefore: true };
+  // The object exists, but it cannot be compared with a configuration that contains unknown values.
+  if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
+  const desired = Object.fromEntries(
+    Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
+  );
+  const operations = kind.operate(desired, found);
+  if (operations.length === 0) return { existedBefore: true, found: "as_wanted" };
+  const removing = kind.removes && hashNames(kind.removes(object, found.facts));
+  return {
+    existedBefore: true,
+    found: "different",
+    existing: existingObject(kind, planned, kind.observe(found.facts, desired)),
+    ...(removing === undefined ? {} : { removing }),
+  };
+}
+
+/**
+ * Returns the planned object with the values observed on the host. The observed value of a sensitive setting is marked
+ * as sensitive too.
+ */
+function existingObject(kind: AnyStepImplementation, planned: Value, observed: PlainObject): Value {
+  return rebuild(planned, (value, step) => {
+    const name = "attribute" in step ? step.attribute : "";
+    const attribute = kind.schema.attributes[name];
+    // A setting that is not configured keeps its value on the host, so it is not a difference.
+    if (attribute?.observed !== true || observed[name] === undefined || isUnknown(value)) return value;
+    const there = fromPlain(observed[name], attribute.type);
+    return containsAnyMark(value) || attribute.sensitive === true ? withMark(there, "sensitive") : there;
+  });
+}

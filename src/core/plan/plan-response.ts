@@ -1,0 +1,246 @@
+/** @module Builds the response to a plan request from the decision and the results of the plan checks. */
+
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import type { TextFile } from "../../resources/framework/text/text-file.ts";
+import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
+import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
+import { planInheritedDirectories } from "../claims/provenance.ts";
+import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
+import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
+import {
+  findReasonNotToRun,
+  isBeforeAction,
+  planBeforeActionDeletion,
+} from "../maintenance/before-action.ts";
+import { lacksInheritedValue } from "../objects/object-peers.ts";
+import { getKeepReason } from "../objects/object-removal.ts";
+import type { PlanRequest, PlanResponse } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import { visibleSideEffects } from "../read/untrusted-reads.ts";
+import {
+  decodePlanned,
+  encodePlanned,
+  privateDataForCreate,
+  privateDataForDelete,
+} from "../stored/planned-private-data.ts";
+import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { hasSecretForm, withWriteOnly } from "../stored/write-only-settings.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import { recordInvalidations } from "./invalidated-steps.ts";
+import { emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
+
+/** An instance whose action has been decided. */
+interface DecidedInstance {
+  /** The decoded private data of the prior object. */
+  readonly data: PrivateData;
+  readonly outcome: PlannedValuesAndAction;
+  /** Whether the step that delivers a file undoes the edit of this instance. */
+  readonly isUndone: boolean;
+  /** The context whose reads hide the later edits of the files that the instance delivers. */
+  readonly concealed: ProviderContext;
+}
+
+/** The results of checking the planned object and the removal of the prior object. */
+interface CheckResults {
+  readonly checkResult: PlanCheckResult;
+  readonly removalResult: PlanCheckResult | undefined;
+  /** The errors from obtaining the credentials for the removal. */
+  readonly removalErrors: readonly Diagnostic[];
+}
+
+/** Runs the checks of the guards, and combines the decision with the results of all checks. */
+export async function buildPlanResponse(
+  context: ProviderContext,
+  kind: Kind,
+  request: PlanRequest,
+  { data, outcome, isUndone, concealed }: DecidedInstance,
+  { checkResult, removalResult, removalErrors }: CheckResults,
+): Promise<PlanResponse> {
+  const { planned, decision, diagnostics } = outcome;
+  recordInvalidations(context, kind, [request.prior, planned], checkResult.facts);
+  // The current content of a file that an earlier step delivers again does not affect the edit.
+  const checked = editsDeliveredFile(context, kind, planned, "pending")
+    ? checkResult.diagnostics.filter(({ severity }) => severity !== "error")
+    : checkResult.diagnostics;
+  const reported = [...diagnostics, ...checked, ...removalErrors, ...(removalResult?.diagnostics ?? [])];
+  const guarded = await checkGuardedPlan(concealed, kind, request, data, outcome, reported);
+  const besides = [
+    ...(removalResult?.removalNotes ?? []),
+    ...[removalResult, checkResult, ...guarded].flatMap((one) => visibleSideEffects(one?.besides)),
+    ...(checkResult.found === "different" && lacksInheritedValue(kind.schema, planned)
+      ? ["may already be up to date, which only the apply can determine"]
+      : []),
+  ];
+  // Hide existing contents with `-untrusted`. Otherwise, a malicious configuration could target /etc/shadow and read
+  // it from the diff.
+  const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
+  const fileDiffs = getVisibleFileDiffs(kind, request, planned, [removalResult, checkResult]);
+  const ownPrivate =
+    decision.action === "delete" && isBeforeAction(request.prior)
+      ? planBeforeActionDeletion(context, request)
+      : plannedPrivate(kind, request, outcome, checkResult);
+  return {
+    planned: checkResult.planned ?? planned,
+    decision: {
+      ...decision,
+      ...(checkResult.found === undefined ? {} : { found: checkResult.found }),
+      ...(existing === undefined ? {} : { existing }),
+      ...(contents === undefined ? {} : { contents }),
+      ...(fileDiffs.length === 0 ? {} : { fileDiffs }),
+      ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
+      ...(besides.length === 0 ? {} : { besides }),
+      ...(checkResult.involvedPackages && { involvedPackages: checkResult.involvedPackages }),
+      ...(checkResult.needsNoOperation && { needsNoOperation: true }),
+      ...(checkResult.needsNoOperationIfShared && { needsNoOperationIfShared: true }),
+      ...(removalResult?.needsNoOperation && !isUndone && { removesNothing: true }),
+      ...(removalResult?.besides?.obstacles && { removalObstacles: removalResult.besides.obstacles }),
+      ...(checkResult.besides?.pendingPaths && {
+        needsNoOperationWithout: checkResult.besides.pendingPaths,
+      }),
+      ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
+      ...(isUndone ? {} : getKeepDecision(context, kind, request, data, decision)),
+    },
+    diagnostics: [...reported, ...guarded.flatMap((one) => one.diagnostics)],
+    requiresReplace: decision.requiresReplace,
+    private: withShownRemovals(
+      kind,
+      decision.action === "create"
+        ? planInheritedDirectories(context, kind, { planned, facts: checkResult.facts }, ownPrivate)
+        : ownPrivate,
+      (decision.action === "delete" ? removalResult : checkResult)?.besides?.removes,
+    ),
+    ...getCurrentFiles(kind, [request.prior, removalResult?.facts], [planned, checkResult.facts]),
+    ...getSecretAdder(kind, planned, request.config),
+    ...(checkResult.deferredErrors?.length ? { deferredErrors: checkResult.deferredErrors } : {}),
+    ...(removalResult?.removalErrors?.length ? { removalErrors: removalResult.removalErrors } : {}),
+    ...(checkResult.unseen ? { unseen: true } : {}),
+    ...(checkResult.realNames === undefined ? {} : { realNames: checkResult.realNames }),
+  };
+}
+
+/** Returns the function that adds the write-only values to an object, if the instance has a secret form. */
+export const getSecretAdder = (
+  kind: Kind,
+  planned: Value,
+  config: Value,
+): Pick<PlanResponse, "addSecrets"> =>
+  hasSecretForm(kind, planned) ? { addSecrets: (object) => withWriteOnly(kind.schema, object, config) } : {};
+
+/**
+ * Returns the file diffs that the plan may store. With `-untrusted` there are none, because even the number of changed
+ * lines reveals something about a file.
+ */
+function getVisibleFileDiffs(
+  kind: Kind,
+  { prior, sensitivePaths = [] }: PlanRequest,
+  planned: Value,
+  results: readonly (PlanCheckResult | undefined)[],
+): readonly FileDiff[] {
+  if (isCheckoutUntrusted()) return [];
+  const diffs = results.flatMap((result) => result?.fileDiffs ?? []);
+  const hasSecret =
+    hasSecretForm(kind, prior) ||
+    hasSecretForm(kind, planned) ||
+    sensitivePaths.some(
+      ([first]) => first === undefined || ("attribute" in first && isContentAttribute(first.attribute)),
+    );
+  return hasSecret ? diffs.map((diff) => hideFileDiff(diff, "sensitive")) : diffs;
+}
+
+/**
+ * Returns the reason why an object stays on its host when its instance is deleted, replaced or skipped. The result is
+ * empty if there is no such reason.
+ */
+function getKeepDecision(
+  context: ProviderContext,
+  kind: Kind,
+  request: PlanRequest,
+  data: PrivateData,
+  { action }: Decision,
+) {
+  const { config, prior } = request;
+  const ends =
+    action === "delete" ||
+    action === "replace" ||
+    (action === "update" && isSkippedByCondition(getFields(config)!));
+  if (!ends || wasSkipped(getFields(prior))) return {};
+  if (kind.role === "action" && (action === "update" || !isBeforeAction(prior))) return {};
+  const keeps =
+    kind.role === "action"
+      ? findReasonNotToRun(context, request)
+      : getKeepReason(kind, plainObject(prior), data);
+  return keeps === undefined ? {} : { keeps };
+}
+
+/** Returns the files that the stored and the planned object of a step edit, if the plan has read them. */
+function getCurrentFiles(
+  kind: Kind,
+  ...reads: readonly (readonly [object: Value, facts: unknown])[]
+): Pick<PlanResponse, "currentFiles"> {
+  if (kind.role === "action" || kind.fileEdit === undefined) return {};
+  const { getPath } = kind.fileEdit;
+  // The cast is safe because only a kind whose facts are a `TextFile` has `fileEdit`.
+  const files = reads.flatMap(([object, facts]) =>
+    facts === undefined ? [] : [[getPath(plainObject(object)), facts as TextFile] as const],
+  );
+  return files.length === 0 ? {} : { currentFiles: Object.fromEntries(files) };
+}
+
+/** Checks whether bringing an object into its planned state deletes data. */
+function applyDeletesData(
+  kind: Kind,
+  config: Value,
+  { decision, planned }: PlannedValuesAndAction,
+  { facts }: PlanCheckResult,
+): boolean {
+  if (kind.role === "action" || kind.dataLoss?.onApply === undefined) return false;
+  if (decision.action === "none" || isNull(planned) || wasSkipped(getFields(planned))) return false;
+  return kind.dataLoss.onApply(withAdvisorySettings(kind, plainObject(planned), config), facts);
+}
+
+/**
+ * Saves the side-effect removals that the plan shows, such as dependent packages, in the private state. Any list from
+ * an earlier plan is replaced.
+ */
+export function withShownRemovals(
+  kind: Kind,
+  bytes: Uint8Array,
+  shown: readonly string[] | undefined,
+): Uint8Array {
+  if (kind.role === "action" || kind.sideEffects === undefined) return bytes;
+  const { shown: before, ...planned } = decodePlanned(bytes);
+  if (before === undefined && shown === undefined) return bytes;
+  return encodePlanned(kind.schema, decodePrivate(kind.schema, bytes), {
+    ...planned,
+    ...(shown && { shown }),
+  });
+}
+
+function plannedPrivate(
+  kind: Kind,
+  { priorPrivate, unsettled }: PlanRequest,
+  { decision, planned }: PlannedValuesAndAction,
+  checkResult: PlanCheckResult,
+): Uint8Array {
+  if (decision.action === "delete") return privateDataForDelete(kind.schema, priorPrivate);
+  // The apply must renew the revision after an interrupted update, even if it finds the host up to date.
+  if (decision.action === "update" && unsettled === true && kind.role === "step") {
+    const data = { ...decodePrivate(kind.schema, priorPrivate), unsettled };
+    return encodePlanned(kind.schema, data, decodePlanned(priorPrivate));
+  }
+  if (decision.action !== "create" || kind.role === "action") return priorPrivate;
+  const id = getFields(planned)?.get("id")?.data;
+  return privateDataForCreate(
+    kind.schema,
+    priorPrivate,
+    typeof id === "string" ? id : undefined,
+    checkResult.existedBefore,
+  );
+}
