@@ -4,7 +4,7 @@ import { median } from "./measure.ts";
 
 /** The saved result of one benchmark, in `test/bench/results/NAME.json`. */
 export interface SavedFigures {
-  /** The date of the measurement, as `YYYY-MM-DD`. */
+  /** The date of the latest measurement, as `YYYY-MM-DD`. */
   readonly date: string;
   readonly figures: readonly Figure[];
 }
@@ -69,6 +69,6 @@ export function withFigureTable(page: string, name: string, { date, figures }: S
   const end = page.indexOf(closing, start);
   if (start < 0 || end < 0) throw new Error(`docs/benchmarks.md has no table for the benchmark "${name}".`);
   const rounds = Math.max(...figures.map(({ values }) => values.length));
-  const table = `\n${formatFigureTable(figures)}\n\nThese figures are the medians of ${rounds} rounds on ${date}.\n\n`;
+  const table = `\n${formatFigureTable(figures)}\n\nThese figures are the medians of ${rounds} rounds. They were last updated on ${date}.\n\n`;
   return page.slice(0, start + opening.length) + table + page.slice(end);
 }

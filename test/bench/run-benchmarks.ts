@@ -1,10 +1,10 @@
 /** @module Runs benchmarks that have budgets, prints their figures, and optionally updates docs/benchmarks.md. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { checkoutDirectory } from "../support/lab/names.ts";
 import { benchmarks } from "./benchmarks.ts";
-import type { BenchOptions } from "./figure.ts";
+import type { BenchOptions, Figure } from "./figure.ts";
 import { exceedsBudget, formatFigureTable, type SavedFigures, withFigureTable } from "./figure-table.ts";
 
 const commandLineOptions = {
@@ -23,8 +23,6 @@ const commandLineOptions = {
 export async function runBenchmarks(names: readonly string[], args: string[]): Promise<void> {
   const { values } = parseArgs({ args, options: commandLineOptions });
   if (!/^[1-9]\d*$/.test(values.rounds)) throw new Error("--rounds must be a positive whole number.");
-  if (values.write && values.only !== undefined)
-    throw new Error("--write cannot be combined with --only, because it replaces the whole table.");
   if (values.hosts !== undefined && (values.write || !/^[1-9]\d*$/.test(values.hosts)))
     throw new Error("--hosts must be a positive whole number, and cannot be combined with --write.");
   const options: BenchOptions = {
@@ -41,16 +39,22 @@ export async function runBenchmarks(names: readonly string[], args: string[]): P
     if (figures.length === 0) continue;
     console.log(`\n${name}:\n\n${formatFigureTable(figures)}`);
     if (figures.some(exceedsBudget)) process.exitCode = 1;
-    if (values.write) save(name, { date: new Date().toISOString().slice(0, 10), figures });
+    if (values.write) save(name, figures, options.only !== undefined);
   }
   if (figureCount === 0) throw new Error("No case of the selected benchmarks matches --only.");
 }
 
-function save(name: string, result: SavedFigures): void {
+/** @param isPartial whether to keep the saved figures that this run did not measure */
+function save(name: string, measured: readonly Figure[], isPartial: boolean): void {
   const directory = join(checkoutDirectory(), "test/bench/results");
+  const file = join(directory, `${name}.json`);
+  const kept =
+    isPartial && existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as SavedFigures).figures : [];
+  const figures = [...new Map([...kept, ...measured].map((figure) => [figure.name, figure])).values()];
+  const result: SavedFigures = { date: new Date().toISOString().slice(0, 10), figures };
   mkdirSync(directory, { recursive: true });
   const lines = result.figures.map((figure) => JSON.stringify(figure)).join(",\n");
-  writeFileSync(join(directory, `${name}.json`), `{"date":"${result.date}","figures":[\n${lines}\n]}\n`);
+  writeFileSync(file, `{"date":"${result.date}","figures":[\n${lines}\n]}\n`);
   const page = join(checkoutDirectory(), "docs/benchmarks.md");
   writeFileSync(page, withFigureTable(readFileSync(page, "utf8"), name, result));
 }

@@ -1,7 +1,8 @@
 /** Checks that the benchmark numbers in the documentation match the raw results. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { type SavedFigures, withFigureTable } from "../bench/figure-table.ts";
 import { findRow, medians, type Results, withResults } from "../bench/peers/results.ts";
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, "../..", path), "utf8");
@@ -12,6 +13,15 @@ test("the tables in docs/benchmarks.md match the raw results", () => {
   expect(page).toContain("\n## Results\n");
   expect(page).toBe(withResults(page, results));
 });
+
+test.each(readdirSync(join(import.meta.dirname, "../bench/results")))(
+  "the table for %s in docs/benchmarks.md matches the raw results",
+  (file) => {
+    const page = read("docs/benchmarks.md");
+    const saved = JSON.parse(read(`test/bench/results/${file}`)) as SavedFigures;
+    expect(page).toBe(withFigureTable(page, file.replace(/\.json$/, ""), saved));
+  },
+);
 
 test.each([
   ["8 hosts, no changes", 8, 0, "no-op"],
