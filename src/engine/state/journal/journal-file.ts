@@ -86,8 +86,8 @@ export class JournalFile {
 
 /** Writes the whole string, continuing after short writes, and returns the number of bytes written. */
 function writeAll(file: number, text: string): number {
-  const length = Buffer.byteLength(text);
-  let written = writeSync(file, text);
-  while (written < length) written += writeSync(file, Buffer.from(text), written);
+  const bytes = Buffer.from(text);
+  let written = 0;
+  while (written < bytes.length) written += writeSync(file, bytes, written);
   return written;
 }
