@@ -3,10 +3,11 @@
  */
 
 import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
+import { demoUnits } from "./demo-units.ts";
 import { lifecycleCases } from "./kinds.ts";
 import { adoptionSuite } from "./suites/adoption-suite.ts";
 import { fullSuite } from "./suites/full-suite.ts";
 
-const stage = useDemoHost({ units: ["web.service", "worker.service"] });
+const stage = useDemoHost({ units: demoUnits });
 fullSuite(stage, lifecycleCases);
 adoptionSuite(stage, lifecycleCases);

@@ -1,9 +1,11 @@
 /** Runs the contract suite against the bundled provider process over the plugin protocol. */
+
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
 import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
+import { demoUnits } from "./demo-units.ts";
 import { lifecycleCases } from "./kinds.ts";
 import { allRepeated } from "./suites/repeat-tags.ts";
 import { openWireProvider } from "./wire-provider.ts";
@@ -17,7 +19,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(bundled.directory, { recursive: true, force: true }));
 
-defineContractTests(useDemoHost({ units: ["web.service", "worker.service"] }), lifecycleCases, {
+defineContractTests(useDemoHost({ units: demoUnits }), lifecycleCases, {
   open: () => openWireProvider(bundled.program),
   // Every case also runs in-process. The protocol is the same for all kinds, so three of them run all tests here.
   getTags: ({ type }) => (/^conn3x_(file|line|command)$/.test(type) ? { kind: [], core: [] } : allRepeated),

@@ -2,6 +2,7 @@
  * Tests the lifecycle of every kind with real engines, which validate all provider responses. A kind only needs a row
  * in the contract table to be covered. The host runs in this process. Engines that are not installed are skipped.
  */
+
 import { spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,6 +11,7 @@ import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
 import type { Json } from "../../src/values/json/json-tree.ts";
+import { demoUnits } from "../contract/demo-units.ts";
 import { lifecycleCases } from "../contract/kinds.ts";
 import { type Engine, findEngines, withTitles } from "../engines/engine.ts";
 import { findPlannedAction, type PlanJson } from "../engines/json.ts";
@@ -29,7 +31,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(provider.directory, { recursive: true, force: true }));
 beforeEach(async () => {
-  host = await startDemoHost({ units: ["web.service", "worker.service"] });
+  host = await startDemoHost({ units: demoUnits });
 });
 afterEach(async () => {
   workspace?.remove();

@@ -1,3 +1,4 @@
+import { webService } from "../demo-units.ts";
 import type { KindContract } from "../kind-contract.ts";
 import { invalidMaintenance, runsOnce } from "../shared-cases.ts";
 
@@ -7,10 +8,10 @@ export const contract: KindContract = {
   invalid: [invalidMaintenance, [{ name: "a b" }, "name"], [{ action: "stop" }, "action"]],
   life: [
     {
-      settings: () => ({ name: "web", action: "restart", triggers: ["a"] }),
+      settings: () => ({ name: webService, action: "restart", triggers: ["a"] }),
       known: "name",
-      edited: () => ({ name: "web", action: "reload", triggers: ["a"] }),
-      another: () => ({ name: "web", action: "reload", triggers: ["b"] }),
+      edited: () => ({ name: webService, action: "reload", triggers: ["a"] }),
+      another: () => ({ name: webService, action: "reload", triggers: ["b"] }),
       anotherBy: "triggers",
       editedRunsNothing: true,
       staysWhenRemoved: true,

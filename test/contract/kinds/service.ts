@@ -1,8 +1,9 @@
 import type { PlainObject } from "../../../src/values/plain-data.ts";
+import { webService, workerService } from "../demo-units.ts";
 import type { KindContract } from "../kind-contract.ts";
 
-const service = (): PlainObject => ({ name: "web", running: true, enabled: true, masked: false });
-const units = (root: string): string => `${root}/../run/units/web.service`;
+const service = (): PlainObject => ({ name: webService, running: true, enabled: true, masked: false });
+const units = (root: string): string => `${root}/../run/units/${webService}.service`;
 
 export const contract: KindContract = {
   type: "conn3x_service",
@@ -16,12 +17,15 @@ export const contract: KindContract = {
   life: [
     {
       title: "of a unit",
-      settings: () => ({ name: "web", running: true, enabled: true }),
+      settings: () => ({ name: webService, running: true, enabled: true }),
       known: "name",
-      edited: () => ({ name: "web", running: false, enabled: true }),
-      another: () => ({ name: "worker", running: true }),
-      drift: { script: (root) => `rm '${root}/../run/units/web.service/active'`, paths: ["running"] },
-      proof: (root) => `[ -e '${root}/../run/units/web.service/active' ]`,
+      edited: () => ({ name: webService, running: false, enabled: true }),
+      another: () => ({ name: workerService, running: true }),
+      drift: {
+        script: (root) => `rm '${root}/../run/units/${webService}.service/active'`,
+        paths: ["running"],
+      },
+      proof: (root) => `[ -e '${root}/../run/units/${webService}.service/active' ]`,
       staysWhenRemoved: true,
     },
   ],
