@@ -13,6 +13,9 @@ function isOneOf(names: string): (kind: AnyStepImplementation) => boolean {
 }
 
 const isAuthorizedKey = isOneOf("authorized_key");
+const isSudoers = isOneOf("sudoers");
+const isGroup = isOneOf("group");
+const isUser = isOneOf("user");
 const predictsLockouts = isOneOf("sshd sudoers user group firewall_rule firewall_rules swap command");
 
 /**
@@ -39,12 +42,11 @@ export function mayChangeOwnLogin(
   object: PlainObject,
   { access }: Session,
 ): boolean {
-  if (isOneOf("sudoers")(kind)) return true;
+  if (isSudoers(kind)) return true;
   // Whether the login is a member of a group can only be determined on the host.
   const isAbsent = object.state === "absent";
-  if (isOneOf("group")(kind))
-    return isAbsent || typeof object.gid === "number" || Array.isArray(object.members);
-  if (isOneOf("user")(kind) && object.name === "sshd") return true;
-  const users = isOneOf("user authorized_key")(kind) ? [object.name, object.user] : [];
+  if (isGroup(kind)) return isAbsent || typeof object.gid === "number" || Array.isArray(object.members);
+  if (isUser(kind) && object.name === "sshd") return true;
+  const users = isUser(kind) || isAuthorizedKey(kind) ? [object.name, object.user] : [];
   return users.some((user) => typeof user === "string" && access.actsAs(user));
 }
