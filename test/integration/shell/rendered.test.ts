@@ -36,6 +36,7 @@ import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { nullValue, Unknown } from "../../../src/values/value.ts";
+import { demoUnits } from "../../contract/demo-units.ts";
 import { contracts } from "../../contract/kinds.ts";
 import { checkScripts, listFiles, repositoryRoot } from "./shellcheck.ts";
 
@@ -79,7 +80,7 @@ function findProblems(texts: Iterable<string>): readonly string[] {
   return [...new Set(findings)];
 }
 
-const stage = useDemoHost({ units: ["web.service", "worker.service"] });
+const stage = useDemoHost({ units: demoUnits });
 const queryHost = demoSession();
 const pool = createSessionPool();
 afterAll(() => pool.close());
