@@ -21,6 +21,7 @@ import { renameOver } from "./replace-by-rename.ts";
 import type { Script } from "./script.ts";
 import { lines, raw, script } from "./script.ts";
 import { registerFragment, registerLibrary } from "./shared-script-fragments.ts";
+import { syncFile, trySyncFunction } from "./sync/sync-to-disk.ts";
 import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
 import { enterParent, walkFunctions } from "./walk/safe-walk.ts";
 import { safetyCheckFunctions } from "./walk/safety-checks.ts";
@@ -45,7 +46,9 @@ export const newFileMode = 0o644;
 /** The expected file content, as bytes or as a SHA-256 hash and a size in bytes. It is used to verify the upload. */
 type ExpectedFileContent = Buffer | { readonly sha256: string; readonly size?: number };
 
-const writeFunctions = registerLibrary(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
+const writeFunctions = registerLibrary(
+  lines([preserveFunctions, renameOver, raw(privateFileLibrary), trySyncFunction]),
+);
 
 /** Defines the shell functions that {@link putCommands} needs. */
 export const putFunctions = lines([walkFunctions, safetyCheckFunctions, sweepFunction, writeFunctions]);
@@ -78,8 +81,7 @@ sum=$(c3x_sha256 exec <"$held") || refuse 'the host needs sha256sum, shasum or o
   );
 }
 
-/** Calls fsync(2) on the temporary file. */
-const syncTemporary = raw('dd if=/dev/null of="$held" conv=notrunc,fsync 2>/dev/null');
+const syncTemporary = syncFile(raw('"$held"'));
 
 /**
  * Returns the commands that write and verify a large file, and then report its hash so that the next read need not
@@ -93,9 +95,9 @@ ${replaceFile(
   request,
   script`${write}
 hashed=$(c3x_print_version <&3)
-${syncTemporary} &
+{ ${syncTemporary}; } &
 c3x_read_hash <"$held" || c3x_hash=
-wait $!
+wait $! || exit 1
 [ -n "$c3x_hash" ] || refuse 'the host needs sha256sum, shasum or openssl'
 [ "$c3x_hash" = ${sha256} ] || exit ${damagedStatus}`,
 )}
@@ -153,7 +155,7 @@ fi`
     : preserveSelinuxLabel
 }
 ${validate === undefined ? raw("") : script`[ -n "$c3x_shared" ] || { ${validateInDirectory(validate)}; }`}
-${syncTemporary} || sync
+${syncTemporary}
 ${backup ? backUpOldFile(inPlace) : raw("")}
 ${inPlace ? overwriteOrRename(request, raw(renameTemporary)) : raw(renameTemporary)}
 `;
@@ -274,7 +276,7 @@ function overwriteOrRename({ mode, owner, group }: PutFileRequest, rename: Scrip
   ${chown}
   ${chmod}
   c3x_restore_caps "$name" || exit 1
-  dd if=/dev/null of="$name" conv=notrunc,fsync 2>/dev/null || sync
+  ${syncFile(raw('"$name"'))}
 else
 ${rename}
 fi`;

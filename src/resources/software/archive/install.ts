@@ -20,6 +20,7 @@ import {
   script,
   squattedReason,
   squattingCheckFunctions,
+  syncFileSystem,
   trustChecks,
 } from "../../framework/index.ts";
 import { downloadToFile, verifyChecksum } from "../download/fetch.ts";
@@ -164,7 +165,7 @@ ${extract(desired)}
   wanted=$(c3x_stat %u:%g tree)
   ${desired.allow_external_links === true ? raw("") : script`if c3x_is_trusted "\${wanted%:*}"; then ${refuseExternalLinks}; fi`}
   # Syncing can take seconds, so it must precede the checks of the destination.
-  sync -f . 2>/dev/null || sync
+  ${syncFileSystem}
   find tree -mindepth 1 -exec stat -c ${statFormat} {} + | awk '{ print $1 " " ENVIRON["c3x_root"] substr($0, index($0, "/")) }' >entries || exit
   [ ! -f "$manifest" ] || cat "$manifest" >previous || exit
   c3x_stat_listed entries | awk ${reconcileProgram} made="$c3x_created" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||

@@ -15,6 +15,7 @@ import {
   type Script,
   type ScriptOperation,
   script,
+  syncFileSystem,
 } from "../../framework/index.ts";
 import { extract, refuseExternalLinks } from "../archive/extract.ts";
 import { downloadToFile, fetchAdvice, verifyChecksum } from "../download/fetch.ts";
@@ -101,7 +102,7 @@ export function createRelease(
     ...(repository === null ? [] : [script`(${runInRelease(desired, owner, raw("rm -rf .git"))}) || exit`]),
     enterRecords(path),
     // The files must be on the disk before the record, in case the host loses power.
-    raw("sync -f . 2>/dev/null || sync"),
+    syncFileSystem,
     script`printf '%s %s\n' ${randomBytes(8).toString("hex")} ${origin} >${`./${version}.release`} || exit`,
     ...(isCurrent ? [script`ln -s ${`releases/${version}`} ${current}`] : []),
   ]);
