@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { startRun } from "../../src/engine/run.ts";
-import { delayOptimization, keepHeapSmall } from "../../src/platform/v8/flags.ts";
+import { delayOptimization, tuneGarbageCollector } from "../../src/platform/v8/flags.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { simulatedHosts } from "./simulated-hosts.ts";
 
@@ -41,7 +41,7 @@ export type Workload = "host-dependent" | "uniform";
 /** Runs the engine once on a directory that contains {@link simulatedCircuit}, and returns the measurements. */
 export async function runEngine(directory: string, work: EngineWork): Promise<EngineRun> {
   // The V8 flags and the provider's options are those of the CLI.
-  keepHeapSmall();
+  tuneGarbageCollector();
   delayOptimization();
   const started = performance.now();
   const before = process.cpuUsage();

@@ -13,7 +13,7 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import { startExternalRun } from "../../src/engine/external/run/external-run.ts";
 import { planHasChanges } from "../../src/engine/plan.ts";
 import { type RunAwaitingApply, startRun } from "../../src/engine/run.ts";
-import { keepHeapSmall } from "../../src/platform/v8/flags.ts";
+import { tuneGarbageCollector } from "../../src/platform/v8/flags.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { type LocalSessions, localSessions } from "./local-sessions.ts";
 import { peakMemory } from "./peak-memory.ts";
@@ -31,7 +31,7 @@ export interface RunMeasurements {
 }
 
 async function main([phase, engine = "embedded", directory = "."]: readonly string[]): Promise<void> {
-  keepHeapSmall();
+  tuneGarbageCollector();
   process.chdir(directory);
   const { run, time, sessions } = await createTimedPlan(engine);
   const { plan } = run;

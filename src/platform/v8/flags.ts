@@ -47,8 +47,15 @@ export const keepBytecode = (): void => setFlagsFromString("--no-flush-bytecode"
  */
 const heapGrowthPercent = 50;
 
-/** Limits heap growth by making V8 collect garbage more often. Call it once, when the process starts. */
-export const keepHeapSmall = (): void => setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent}`);
+/**
+ * Limits heap growth by making V8 collect garbage more often, and collects the young generation on one thread. Further
+ * threads mostly wait for each other: they added 7% to the CPU time of a plan with 40,000 instances, and did not shorten
+ * it on two cores. Call this function once, when the process starts.
+ */
+export function tuneGarbageCollector(): void {
+  setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent}`);
+  setFlagsFromString("--no-parallel-scavenge");
+}
 
 /** The equivalent of {@link heapGrowthPercent} for a process that mostly waits for another program. */
 const idleHeapGrowthPercent = 30;
@@ -72,6 +79,7 @@ export function keepHeapSmallWhileWaiting(): void {
 export function restoreFlags(): void {
   setFlagsFromString("--heap-growing-percent=0");
   setFlagsFromString("--semi-space-growth-factor=2");
+  setFlagsFromString("--parallel-scavenge");
   setFlagsFromString("--flush-bytecode");
   if (hasInterruptBudget) setFlagsFromString("--interrupt-budget=67584");
   isOptimizationDelayed = false;
