@@ -6,6 +6,8 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { type InstanceKey, inModule, instanceAddress, parseModule } from "../../values/address.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
+import { isSharingEnabled } from "../../values/sharing/sharing-switch.ts";
+import { createInstancePattern, type InstancePattern, readMatchingInstance } from "./instance-pattern.ts";
 import {
   corruptStateError,
   createSharedFieldReaders,
@@ -251,10 +253,10 @@ const formatResourceAddress = ({ module, mode, type, name }: StateResourceHeader
 function readInstances(scanner: JsonScanner, address: string): StateResourceInstances {
   const current = new Map<InstanceKey, StateInstance>();
   const deposed = new Map<string, StateInstance>();
-  const shared = createSharedFieldReaders(address);
+  const readNext = createInstanceReader(scanner, address);
   expect(scanner, "array", `the instances of ${address}`);
   scanner.array(() => {
-    const instance = readInstance(scanner, address, shared);
+    const instance = readNext();
     const isDuplicate =
       instance.deposed === undefined ? current.has(instance.key) : deposed.has(instance.deposed);
     if (isDuplicate)
@@ -263,6 +265,28 @@ function readInstances(scanner: JsonScanner, address: string): StateResourceInst
     else deposed.set(instance.deposed, instance);
   });
   return { current, deposed };
+}
+
+/**
+ * Returns a function that reads the next instance of a resource. A pattern is derived from the 8th, 16th, 32nd and so on
+ * of the instances that match no earlier pattern, so small or irregular resources hardly pay for compiling patterns.
+ */
+function createInstanceReader(scanner: JsonScanner, address: string): () => StateInstance {
+  const shared = createSharedFieldReaders(address);
+  let pattern: InstancePattern | undefined;
+  let unmatched = 0;
+  let nextModel = 8;
+  return () => {
+    const matching = pattern && readMatchingInstance(scanner, pattern, shared);
+    if (matching !== undefined) return matching;
+    const start = scanner.position;
+    const instance = readInstance(scanner, address, shared);
+    if (++unmatched === nextModel && isSharingEnabled()) {
+      pattern = createInstancePattern(scanner.text.slice(start, scanner.end), instance);
+      nextModel *= 2;
+    }
+    return instance;
+  };
 }
 
 const noPrivateData: Uint8Array = new Uint8Array();

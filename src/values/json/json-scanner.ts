@@ -18,12 +18,15 @@ const closeBracket = 0x5d;
 /** Characters below this code are control characters, which must be escaped in JSON strings. */
 const firstPrintable = 0x20;
 
-const numberToken = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
+/** The source of a regular expression that matches a JSON number. */
+export const numberPattern = String.raw`-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?`;
+const numberToken = new RegExp(numberPattern, "y");
 const wordToken = /(?:true|false|null)(?![\w$])/y;
 const escapeToken = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
 
 const plainCharacters = String.raw`[^"\\\0-\x1f]*`;
-const stringPattern = `"${plainCharacters}(?:${escapeToken.source}${plainCharacters}){0,200}"`;
+/** The source of a regular expression that matches a JSON string with at most 200 escape sequences. */
+export const stringPattern = `"${plainCharacters}(?:${escapeToken.source}${plainCharacters}){0,200}"`;
 /**
  * Matches consecutive object members whose values are strings or literals, each with its comma. The repetitions are
  * bounded, because each one uses stack space in the regular expression engine.
@@ -167,10 +170,10 @@ export class JsonScanner {
   }
 
   /**
-   * Consumes the next value if it has the given source text, which is much faster than scanning it again.
+   * Consumes the next tokens if they have the given source text, which is much faster than scanning them again.
    *
-   * @param source the source text of a complete object, array or string
-   * @returns whether the value was consumed
+   * @param source text that is known to be valid at this position, and does not end in a number or a literal
+   * @returns whether the tokens were consumed
    */
   skipIfEqual(source: string): boolean {
     const end = this.#at + source.length;
@@ -178,6 +181,19 @@ export class JsonScanner {
     if (this.text.slice(this.#at, end) !== source) return false;
     this.#pass(end);
     return true;
+  }
+
+  /** Consumes the next tokens if they match a sticky regular expression, which must only accept valid syntax. */
+  match(pattern: RegExp): RegExpExecArray | null {
+    pattern.lastIndex = this.#at;
+    const match = pattern.exec(this.text);
+    if (match !== null) this.#pass(pattern.lastIndex);
+    return match;
+  }
+
+  /** Returns to an earlier {@link position} within the current object or array. */
+  rewind(position: number): void {
+    this.#at = position;
   }
 
   /** Skips the next value. */
