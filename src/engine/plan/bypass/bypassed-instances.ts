@@ -86,6 +86,7 @@ export class BypassedInstances {
     const add = (address: string, key: InstanceKey) =>
       selection.includes(address, getInstanceSubject(loaded.resources.get(address)!.resource, address, key));
     const hosts = new Set<string | undefined>();
+    const seen = new Set<ReadonlySet<InstanceKey>>();
     for (const [address, keys] of bypassedKeys) {
       let isFirst = true;
       for (const key of keys) {
@@ -93,7 +94,9 @@ export class BypassedInstances {
         if (isFirst || !hosts.has(host)) add(address, key);
         hosts.add(host);
         isFirst = false;
+        if (seen.has(keys)) break;
       }
+      seen.add(keys);
     }
     if (selection.unknownNames().length > 0)
       for (const [address, keys] of bypassedKeys) for (const key of keys) add(address, key);

@@ -7,15 +7,16 @@
  * across hosts, as a `run_once` step has. Only instances to which the last two do not apply are bypassed.
  */
 import { type InstanceKey, inModule } from "../../../values/address.ts";
+import { memoize } from "../../../values/memoize.ts";
 import { getStringAt } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { isHostSelected } from "../../evaluate/hosts/host-pattern.ts";
-import { getInventory } from "../../evaluate/hosts/inventory.ts";
+import { getInventory, type HostGroups } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-configuration.ts";
 import { type InstanceExpansion, listInstanceKeys } from "../../evaluate/resources/instance-expansion.ts";
 import { expandBeforePlanning } from "../../select/configured-instances.ts";
 import { normalizeSelection, type RunFilterOptions } from "../../select/selection-options.ts";
-import type { MutableState, StateInstance } from "../../state/state.ts";
+import type { MutableState } from "../../state/state.ts";
 import { parseHostKey } from "../../step-address.ts";
 import { createLoginLookup } from "../ssh-settings-lookup.ts";
 
@@ -42,12 +43,13 @@ export function findBypassedKeys(
   const expansions = expandBeforePlanning(loaded);
   const logins = createLoginLookup(loaded);
   const machines = new MachineUsers();
+  const listKeysOnSelectedHosts = createKeyFilter((key) => !hosts.has(getHost(key)));
   for (const [address, { resource }] of loaded.resources) {
     if (resource.mode === "data") continue;
     const expansion = expansions.get(address);
     if (expansion === undefined) return new Map();
-    for (const key of listInstanceKeys(expansion)) {
-      if ((local.has(address) && hosts.has(getHost(key))) || !isSelected(address, key, expansion)) continue;
+    for (const key of local.has(address) ? listKeysOnSelectedHosts(expansion) : listInstanceKeys(expansion)) {
+      if (!isSelected(address, key, expansion)) continue;
       const login = logins.forInstance(address, key);
       const machine = login && getStringAt(login, at("address"));
       if (machine === undefined) return new Map();
@@ -56,17 +58,29 @@ export function findBypassedKeys(
   }
   if (!addStoredMachines(machines, loaded, state)) return new Map();
   for (const host of machines.listSharingHosts()) hosts.delete(host);
+  const getBypassFilter = memoize((listed: NonNullable<HostGroups>) =>
+    createKeyFilter((key) => hosts.has(getHost(key)) && listed.has(getHost(key))),
+  );
   return new Map(
     [...local].map(([address, { resource }]) => {
       // The size of a rollout batch depends on all hosts of a circuit, so they must be available from the inventory.
       const listed = inventory.circuits.get(resource.origin!.circuit);
-      const isBypassed = (host: string) => hosts.has(host) && listed?.has(host) === true;
-      return [
-        address,
-        new Set(listInstanceKeys(expansions.get(address)!).filter((key) => isBypassed(getHost(key)))),
-      ];
+      return [address, listed === undefined ? new Set() : getBypassFilter(listed)(expansions.get(address)!)];
     }),
   );
+}
+
+/** Returns a function that filters the keys of an expansion. Steps that expand the same hosts share one result. */
+function createKeyFilter(
+  includes: (key: InstanceKey) => boolean,
+): (expansion: InstanceExpansion) => ReadonlySet<InstanceKey> {
+  const filterEntries = memoize(
+    (entries: ReadonlyMap<string, unknown>) => new Set([...entries.keys()].filter(includes)),
+  );
+  return (expansion) =>
+    expansion.kind === "each"
+      ? filterEntries(expansion.entries)
+      : new Set(listInstanceKeys(expansion).filter(includes));
 }
 
 const getHost = (key: InstanceKey): string => parseHostKey(key)?.host ?? "";
@@ -115,35 +129,33 @@ function addStoredMachines(
   { resources, types }: LoadedConfiguration,
   state: MutableState,
 ): boolean {
+  const latest = new Map<InstanceKey, string>();
   for (const [address, { type, instances, deposed }] of state.resources) {
     const version = types.get(type)?.schema.version;
     const isDelegated = resources.get(address)?.resource.origin?.runOn !== undefined;
     for (const stored of [...instances.values(), ...(deposed?.values() ?? [])]) {
-      const found = listStoredAddresses(stored);
-      if (found.length === 0 || stored.schemaVersion !== version) return false;
-      for (const machine of found) {
+      const found = stored.attributes.match(loginAddress);
+      if (found === null || stored.schemaVersion !== version) return false;
+      // Most instances of a host have the same login, which has to be recorded only once.
+      if (!isDelegated && found.length === 1 && latest.get(stored.key) === found[0]) continue;
+      for (const machine of found.map(parseLoginAddress)) {
         if (isDelegated) machines.addShared(machine);
         else machines.add(machine, getHost(stored.key));
       }
+      if (!isDelegated) latest.set(stored.key, found[0]);
     }
   }
   return true;
 }
 
-const loginAddress = /"ssh(?:_settings)?": ?\{"address": ?("[^"\\]*(?:\\.[^"\\]*)*")/g;
-
 /**
  * Finds the SSH address of a stored object without decoding the object. All engines sort the keys, so `address` comes
  * first in a login. A similar object inside another attribute only adds to the result.
  */
-function listStoredAddresses({ attributes }: StateInstance): readonly string[] {
-  const found: string[] = [];
-  for (let match = loginAddress.exec(attributes); match !== null; match = loginAddress.exec(attributes)) {
-    const json = match[1]!;
-    found.push(json.includes("\\") ? (JSON.parse(json) as string) : json.slice(1, -1));
-  }
-  return found;
-}
+const loginAddress = /"ssh(?:_settings)?": ?\{"address": ?"[^"\\]*(?:\\.[^"\\]*)*"/g;
+
+/** Returns the address in a match of {@link loginAddress}. */
+const parseLoginAddress = (text: string): string => JSON.parse(`${text.slice(text.indexOf("{"))}}`).address;
 
 /** Records which hosts use which machines. A machine is identified by its address alone, whatever the port or route. */
 class MachineUsers {
