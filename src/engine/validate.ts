@@ -30,7 +30,7 @@ import {
 import type { ModuleInstance } from "./evaluate/modules/module-instance.ts";
 import type { EvaluationContext } from "./evaluate/names/evaluation-context.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { type InstanceBindings, unknownBindings } from "./evaluate/names/instance-bindings.ts";
+import { unknownBindings } from "./evaluate/names/instance-bindings.ts";
 import { ResourceValueStore } from "./evaluate/names/resource-value-store.ts";
 import { createScopeFactory, type ScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { createUnknownNameResolver } from "./evaluate/names/unsupported-references.ts";
@@ -333,7 +333,6 @@ function tryExpandResource(
 
 interface InstanceToValidate {
   readonly key: InstanceKey;
-  readonly self: InstanceBindings;
   /**
    * The evaluated `count` or `for_each` of the resource. Undefined for the placeholder that is validated when no
    * instances are known.
@@ -346,9 +345,8 @@ interface InstanceToValidate {
  */
 function listInstancesToValidate(expansion: InstanceExpansion | "unknown"): readonly InstanceToValidate[] {
   const known = expansion === "unknown" ? [] : listInstanceKeys(expansion);
-  if (expansion !== "unknown" && known.length > 0)
-    return known.map((key) => ({ key, self: getInstanceBindings(expansion, key), expansion }));
-  return [{ key: undefined, self: unknownBindings }];
+  if (expansion !== "unknown" && known.length > 0) return known.map((key) => ({ key, expansion }));
+  return [{ key: undefined }];
 }
 
 /**
@@ -357,11 +355,12 @@ function listInstancesToValidate(expansion: InstanceExpansion | "unknown"): read
  */
 function validateInstance(
   loaded: LoadedResource,
-  { key, self, expansion }: InstanceToValidate,
+  { key, expansion }: InstanceToValidate,
   { scopes, provider, problems, validated, visit }: ValidationContext,
   share: ValueInterner,
 ): readonly PlannedInstance[] {
   const { resource, type } = loaded;
+  const self = expansion === undefined ? unknownBindings : getInstanceBindings(expansion, key);
   const subject = getInstanceSubject(resource, resource.address, key, expansion);
   const report = createInstanceReporter(problems, subject, resource.body, resource.range);
   // A setting that fails to evaluate becomes unknown, so validation continues and reports errors in the other settings.

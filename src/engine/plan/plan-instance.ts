@@ -118,7 +118,10 @@ export async function planInstance(
     return undefined;
   }
   const planned = toPlannedInstance(responses, { instance, config, marks, existing, decision, accesses });
-  const after = unmetPostconditions(loaded, self, markedObject(type, planned.planned, planned.marks), scopes);
+  const after =
+    loaded.lifecycle.postconditions.length === 0
+      ? []
+      : unmetPostconditions(loaded, self, markedObject(type, planned.planned, planned.marks), scopes);
   if (!report(withLocation(conditionErrors(after)))) return undefined;
   const conditions = plannedCheckResult(loaded, subject.address, [...before, ...after]);
   return conditions === undefined ? planned : { ...planned, conditions };
