@@ -7,11 +7,10 @@ import { formatAddress, instanceAddress, parseAddress, splitResourceAddress } fr
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import { openEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
+import { getEarlyScopes } from "./evaluate/names/early-scopes.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { expandResource, hasKey } from "./evaluate/resources/instance-expansion.ts";
 import { configureProvider, listProviderExpressions } from "./evaluate/resources/provider-config.ts";
-import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
@@ -103,11 +102,7 @@ export function checkConfigured(
     return;
   }
   const { resource, module } = configured;
-  const scopes = createScopeFactory(
-    { ...loaded.evalContext, fixed: new Map() },
-    unknownResources,
-    () => undefined,
-  );
+  const scopes = getEarlyScopes(loaded.evalContext);
   const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
   if (expansion !== undefined && !hasKey(expansion, target.key))
     problems.report(importNotConfiguredError(target));

@@ -13,7 +13,7 @@ import { at } from "../../values/path.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load-configuration.ts";
-import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { getEarlyScopes } from "../evaluate/names/early-scopes.ts";
 import {
   expandResource,
   getInstanceBindings,
@@ -26,7 +26,6 @@ import {
   getInstanceSubject,
   type InstanceIdentity,
 } from "../evaluate/resources/instance-identity.ts";
-import { unknownResources } from "../evaluate/resources/resource-values.ts";
 import { SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
 
 /** Looks up the `ssh` settings in the current configuration. */
@@ -55,12 +54,7 @@ interface InstanceRef {
 }
 
 export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLookup {
-  // Evaluation errors are ignored here because they are reported when the instance is planned.
-  const scopes = createScopeFactory(
-    { ...loaded.evalContext, fixed: new Map() },
-    unknownResources,
-    () => undefined,
-  );
+  const scopes = getEarlyScopes(loaded.evalContext);
   const evaluator = new SharedEvaluator(scopes);
   const expansions = new Map<string, InstanceExpansion | undefined>();
   const getExpansion = ({ resource, module }: LoadedResource): InstanceExpansion | undefined => {

@@ -1,14 +1,14 @@
 /** @module Lists the instances of a configuration without reading the state or planning. */
+
 import type { InstanceKey } from "../../values/address.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
-import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { getEarlyScopes } from "../evaluate/names/early-scopes.ts";
 import {
   expandResource,
   type InstanceExpansion,
   listInstanceKeys,
 } from "../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
-import { unknownResources } from "../evaluate/resources/resource-values.ts";
 
 /** The identity of an instance, with the address of its resource. */
 export interface ResourceInstanceIdentity extends InstanceIdentity {
@@ -22,11 +22,7 @@ export interface ResourceInstanceIdentity extends InstanceIdentity {
 export function expandBeforePlanning(
   loaded: LoadedConfiguration,
 ): ReadonlyMap<string, InstanceExpansion | undefined> {
-  const scopes = createScopeFactory(
-    { ...loaded.evalContext, fixed: new Map() },
-    unknownResources,
-    () => undefined,
-  );
+  const scopes = getEarlyScopes(loaded.evalContext);
   return new Map(
     [...loaded.resources].map(([address, { resource, module }]) => [
       address,

@@ -2,6 +2,7 @@
  * @module Warns if a `run_once` step will not run at all, because its assigned host is excluded from the run or its
  * `when` condition is false there. Unlike Ansible, Conn3x does not move the step to the first selected host.
  */
+
 import { hostsLocalName } from "../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
@@ -12,10 +13,10 @@ import { stringValue } from "../../values/value.ts";
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load-configuration.ts";
-import { createScopeFactory, type ScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { getEarlyScopes } from "../evaluate/names/early-scopes.ts";
+import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { expandResource, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
 import { circuitNames, getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
-import { unknownResources } from "../evaluate/resources/resource-values.ts";
 import type { Plan } from "../plan.ts";
 import { mayLeaveGaps, type RunFilterOptions } from "./selection-options.ts";
 
@@ -37,11 +38,7 @@ export function runOnceWarnings(
     changes.filter(({ decision }) => decision.action !== "none").map((one) => one.circuit),
   );
   const planned = new Set(changes.map(({ address }) => address));
-  const scopes = createScopeFactory(
-    { ...loaded.evalContext, fixed: new Map() },
-    unknownResources,
-    () => undefined,
-  );
+  const scopes = getEarlyScopes(loaded.evalContext);
   return runOnceSteps.flatMap((step) => {
     const { resource, module } = step;
     const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));

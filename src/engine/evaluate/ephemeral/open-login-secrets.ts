@@ -8,10 +8,9 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import type { Value } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
+import { getEarlyScopes } from "../names/early-scopes.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
-import { createScopeFactory } from "../names/scope-factory.ts";
 import { listProviderExpressions } from "../resources/provider-config.ts";
-import { unknownResources } from "../resources/resource-values.ts";
 import { openEphemeralResources } from "./open-ephemeral-resources.ts";
 
 interface LoginSecretSource {
@@ -48,7 +47,7 @@ function selectMaps(
   logins: readonly Value[],
   evalContext: EvaluationContext,
 ): readonly Expression[] {
-  const scopes = createScopeFactory({ ...evalContext, fixed: new Map() }, unknownResources, () => undefined);
+  const scopes = getEarlyScopes(evalContext);
   return expressions
     .flatMap((one) => (one.kind === "call" && one.name === "merge" && !one.expandFinal ? one.args : [one]))
     .filter((map) => {

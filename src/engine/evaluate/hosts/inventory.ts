@@ -2,6 +2,7 @@
  * @module Builds the inventory of host names and groups from every `hosts` argument in the configuration. This happens
  * before planning, so values that depend on resources are unknown.
  */
+
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
@@ -9,9 +10,8 @@ import { containsAnyMark } from "../../../values/marks.ts";
 import { isElements, isWhollyKnown } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
-import { createScopeFactory } from "../names/scope-factory.ts";
+import { getEarlyScopes } from "../names/early-scopes.ts";
 import { circuitNames } from "../resources/instance-identity.ts";
-import { unknownResources } from "../resources/resource-values.ts";
 
 /**
  * Maps each host name in a `hosts` argument to the host's groups. The whole map is undefined if the hosts are not known
@@ -68,7 +68,7 @@ export function getInventory(loaded: LoadedConfiguration): Inventory {
 }
 
 function evaluateInventory({ evalContext, circuits }: LoadedConfiguration): Inventory {
-  const scopes = createScopeFactory({ ...evalContext, fixed: new Map() }, unknownResources, () => undefined);
+  const scopes = getEarlyScopes(evalContext);
   const all = [...circuits].map(([name, { module }]): [string, HostGroups] => {
     const local = module.configuration.locals.get(hostsLocalName(circuitNames(name)[1]));
     if (local === undefined) return [name, new Map()];
