@@ -237,6 +237,23 @@ describeLab("kinds", () => {
       },
     );
 
+    test.each(["no", "on-failure"])("detects a crash after a first start: Restart=%s", async (restart) => {
+      const name = `fragile-${restart}`;
+      // This `sleep` replaces the second of the watch. It kills the service, and returns when systemd has reacted.
+      await host().must(`cat >/usr/local/bin/sleep <<'END'
+#!/bin/sh
+[ "$1" = 1 ] || exec /bin/sleep "$@"
+systemctl kill -s KILL ${name}
+until systemctl show ${name} | grep -qxE 'ActiveState=failed|NRestarts=1'; do :; done
+END
+chmod +x /usr/local/bin/sleep
+printf '[Service]\\nExecStart=/bin/sleep 600\\nRestart=${restart}\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/${name}.service
+systemctl daemon-reload`);
+      const applied = await apply("service", { name, running: true, enabled: true });
+      await host().must(`rm /usr/local/bin/sleep; systemctl disable --now ${name}; systemctl reset-failed`);
+      expect(problem(applied)).toContain(`${name} failed within a second`);
+    });
+
     test("masks a service idempotently and unmasks it", async () => {
       const masked = { name: "cron", running: false, masked: true };
       const first = await made("service", masked);

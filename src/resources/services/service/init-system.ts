@@ -42,6 +42,11 @@ export interface ServiceFacts {
   readonly isCurrent?: true;
   /** Whether systemd has no record of an earlier start, so that no failure or start rate limit needs to be reset. */
   readonly neverStarted?: true;
+  /**
+   * Whether the unit is a service that has to be watched after a start, and whose crash systemd records as a failure or
+   * as a restart after a failure.
+   */
+  readonly recordsCrashes?: true;
   /** The units listed in `Also=`. It is set only if `Also=` is the sole setting in the unit's `[Install]` section. */
   readonly also?: readonly string[];
   /** The `UnitFileState` property of the unit, such as `static` or `generated`. See systemctl(1). */
@@ -58,7 +63,8 @@ export interface ServiceFacts {
 }
 
 /** The facts that let a script skip queries. They were read immediately before the script runs. */
-export interface KnownUnitState extends Pick<ServiceFacts, "isCurrent" | "neverStarted"> {
+export interface KnownUnitState
+  extends Pick<ServiceFacts, "id" | "isCurrent" | "neverStarted" | "recordsCrashes"> {
   /** Whether the step has just enabled, disabled or unmasked the unit, which makes systemd reload all unit files. */
   readonly isReloaded?: boolean;
 }

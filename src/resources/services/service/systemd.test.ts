@@ -9,13 +9,13 @@ import { systemd } from "./systemd.ts";
 const noneNewer = "*) ;;";
 const allNewer = "*) echo /etc/passwd ;;";
 
-describe("restart", () => {
-  let root: string;
-  beforeEach(() => {
-    root = mkdtempSync(join(tmpdir(), "conn3x-systemd-"));
-  });
-  afterEach(() => rmSync(root, { recursive: true, force: true }));
+let root: string;
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), "conn3x-systemd-"));
+});
+afterEach(() => rmSync(root, { recursive: true, force: true }));
 
+describe("restart", () => {
   /**
    * Runs the restart script with a fake `systemctl`, and returns its calls except for `show` and `reset-failed`.
    *
@@ -122,5 +122,51 @@ exit 0`;
     expect(recordRestart("a.socket", shown, { failing: "stop" })).toEqual([
       "stop -- a.socket a\\x2db.service",
     ]);
+  });
+});
+
+describe("the first start", () => {
+  /**
+   * Runs the script with shell functions in place of the programs, and returns its status and whether it queried systemd.
+   * @param invocations the unit's invocation ID before and after the watch. It is empty if the unit has none.
+   * @param shown the properties that `systemctl show` returns in addition to `Type`
+   */
+  function start(invocations: readonly [string, string], shown: string, restart = "no") {
+    const response = `links\n\nId=a.service\nLoadState=loaded\nNeedDaemonReload=no\nUnitFileState=disabled\nType=simple\nRestart=${restart}\nActiveState=inactive\nResult=success\nInactiveEnterTimestampMonotonic=0\n`;
+    const { status, stdout } = spawnSync("/bin/sh", [], {
+      encoding: "utf8",
+      env: { PATH: `${root}:${process.env.PATH}`, INVOCATION: invocations[0] },
+      input: `exec 3>&1
+sleep() { INVOCATION=${invocations[1]}; }
+journalctl() { :; }
+systemctl() { [ "$1" != show ] || { echo show >&3; echo "Type=simple Restart=${restart} MainPID=$$ ${shown}"; }; }
+${systemd.enableAndStart!("a", systemd.parse(response, ["a"])[0]!)!.text}`,
+    });
+    return { status, isQueried: stdout.includes("show") };
+  }
+  beforeEach(() => {
+    const readlink =
+      '#!/bin/sh\n[ "$2" = /run/systemd/units/invocation:a.service ] && [ -n "$INVOCATION" ] && echo "$INVOCATION"';
+    writeFileSync(join(root, "readlink"), readlink, { mode: 0o755 });
+  });
+  const [active, failed] = ["ActiveState=active Result=success", "ActiveState=failed Result=exit-code"];
+
+  test("does not query systemd if the invocation ID stays the same", () => {
+    expect(start(["1", "1"], `${active} NRestarts=0`)).toEqual({ status: 0, isQueried: false });
+  });
+
+  test.each<[string, [string, string], string, string]>([
+    ["has failed before the watch", ["", ""], `${failed} NRestarts=0`, "no"],
+    ["fails during the watch", ["1", ""], `${failed} NRestarts=0`, "no"],
+    ["is restarted after a crash", ["1", "2"], `${active} NRestarts=1`, "on-failure"],
+  ])("fails if the service %s", (_, invocations, shown, restart) => {
+    expect(start(invocations, shown, restart).status).toBe(1);
+  });
+
+  test.each<[string, [string, string], string]>([
+    ["it publishes no invocation ID", ["", ""], "no"],
+    ["a restart need not mean a crash", ["1", "1"], "always"],
+  ])("queries systemd if %s", (_, invocations, restart) => {
+    expect(start(invocations, `${active} NRestarts=0`, restart)).toEqual({ status: 0, isQueried: true });
   });
 });

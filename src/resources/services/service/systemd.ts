@@ -11,7 +11,7 @@ import {
   type UnitProperties,
 } from "../../framework/index.ts";
 import { oldFilesFunction, reloadUnitsIfChanged } from "./daemon-reload-check.ts";
-import type { InitSystem, ServiceFacts } from "./init-system.ts";
+import type { InitSystem, KnownUnitState, ServiceFacts } from "./init-system.ts";
 import { parseRunLevelLinks, printLinks } from "./run-levels.ts";
 
 const directories = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
@@ -45,6 +45,7 @@ const properties = [
   "UnitFileState",
   "Names",
   "Type",
+  "Restart",
   "RemainAfterExit",
   "Result",
   "InactiveEnterTimestampMonotonic",
@@ -158,13 +159,18 @@ const pollCount = 10;
  * A service with `Restart=no` stays failed, so its main process is checked only once, at the end of the second.
  *
  * @param isWatched a shell condition. If it is false, the service is checked only once.
+ * @param restarts the restart count at the start, if it is known
  */
-const verifyStaysUp = (unit: string, isWatched = raw("true")): Script => script`n=0
+const verifyStaysUp = (
+  unit: string,
+  isWatched = raw("true"),
+  restarts?: number,
+): Script => script`n=0 before=${restarts ?? ""}
 while :; do
   now=$(systemctl show -p ActiveState -p SubState -p Result -p Type -p Restart -p NRestarts -p MainPID -p Id -- ${unit})
   again=\${now#*NRestarts=}
   again=\${again%%[!0-9]*}
-  [ "$n" -gt 0 ] || before=$again
+  before=\${before:-$again}
   failed=
   case $now in
     *ActiveState=failed*) failed=1 ;;
@@ -196,6 +202,22 @@ while :; do
   while n=$((n + 1)); sleep "$pause"; [ -e "/proc/\${main:-0}" ]; do [ "$n" -lt ${pollCount} ] || break 2; done
 done`;
 
+/**
+ * Like {@link verifyStaysUp}, but does not query systemd if a service survives the second after its first start.
+ *
+ * While a unit runs, systemd publishes its invocation ID as the target of a link, and each start assigns a new ID
+ * (`$INVOCATION_ID` in systemd.exec(5)). The link is not a stable interface, so systemd is queried if it is missing.
+ */
+function watchStart(unit: string, { id, neverStarted, recordsCrashes }: KnownUnitState): Script {
+  if (id === undefined || !neverStarted || !recordsCrashes) return verifyStaysUp(unit);
+  const printInvocation = script`exec readlink -- ${`/run/systemd/units/invocation:${id}`}`;
+  return script`if invocation=$(${printInvocation}); then
+  sleep 1
+  [ "$(${printInvocation})" != "$invocation" ] || exit 0
+fi
+${verifyStaysUp(unit, raw("true"), 0)}`;
+}
+
 export const systemd: InitSystem = {
   name: "systemd",
   query: (units) =>
@@ -218,12 +240,12 @@ sed -n 's/^[[:space:]]*Also[[:space:]]*=//p' "\${f#*=}"`,
 echo
 id=$(systemctl show -p Id -- ${unit})
 { journalctl --sync; journalctl -q --no-pager -o cat -n ${journalLineCount} -u "\${id#Id=}"; } 2>/dev/null`,
-  start: (unit, { isReloaded, isCurrent, neverStarted } = {}) =>
+  start: (unit, known = {}) =>
     lines([
-      ...(isReloaded ? [] : [reloadUnitsIfChanged(unit, isCurrent)]),
-      ...(neverStarted ? [] : [resetFailed(unit)]),
+      ...(known.isReloaded ? [] : [reloadUnitsIfChanged(unit, known.isCurrent)]),
+      ...(known.neverStarted ? [] : [resetFailed(unit)]),
       script`systemctl start -- ${unit} || exit`,
-      verifyStaysUp(unit),
+      watchStart(unit, known),
     ]),
   stop: (unit) => script`systemctl stop -- ${unit}`,
   restart: (unit) => script`${restart(unit)} || exit
@@ -245,10 +267,10 @@ ${verifyStaysUp(unit)}`,
   enable: (unit, known) =>
     known?.isCurrent ? script`systemctl enable -- ${unit}` : withCanonicalName("enable")(unit),
   // The state "disabled" rules out a SysV script, for which `--now` has no effect in some versions of systemd.
-  enableAndStart: (unit, { isCurrent, neverStarted, fileState }) =>
-    isCurrent && neverStarted && fileState === "disabled"
+  enableAndStart: (unit, facts) =>
+    facts.isCurrent && facts.neverStarted && facts.fileState === "disabled"
       ? script`systemctl enable --now -- ${unit} || exit
-${verifyStaysUp(unit)}`
+${watchStart(unit, facts)}`
       : undefined,
   disable: withCanonicalName("disable"),
   mask: withCanonicalName("mask"),
@@ -306,6 +328,7 @@ function toServiceFacts(
       : {}),
     ...(isCurrent(show, name) ? { isCurrent: true as const } : {}),
     ...(wasNeverStarted(show) ? { neverStarted: true as const } : {}),
+    ...(recordsCrashes(show) ? { recordsCrashes: true as const } : {}),
     canEnable:
       !["static", "transient", "alias"].includes(fileState) &&
       // systemd also reports a unit as indirect if it has an alias, and such a unit can be enabled.
@@ -318,6 +341,11 @@ const isCurrent = (show: UnitProperties, name: string): boolean =>
   show.get("LoadState") === "loaded" &&
   show.get("NeedDaemonReload") === "no" &&
   show.get("Id")?.replace(/\.service$/, "") === name;
+
+/** With `Restart=always` or `on-success`, the restart count also includes restarts after a successful exit. */
+const recordsCrashes = (show: UnitProperties): boolean =>
+  /^(?:simple|exec|idle)$/.test(show.get("Type") ?? "") &&
+  /^(?:no|on-failure|on-abnormal|on-abort|on-watchdog)$/.test(show.get("Restart") ?? "");
 
 const wasNeverStarted = (show: UnitProperties): boolean =>
   show.get("ActiveState") === "inactive" &&

@@ -186,10 +186,12 @@ const serviceState = ({ name, running, enabled }: UnitSettingsWithoutContent) =>
 
 /**
  * Predicts the unit's state after the step has written its file. Writing a full unit file creates the unit, but writing
- * a drop-in does not.
+ * a drop-in does not. Both can change the unit's type and restart policy.
  */
-const predictUnitFacts = ({ drop_in }: UnitSettingsWithoutContent, unit: ServiceFacts): ServiceFacts =>
-  drop_in === null ? { ...unit, exists: true, canEnable: true } : unit;
+const predictUnitFacts = (
+  { drop_in }: UnitSettingsWithoutContent,
+  { recordsCrashes: _, ...unit }: ServiceFacts,
+): ServiceFacts => (drop_in === null ? { ...unit, exists: true, canEnable: true } : unit);
 
 function checkUnit(settings: UnitSettingsWithoutContent, facts: UnitFacts): Problems {
   const error = checkUnitFiles(settings.name, facts);
