@@ -11,8 +11,7 @@ import { conn3x } from "./conn3x.ts";
 import type { ScenarioName } from "./scenarios.ts";
 
 const fleet: SizedSetup = { size: 8, delay: 0, scenarios: ["no-op"] };
-const nearHost = { ...fleet, size: 1 };
-const farHost = { ...nearHost, delay: 100 };
+const farHost = { ...fleet, size: 1, delay: 200 };
 
 /** The time in milliseconds for which Conn3x watches the service after starting it. The floor does not. */
 const serviceWatch = 1000;
@@ -47,15 +46,11 @@ const timeWithoutWatch: Quantity = {
     ),
 };
 
-/** Estimates the round trips from the additional time that a run takes with latency. */
 const roundTrips: Quantity = {
   name: "including the login",
   unit: "round trips",
-  setups: [nearHost, farHost],
-  measure: (lookup) =>
-    lookup(farHost).map(({ elapsed }, round) =>
-      Math.round((elapsed - lookup(nearHost)[round]!.elapsed) / farHost.delay),
-    ),
+  setups: [farHost],
+  measure: (lookup) => lookup(farHost).map((sample) => sample.roundTrips!),
 };
 
 interface Budget {
@@ -86,7 +81,7 @@ export const budgetBenchmark: Benchmark = async ({ rounds, dist, previous, only 
     conn3x(join(dist, "conn3x.cjs")),
     ...(previous ? [{ ...conn3x(join(previous, "conn3x.cjs")), name: toolNames.previous }] : []),
   ];
-  const setups = [nearHost, farHost, fleet].filter((setup) =>
+  const setups = [farHost, fleet].filter((setup) =>
     selected.some(({ quantity }) => quantity.setups.includes(setup)),
   );
   const samples = await collectSamples({ builds, peers: [] }, setups, { rounds, patience: Infinity });

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
-import { delayingRelay } from "../../support/lab/relay.ts";
+import { type DelayingRelay, delayingRelay } from "../../support/lab/relay.ts";
 import { sleep } from "../../support/lab/run.ts";
 import type { Baselines } from "./baseline.ts";
 import { type Cost, measureCost } from "./cost.ts";
@@ -40,6 +40,8 @@ export interface Sample extends Cost {
   readonly delay: number;
   readonly scenario: ScenarioName;
   readonly tool: string;
+  /** The number of round trips to the first host, as counted by its relay. It is only set for a setup with latency. */
+  readonly roundTrips?: number;
 }
 
 /**
@@ -65,7 +67,7 @@ export async function* runComparison(
     for (let round = 0; round < rounds; round++) {
       for (const tool of tools.filter((one) => spent.get(one)! < patience * 1000)) {
         const started = performance.now();
-        yield* runRound({ contest, setup, hosts, fleet }, tool);
+        yield* runRound({ contest, setup, hosts, fleet, relays }, tool);
         spent.set(tool, spent.get(tool)! + performance.now() - started);
       }
     }
@@ -92,6 +94,7 @@ interface RoundContext {
   readonly setup: Setup;
   readonly hosts: readonly LabHost[];
   readonly fleet: Fleet;
+  readonly relays: readonly DelayingRelay[];
 }
 
 async function* runRound(stage: RoundContext, tool: Tool): AsyncGenerator<Sample> {
@@ -104,7 +107,8 @@ async function* runRound(stage: RoundContext, tool: Tool): AsyncGenerator<Sample
       const floor = tool === contest.tools[0] ? contest.floors[scenario] : undefined;
       for (const one of floor ? [tool, floor] : [tool]) {
         const cost = await verifiedRun(stage, one, scenarios[scenario], directory, release);
-        yield { size: stage.hosts.length, delay: setup.delay, scenario, tool: one.name, ...cost };
+        const counted = stage.relays[0] && { roundTrips: stage.relays[0].takeRoundTrips() };
+        yield { size: stage.hosts.length, delay: setup.delay, scenario, tool: one.name, ...cost, ...counted };
       }
     }
   } finally {
