@@ -2,7 +2,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
-import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { FileWrites, ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepOperationsOutcome } from "../../resources/framework/kind.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
 import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
@@ -96,7 +96,7 @@ export async function converge(work: StepApplyContext, before: ReadResult<unknow
   const wasUpToDate = first.operations.length === 0;
   if (operations.length === 0 && found.state === "present" && work.kind.program === undefined)
     return { ...unchangedResult(work, desired, found.facts), wasUpToDate };
-  const { responses, after } = await performAndRead(work, desired, operations);
+  const { responses, after } = await performAndRead(work, desired, operations, getFileWrites(found, operations));
   return { ...verifiedResult(work, desired, responses, after), wasUpToDate };
 }
 
@@ -110,7 +110,17 @@ export const readBeforeApply = ({
 export const readAfterApply = (
   { context, session, kind }: StepApplyContext,
   desired: PlainObject,
-): Promise<ReadResult<unknown>> => context.facts.read(session, kind, desired, "verify");
+  writes?: FileWrites<unknown>,
+): Promise<ReadResult<unknown>> => context.facts.read(session, kind, desired, "verify", writes);
+
+/** Returns undefined if the object is new or an operation is not a file write, because a script can affect any path. */
+const getFileWrites = (
+  found: ReadResult<unknown>,
+  operations: readonly Operation[],
+): FileWrites<unknown> | undefined =>
+  found.state === "present" && operations.every((operation) => operation.do === "put")
+    ? { before: found.facts, paths: operations.map(({ path }) => path) }
+    : undefined;
 
 /**
  * Checks whether a failed step may have performed all its operations, so that the next plan would find nothing to do.
@@ -222,9 +232,10 @@ async function performAndRead(
   work: StepApplyContext,
   desired: PlainObject,
   operations: readonly Operation[],
+  writes: FileWrites<unknown> | undefined,
 ): Promise<{ readonly responses: readonly CommandResponse[]; readonly after: ReadResult<unknown> }> {
   const { context, session, kind, progress } = work;
-  const read = () => readAfterApply(work, desired);
+  const read = () => readAfterApply(work, desired, writes);
   if (operations.length === 0) return { responses: [], after: await read() };
   let early: Promise<ReadResult<unknown>> | undefined;
   beginWriting(context, session);
@@ -233,7 +244,7 @@ async function performAndRead(
       // Do not send the verification read early if it uses a separate SSH channel, because it could overtake the queued
       // operations.
       if (kind.facts.ownChannel !== undefined) return;
-      early = readAfterApply({ ...work, session: ordered }, desired);
+      early = readAfterApply({ ...work, session: ordered }, desired, writes);
       // Prevent an unhandled rejection, because this read is never awaited if an operation fails.
       early.catch(() => undefined);
     });

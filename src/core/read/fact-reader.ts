@@ -11,6 +11,7 @@ import type { Script } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import {
   type CompositeFactQuery,
+  type FileWrites,
   isResponseError,
   lookup,
   type ReadPurpose,
@@ -35,6 +36,8 @@ export interface FactReader {
    * Reads the current state of one object, such as a file or package, from its host.
    * @param object the settings that identify the object
    * @param look the purpose of the read, which determines whether a second, more detailed query is sent
+   * @param writes the change that the read verifies, if it consisted only of file writes. A wrapper that alters facts must
+   *   not pass it on, because they may become part of the result.
    * @throws HostError if the host cannot be queried
    */
   read<F, S extends Plain>(
@@ -42,6 +45,7 @@ export interface FactReader {
     kind: ReadableResourceType<F, S>,
     object: PlainObject,
     look: ReadPurpose,
+    writes?: FileWrites<F>,
   ): Promise<ReadResult<F>>;
 }
 
@@ -112,6 +116,7 @@ export function createFactReader(
     kind: ReadableResourceType<F, S>,
     object: PlainObject,
     look: ReadPurpose,
+    writes: FileWrites<F> | undefined,
   ): Promise<ReadResult<F>> {
     const { type, facts } = kind;
     const subject = facts.subject(object);
@@ -129,15 +134,20 @@ export function createFactReader(
       const probe = kind.followUp?.buildProbe(named.facts, object, look);
       return probe === undefined ? named : runFollowUpQuery(session, kind, probe, named);
     };
+    const part = writes && facts.narrow?.(subject, writes);
+    if (part !== undefined)
+      return query(session, kind, part.subject, acts).then((found) =>
+        complete(found.state === "present" ? { ...found, facts: part.merge(found.facts) } : found),
+      );
     return recent !== undefined && (acts || look === "plan_check")
       ? Promise.resolve(complete(recent as ReadResult<F>))
       : query(session, kind, subject, acts).then(complete);
   }
 
   return {
-    read(session, kind, object, look) {
+    read(session, kind, object, look, writes) {
       try {
-        return read(session, kind, object, look);
+        return read(session, kind, object, look, writes);
       } catch (error) {
         return Promise.reject(error);
       }

@@ -40,6 +40,21 @@ export const withRealNames = <F>(found: ReadResult<F>, realNames: RealNames | un
 /** The facts that a query last returned for each requested object, or undefined for an object that it has not found yet. */
 export type EarlierFacts = readonly unknown[];
 
+/** A change that consisted only of file writes. */
+export interface FileWrites<F> {
+  /** The facts from which the writes were derived. */
+  readonly before: F;
+  /** The paths of the written files, as they appear in the operations. */
+  readonly paths: readonly string[];
+}
+
+/** A read of part of an object. See {@link FactQuery.narrow}. */
+export interface NarrowedRead<F, S> {
+  readonly subject: S;
+  /** Returns the facts of the whole object, given those of the part. */
+  merge(part: F): F;
+}
+
 /**
  * Reads all resources of one type from a host with a single script, and parses the output. Each resource is identified
  * by a lookup key, such as its path or name. Resources with the same key share one result.
@@ -76,6 +91,8 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
    * the run's previous read of each object, so that the script can skip expensive work for the parts that are unchanged.
    */
   readonly reuseKey?: (subject: S) => string;
+  /** For an object that consists of many files, limits the read that verifies a change to the files that were written. */
+  readonly narrow?: (subject: S, writes: FileWrites<F>) => NarrowedRead<F, S>;
   /**
    * Splits the read into lookups that can be batched with other resource types. For example, one process can then read
    * the files for several types. The read immediately before a change still uses `buildScript` and `parse`.
@@ -110,7 +127,7 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
  * A query that several resource types can share, such as the query for file metadata. All of their lookups are combined
  * into one script.
  */
-export type SharedFactQuery<F, S extends Plain> = Omit<FactQuery<F, S>, "subject" | "split">;
+export type SharedFactQuery<F, S extends Plain> = Omit<FactQuery<F, S>, "subject" | "split" | "narrow">;
 
 /** A request to read one item, such as a path, through a shared query. */
 export interface SharedFactLookup<F> {

@@ -217,6 +217,27 @@ chmod +x /usr/local/bin/${program}`);
     expect([problem(applied), applied.single.length, await must("cat /srv/t/top")]).toEqual(["", 9, "top"]);
   });
 
+  test("verifies an edit by reading only the written file, and a removal by reading the whole tree", async () => {
+    const created = await apply("/srv/t");
+    await intercept("sha256sum", '[ ! -e /srv/prize ] || printf "%s\\n" "$@" >>/srv/prize');
+    await intercept(
+      "mv",
+      '/usr/bin/mv "$@" || exit; : >/srv/prize; [ ! -e /srv/t/damage ] || echo 3 >>/srv/t/b/4; exit',
+    );
+    const update = async (edit: string, stored: StoredInstance) => {
+      locally(edit);
+      const applied = await apply("/srv/t", {}, stored);
+      return { applied, hashed: (await must("grep '^[.]/' /srv/prize; rm /srv/prize")).trim().split("\n") };
+    };
+    const edited = await update("echo 2 >>b/4", created);
+    expect([problem(edited.applied), edited.hashed]).toEqual(["", ["./b/4"]]);
+    const removed = await update("echo 2 >>b/4; rm b/5", edited.applied);
+    expect([problem(removed.applied), removed.hashed]).toEqual(["", expect.arrayContaining(["./top"])]);
+    await must("touch /srv/t/damage");
+    const damaged = await update("echo 2 >>b/4", removed.applied);
+    expect(problem(damaged.applied)).toContain("has different content");
+  });
+
   test("writes nothing if a source file changes after the plan", async () => {
     const applied = await apply("/srv/t", {}, undefined, () => void locally("printf pot >top"));
     expect(problem(applied)).toContain(

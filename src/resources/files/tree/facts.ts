@@ -1,8 +1,8 @@
 /**
  * @module Reads the entries of a tree from a host, using one `stat` and one `sha256sum` call for each group of paths.
  *
- * An apply reads a tree three to five times. Each read checks the metadata of all paths, but a group is hashed and listed
- * again only if its metadata has changed since an earlier read in the same run.
+ * An apply reads a tree three to five times. A group is hashed and listed again only if its metadata has changed since an
+ * earlier read in the same run. If a change has only written files, the read that verifies it is limited to those files.
  *
  * Only managed paths are queried, and hashes and link targets are only compared with the desired values. A user who
  * replaces a path with a link during the query therefore cannot extract any data from the host. Writes resolve each
@@ -43,7 +43,7 @@ import {
 import { findExtraEntries } from "../directory/purge.ts";
 import type { TreeEntry } from "./entry.ts";
 import treeLibrary from "./facts.sh";
-import { parseManifest } from "./manifest.ts";
+import { listParents, parseManifest } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
 
 export interface TreeEntryFacts extends Omit<PathFacts, "size" | "names"> {
@@ -99,6 +99,10 @@ export const treeQuery: FactQuery<TreeFacts, TreeQueryKey, Planned<TreeSettings>
   maxResponseBytes: (trees) => trees * 64 * 1024 * 1024,
   reuseKey: ([path]) => path,
   reusesRefresh: true,
+  narrow([path, follow, layout], { before, paths }) {
+    const part = selectPaths(layout, paths.map((written) => `.${written.slice(path.length)}`));
+    return { subject: [path, follow, part], merge: (facts) => mergeFacts(before, part, facts) };
+  },
   buildScript: (subjects, _isApplying, earlier) =>
     buildRecordsScript(
       subjects.map((subject, i) => buildTreeScript(subject, getKnownGroups(earlier?.[i]))),
@@ -126,6 +130,29 @@ const getLayout = memoize((manifest: ReadonlyMap<string, TreeEntry>): TreeLayout
   });
   return { paths, directories, links };
 });
+
+/**
+ * Returns the part of a layout that consists of the given paths and their parents. It ignores case, because a write
+ * also replaces the other spellings of its path on a case-insensitive file system.
+ */
+function selectPaths({ paths, directories, links }: TreeLayout, given: readonly string[]): TreeLayout {
+  const selected = new Set(given.map((path) => path.toLowerCase()).flatMap((path) => [path, ...listParents(path)]));
+  const isSelected = (path: string) => selected.has(path.toLowerCase());
+  return {
+    paths: paths.filter(isSelected),
+    directories: directories.filter(isSelected),
+    links: links.filter(([path]) => isSelected(path)),
+  };
+}
+
+/** Completes the facts of part of a tree with the earlier facts of the other paths, unless the tree has moved. */
+function mergeFacts(before: TreeFacts, part: TreeLayout, facts: TreeFacts): TreeFacts {
+  if (facts.realPath !== before.realPath) return facts;
+  const entries = new Map(before.entries);
+  for (const path of part.paths) entries.delete(path.slice("./".length));
+  for (const [name, entry] of facts.entries) entries.set(name, entry);
+  return { ...facts, entries };
+}
 
 const buildTreeScript = ([path, follow, layout]: TreeQueryKey, known: TreeFacts["groups"]): Script => script`(
 c3x_enter_tree ${path} ${follow ? "y" : "n"}

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
@@ -82,4 +82,40 @@ test("builds the next query although the host has listed a name with a NUL chara
   const earlier = found.state === "present" ? found.facts : expect.unreachable();
   const query = treeKind.facts.buildScript([treeKind.facts.subject(object())], false, [earlier]);
   expect(query.text).not.toContain("\0");
+});
+
+describe("the read after a change that has only written files", () => {
+  const getFacts = (found: typeof intact) => (found.state === "present" ? found.facts : expect.unreachable());
+  const narrow = (values: PlainObject, path = "/srv/site/css/a") =>
+    treeKind.facts.narrow!(treeKind.facts.subject(object(values)), {
+      before: getFacts(edited),
+      paths: [path],
+    });
+
+  test.each([
+    ["/srv/site/", "/srv/site/css/a"],
+    ["/", "//css/a"],
+  ])("covers only those files, their parents and their other spellings below %s", (path, written) => {
+    const more = { ...files, "css/A": "link a", "css/b": files["css/a"], js: "directory", l: "link js" };
+    expect(narrow({ path, files: more }, written).subject).toEqual([
+      expect.any(String),
+      false,
+      { paths: ["./css", "./css/A", "./css/a"], directories: [".", "./css"], links: [["./css/A", "a"]] },
+    ]);
+  });
+
+  const withOtherFile = (real: string) =>
+    parse({ real, time: "100", group: ["", "entry:81a4:0:0:1:-:./b", `${helloHash}  ./b`] });
+  const all = { ...files, b: files["css/a"] };
+  const before = { ...files, "css/a": "file with different content" };
+
+  test.each([
+    ["keeps the earlier facts of the other paths", "b", withOtherFile("/srv/site"), { ...before, b: all.b }],
+    ["discards the earlier facts if the tree has moved", "b", withOtherFile("/srv/moved"), { b: all.b }],
+    ["replaces the facts of a written file", "css/a", intact, files],
+    ["reports a written file that is missing", "css/a", parse({ real: "/srv/site", time: "100" }), {}],
+  ])("%s", (_, name, found, expected) => {
+    const facts = narrow({ files: all }, `/srv/site/${name}`).merge(getFacts(found));
+    expect(treeKind.observe(facts, object({ files: all })).files).toEqual(expected);
+  });
 });
