@@ -1,12 +1,16 @@
+import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import { treeKind } from "../../resources/files/tree/tree.ts";
 import { fromPlain } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { createProvider } from "../create-provider.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { readLocalTree } from "./scan-local-directory.ts";
 
 test("scans a source once for all hosts of a plan, and again after an apply or for the next plan", async () => {
   const source = mkdtempSync(join(tmpdir(), "conn3x-scan-"));
@@ -49,4 +53,17 @@ test("scans a source once for all hosts of a plan, and again after an apply or f
   writeFileSync(join(source, "c"), "");
   await provider.applyResource(request);
   expect(await plan("web2")).toEqual(["a", "b", "c"]);
+});
+
+test("hashes small and large files as sha256sum does", async () => {
+  const source = mkdtempSync(join(tmpdir(), "conn3x-scan-"));
+  onTestFinished(() => rmSync(source, { recursive: true }));
+  const expected = [32_767, 0, 1, 32_768, 32_769, 600_000].map((size, i) => {
+    const [input, executable] = [randomBytes(size), i % 2 === 0];
+    writeFileSync(join(source, String(i)), input, { mode: executable ? 0o700 : 0o600 });
+    const sha256 = execFileSync("sha256sum", { input, encoding: "utf8" }).slice(0, 64);
+    return [String(i), { type: "file", sha256, executable }] as const;
+  });
+  const config = fromPlain({ path: "/srv/site", source }, schemaType(treeKind.schema));
+  expect(await readLocalTree(treeKind, config, new Map())).toEqual({ entries: new Map(expected) });
 });

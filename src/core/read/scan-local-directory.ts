@@ -2,11 +2,13 @@
  * @module Scans source directories on the controller. The same directory is often deployed to many hosts, so a plan scans
  * it only once. The upload detects a file that has changed since then.
  */
-import { lstatSync, readdirSync, readlinkSync } from "node:fs";
+import { hash } from "node:crypto";
+import { type Dirent, readdirSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
+import { readSmallFileSync } from "../../platform/files/read-regular.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { LocalEntry, LocalTree, LocalTreeRequest } from "../../resources/framework/local-tree.ts";
 import { createExcludeMatcher } from "../../resources/framework/local-tree.ts";
@@ -39,19 +41,26 @@ export function readLocalTree(
  * The number of entries after which a scan lets the event loop serve the connections. A scan uses synchronous calls,
  * because an asynchronous call costs several times as much as the work on a small file.
  */
-const entriesPerTurn = 32;
+const entriesPerTurn = 64;
+
+/** The size in bytes from which a file is hashed in chunks, and its hash is kept for later scans and for the upload. */
+const minChunkedBytes = 32 * 1024;
 
 async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTree> {
   const isExcluded = createExcludeMatcher(exclude);
   const entries = new Map<string, LocalEntry>();
+  const buffer = Buffer.allocUnsafeSlow(minChunkedBytes);
   const visit = async (prefix: string): Promise<void> => {
     const directory = join(root, prefix);
     const parent = join(directory, "./");
     checkConfiguredPath(directory, "read");
-    for (const base of readdirSync(directory).sort()) {
-      const name = prefix + base;
+    const children = readdirSync(directory, { withFileTypes: true }).sort((a, b) =>
+      a.name < b.name ? -1 : 1,
+    );
+    for (const child of children) {
+      const name = prefix + child.name;
       if (isExcluded(name)) continue;
-      const entry = await readEntry(parent + base);
+      const entry = await readEntry(parent + child.name, child, buffer);
       entries.set(name, entry);
       if (entries.size % entriesPerTurn === 0) await setImmediate();
       if (entry.type === "directory") await visit(`${name}/`);
@@ -67,10 +76,11 @@ async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTre
   }
 }
 
-async function readEntry(path: string): Promise<LocalEntry> {
-  const found = lstatSync(path);
+async function readEntry(path: string, found: Dirent, buffer: Buffer): Promise<LocalEntry> {
   if (found.isDirectory()) return { type: "directory" };
   if (found.isSymbolicLink()) return { type: "link", target: readlinkSync(path) };
   if (!found.isFile()) return { type: "other" };
-  return { type: "file", sha256: await hashFile(path, found), executable: (found.mode & 0o100) !== 0 };
+  const { stats, content } = readSmallFileSync(path, buffer);
+  const sha256 = content === undefined ? await hashFile(path, stats) : hash("sha256", content);
+  return { type: "file", sha256, executable: (stats.mode & 0o100) !== 0 };
 }

@@ -90,6 +90,28 @@ export function* readChunksSync(path: string, buffer: Buffer): Generator<Buffer>
   }
 }
 
+/**
+ * Returns the metadata of a file, and its content if one read returns all of it. This is the cheapest way to read
+ * thousands of small files. It throws the same errors as {@link readRegular}.
+ * @param buffer the memory for the content, which the next call overwrites
+ */
+export function readSmallFileSync(
+  path: string,
+  buffer: Buffer,
+): { readonly stats: Stats; readonly content: Buffer | undefined } {
+  checkAccess(path, "read");
+  const file = openSync(path, flags);
+  try {
+    const stats = fstatSync(file);
+    const isRead =
+      isNullDevice(stats) ||
+      (stats.size < buffer.length && readSync(file, buffer, 0, buffer.length, 0) === stats.size);
+    return { stats, content: isRead ? buffer.subarray(0, stats.size) : undefined };
+  } finally {
+    closeSync(file);
+  }
+}
+
 /** Synchronously reads a file such as an SSH key, which may be outside the repository. See {@link readLoginFile}. */
 export function readLoginFileSync(path: string, { pipes = false }: ReadRegularOptions = {}): Buffer {
   const file = openSync(path, pipes ? constants.O_RDONLY : flags);
