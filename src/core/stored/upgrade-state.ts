@@ -2,7 +2,8 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { expandSshSettings, sshSettingsName, sshSettingsSchema } from "../../host/login/index.ts";
-import { fromJson, parseJson } from "../../values/json/json.ts";
+import { fromJson } from "../../values/json/json.ts";
+import { parseRetainedJson } from "../../values/json/json-text.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { isJsonObject } from "../../values/json/json-tree.ts";
 import { formatPath } from "../../values/path.ts";
@@ -38,7 +39,7 @@ export function upgradeState(
   }
   let json: Json;
   try {
-    json = parseJson(text);
+    json = parseRetainedJson(text);
   } catch {
     return invalidObjectResult(type, "It is not valid JSON. Restore the state from a backup.");
   }

@@ -6,7 +6,7 @@ import { jsonText, typeToJson } from "../../values/json/json.ts";
 import { memoize } from "../../values/memoize.ts";
 import { isElements } from "../../values/nested-values.ts";
 import { compareText } from "../../values/set-order.ts";
-import type { Type } from "../../values/type.ts";
+import { type Type, typeEquals } from "../../values/type.ts";
 import { isNull, objectValue, type Value } from "../../values/value.ts";
 
 /**
@@ -27,6 +27,24 @@ export function serializeValue(value: Value, type: Type, isInstance = false): st
   if (isElements(data))
     return `[${data.map((element, i) => serializeValue(element, elementType(type, i, element))).join(",")}]`;
   if (!isEntries(data)) throw new RangeError("An unknown value cannot be stored in the state");
+  if (type.kind === "map" && data.size >= minSharedMapSize && typeEquals(type, value.type))
+    return serializeLargeMap(value);
+  return serializeEntries(value, data, type, isInstance);
+}
+
+/** The number of entries from which the text of a map, such as the `files` of a tree, is shared between all hosts. */
+const minSharedMapSize = 200;
+
+const serializeLargeMap = memoize((value: Value): string =>
+  serializeEntries(value, value.data as ReadonlyMap<string, Value>, value.type, false),
+);
+
+function serializeEntries(
+  value: Value,
+  data: ReadonlyMap<string, Value>,
+  type: Type,
+  isInstance: boolean,
+): string {
   let head = "";
   const parts = ["{"];
   const members =
