@@ -46,6 +46,12 @@ test("looks up the owner and group of an unchanged group of files again", () => 
   expect(facts.entries.get("0000")).toMatchObject({ owner: "alice", group: "staff" });
 });
 
+test("reuses the entries of an unchanged tree", () => {
+  const { facts } = read();
+  expect([...facts.entries.keys()]).toEqual(names);
+  expect(read(facts).facts.entries).toBe(facts.entries);
+});
+
 test("hashes a group of files again only if one of them has changed, even with the same size and mtime", () => {
   const first = read();
   const second = read(first.facts);
@@ -57,7 +63,7 @@ test("hashes a group of files again only if one of them has changed, even with t
     shell(`touch -r tree/1001 time; printf ${text} >tree/1001; touch -r time tree/1001`);
   rewrite("new");
   const third = read(second.facts);
-  expect([third.hashed, third.facts.entries.get("1001")?.sha256]).toEqual([2, sha256("new")]);
+  expect([third.hashed, third.facts.entries.get("1001")?.sha256]).toEqual([names.length / 2, sha256("new")]);
   // This change probably falls into the same second, so the metadata cannot reveal it.
   rewrite("two");
   expect(read(third.facts).facts.entries.get("1001")?.sha256).toBe(sha256("two"));

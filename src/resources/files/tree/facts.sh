@@ -83,7 +83,7 @@ c3x_print_group() {
 c3x_print_names() { c3x_stat "%u:%g:$c3x_words" "$@" 2>/dev/null; }
 
 # c3x_print_accounts
-# Starts the "accounts" section, with the names for each pair of IDs that c3x_print_group has listed. Looking up the names for
+# Prints an "accounts" section with the names for each pair of IDs that c3x_print_group has listed. Looking up the names for
 # every path would take longer than hashing small files.
 c3x_print_accounts() {
   c3x_section accounts

@@ -66,10 +66,14 @@ export interface TreeFacts extends ResolvedDirectory {
   readonly leaves?: readonly Buffer[];
   /** The groups of paths that later reads can reuse, keyed by the hash of their metadata. */
   readonly groups: ReadonlyMap<string, PathGroup>;
+  /** Two reads with the same version have the same entries. It is undefined if one of the groups cannot be reused. */
+  readonly version: string | undefined;
 }
 
 /** The existing paths among those that one `stat` call inspects. */
 interface PathGroup {
+  /** The hash of the metadata, or undefined if the group cannot be reused. */
+  readonly version: string | undefined;
   readonly paths: readonly ListedPath[];
   /** One path for each pair of UID and GID, with which a later read looks up their current names. */
   readonly samples: readonly string[];
@@ -100,7 +104,10 @@ export const treeQuery: FactQuery<TreeFacts, TreeQueryKey, Planned<TreeSettings>
   reuseKey: ([path]) => path,
   reusesRefresh: true,
   narrow([path, follow, layout], { before, paths }) {
-    const part = selectPaths(layout, paths.map((written) => `.${written.slice(path.length)}`));
+    const part = selectPaths(
+      layout,
+      paths.map((written) => `.${written.slice(path.length)}`),
+    );
     return { subject: [path, follow, part], merge: (facts) => mergeFacts(before, part, facts) };
   },
   buildScript: (subjects, _isApplying, earlier) =>
@@ -109,7 +116,9 @@ export const treeQuery: FactQuery<TreeFacts, TreeQueryKey, Planned<TreeSettings>
       lines([walkFunctions, safetyCheckFunctions, enterEntryFunction, treeFunctions]),
     ),
   parse: (stdout, subjects, earlier) =>
-    parseRecords(stdout, subjects.length).map((record, i) => parseTree(record, getKnownGroups(earlier?.[i]))),
+    parseRecords(stdout, subjects.length).map((record, i) =>
+      parseTree(record, earlier?.[i] as TreeFacts | undefined),
+    ),
 };
 
 const getKnownGroups = (facts: unknown): TreeFacts["groups"] =>
@@ -136,7 +145,9 @@ const getLayout = memoize((manifest: ReadonlyMap<string, TreeEntry>): TreeLayout
  * also replaces the other spellings of its path on a case-insensitive file system.
  */
 function selectPaths({ paths, directories, links }: TreeLayout, given: readonly string[]): TreeLayout {
-  const selected = new Set(given.map((path) => path.toLowerCase()).flatMap((path) => [path, ...listParents(path)]));
+  const selected = new Set(
+    given.map((path) => path.toLowerCase()).flatMap((path) => [path, ...listParents(path)]),
+  );
   const isSelected = (path: string) => selected.has(path.toLowerCase());
   return {
     paths: paths.filter(isSelected),
@@ -151,7 +162,7 @@ function mergeFacts(before: TreeFacts, part: TreeLayout, facts: TreeFacts): Tree
   const entries = new Map(before.entries);
   for (const path of part.paths) entries.delete(path.slice("./".length));
   for (const [name, entry] of facts.entries) entries.set(name, entry);
-  return { ...facts, entries };
+  return { ...facts, version: undefined, entries };
 }
 
 const buildTreeScript = ([path, follow, layout]: TreeQueryKey, known: TreeFacts["groups"]): Script => script`(
@@ -159,60 +170,83 @@ c3x_enter_tree ${path} ${follow ? "y" : "n"}
 ${reportSlowRead}
 c3x_known_versions=${[...known.keys()].join(" ")}
 ${buildEntriesScript(layout)}
-c3x_print_accounts
+c3x_section accounts
 ${lines(splitArguments([...known.values()].flatMap(({ samples }) => samples)).map((some) => script`c3x_print_names ${some}`))}
 )`;
 
 const buildEntriesScript = memoize(
   ({ paths, directories, links }: TreeLayout): Script => script`c3x_find_sticky ${directories}
-${lines(splitArguments(paths).map((some) => script`c3x_print_group ${some}`))}
+${printInParallel(paths)}
 c3x_section leads
 ${lines(links.map(([path, target]) => script`c3x_check_target ${path} ${target}`))}`,
 );
 
-function parseTree(record: Sections, known: TreeFacts["groups"]): ReadResult<TreeFacts> {
+/**
+ * Returns the commands that print the groups of the given paths in order. If there are several groups, the second half of
+ * the paths is read at the same time as the first, and its output waits in a pipe.
+ */
+function printInParallel(paths: readonly string[]): Script {
+  if (splitArguments(paths).length < 2) return printGroups(paths);
+  const middle = Math.ceil(paths.length / 2);
+  return script`c3x_second_half() { ${printGroups(paths.slice(middle))}; }
+printf %s "$(c3x_second_half)" | { { ${printGroups(paths.slice(0, middle))}; } </dev/null; exec cat; }`;
+}
+
+const printGroups = (paths: readonly string[]): Script =>
+  script`${lines(splitArguments(paths).map((some) => script`c3x_print_group ${some}`))}
+c3x_print_accounts`;
+
+function parseTree(record: Sections, earlier: TreeFacts | undefined): ReadResult<TreeFacts> {
   const why = record.get("unreadable");
   if (why !== undefined) return unreadable(why, parseFailureCause(record.get("cause")));
   if (!record.has("time")) return { state: "absent" };
-  const accounts = record.lines("accounts").map((line) => line.split(":"));
-  const owners = new Map(accounts.map(([uid, , owner]) => [Number(uid), owner]));
-  const groupNames = new Map(accounts.map(([, gid, , group]) => [Number(gid), group]));
-  const listNames = (section: string) =>
-    new Set(record.all(section).flatMap((text) => text.split("\n").map((path) => path.slice("./".length))));
-  const [leads, squatted] = [listNames("leads"), listNames("squatted")];
-  const groups = new Map(known);
-  const entries = new Map<string, TreeEntryFacts>();
-  for (const text of record.all("group")) {
-    let group = known.get(text);
-    if (group === undefined) {
-      const parsed = parseGroup(text, Number(record.get("time")));
-      group = parsed.group;
-      if (parsed.isReusable) groups.set(hashListing(text), group);
-    }
-    for (const { name, kind, link, mode, uid, gid, sha256 } of group.paths) {
-      const slash = name.lastIndexOf("/");
-      if (slash >= 0 && entries.get(name.slice(0, slash))?.kind !== "directory") continue;
-      const entry: { -readonly [K in keyof TreeEntryFacts]: TreeEntryFacts[K] } = {
-        kind,
-        link,
-        mode,
-        uid,
-        gid,
-        owner: owners.get(uid) ?? String(uid),
-        group: groupNames.get(gid) ?? String(gid),
-        hasDesiredTarget: leads.has(name),
-      };
-      if (sha256 !== undefined) entry.sha256 = sha256;
-      if (squatted.has(name)) entry.squatted = true;
-      entries.set(name, entry);
-    }
-  }
+  const groups = new Map(earlier?.groups);
+  const listed = record.all("group").map((text) => {
+    const known = earlier?.groups.get(text);
+    if (known !== undefined) return known;
+    const group = parseGroup(text, Number(record.get("time")));
+    if (group.version !== undefined) groups.set(group.version, group);
+    return group;
+  });
+  const details = ["accounts", "leads", "squatted"].map((name) => [...new Set(record.lines(name))].sort());
+  const versions = listed.map(({ version }) => version);
+  const version = versions.includes(undefined) ? undefined : JSON.stringify([versions, details]);
+  const entries =
+    version !== undefined && version === earlier?.version ? earlier.entries : buildEntries(listed, record);
   const root = parseUntrustedOwner(record);
   return {
     state: "present",
     // The groups come first, because they differ between hosts and so end a comparison of two hosts' facts at once.
-    facts: { groups, entries, realPath: record.get("real"), ...(root && { root }) },
+    facts: { groups, version, entries, realPath: record.get("real"), ...(root && { root }) },
   };
+}
+
+function buildEntries(groups: readonly PathGroup[], record: Sections): TreeFacts["entries"] {
+  const accounts = record.lines("accounts").map((line) => line.split(":"));
+  const owners = new Map(accounts.map(([uid, , owner]) => [Number(uid), owner]));
+  const groupNames = new Map(accounts.map(([, gid, , group]) => [Number(gid), group]));
+  const listNames = (section: string) =>
+    new Set(record.lines(section).map((path) => path.slice("./".length)));
+  const [leads, squatted] = [listNames("leads"), listNames("squatted")];
+  const entries = new Map<string, TreeEntryFacts>();
+  for (const { name, kind, link, mode, uid, gid, sha256 } of groups.flatMap(({ paths }) => paths)) {
+    const slash = name.lastIndexOf("/");
+    if (slash >= 0 && entries.get(name.slice(0, slash))?.kind !== "directory") continue;
+    const entry: { -readonly [K in keyof TreeEntryFacts]: TreeEntryFacts[K] } = {
+      kind,
+      link,
+      mode,
+      uid,
+      gid,
+      owner: owners.get(uid) ?? String(uid),
+      group: groupNames.get(gid) ?? String(gid),
+      hasDesiredTarget: link && leads.has(name),
+    };
+    if (sha256 !== undefined) entry.sha256 = sha256;
+    if (squatted.has(name)) entry.squatted = true;
+    entries.set(name, entry);
+  }
+  return entries;
 }
 
 /**
@@ -226,7 +260,7 @@ const minReusableAge = 2;
  *
  * @param now the host's time in seconds before it inspected the paths
  */
-function parseGroup(text: string, now: number): { readonly group: PathGroup; readonly isReusable: boolean } {
+function parseGroup(text: string, now: number): PathGroup {
   const hashes = new Map<string, string>();
   // Without -z, GNU sha256sum escapes backslashes in a file name and marks such a line with a leading backslash.
   for (const match of text.matchAll(/\n(\\?)([0-9a-f]{64}) [ *]\.\/([^\n]*)/g))
@@ -243,7 +277,8 @@ function parseGroup(text: string, now: number): { readonly group: PathGroup; rea
     samples.set(match[2]!, name);
     isReusable &&= now - Number(match[5]) >= minReusableAge && (kind !== "file" || sha256 !== undefined);
   }
-  return { group: { paths, samples: [...samples.values()].map((name) => `./${name}`) }, isReusable };
+  const version = isReusable ? hashListing(text) : undefined;
+  return { version, paths, samples: [...samples.values()].map((name) => `./${name}`) };
 }
 
 /** Returns the version of a `group` section, which is the hash of its `entry:` lines as `stat` printed them. */
