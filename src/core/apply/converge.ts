@@ -96,7 +96,12 @@ export async function converge(work: StepApplyContext, before: ReadResult<unknow
   const wasUpToDate = first.operations.length === 0;
   if (operations.length === 0 && found.state === "present" && work.kind.program === undefined)
     return { ...unchangedResult(work, desired, found.facts), wasUpToDate };
-  const { responses, after } = await performAndRead(work, desired, operations, getFileWrites(found, operations));
+  const { responses, after } = await performAndRead(
+    work,
+    desired,
+    operations,
+    getFileWrites(found, operations),
+  );
   return { ...verifiedResult(work, desired, responses, after), wasUpToDate };
 }
 

@@ -8,6 +8,7 @@ import {
   excerpt,
   formatMode,
   knownStrings,
+  memoize,
   type PartialValues,
   type PlanDetail,
   type Planned,
@@ -38,13 +39,12 @@ export function describeEntryDrift(
 ): string | undefined {
   if (entry.type === "other" || getEntryType(found) !== entry.type) return "different file type";
   if (entry.type === "link") return found.hasDesiredTarget ? undefined : "link with a different target";
-  const differing: string[] = [];
-  if (entry.type === "file" && found.sha256 !== entry.sha256) differing.push("different content");
-  if (entry.mode !== undefined && entry.mode !== formatMode(found.mode))
-    differing.push(`mode ${formatMode(found.mode)}`);
+  let differing = "";
+  if (entry.type === "file" && found.sha256 !== entry.sha256) differing += ", different content";
+  if (entry.bits !== undefined && entry.bits !== found.mode) differing += `, mode ${formatMode(found.mode)}`;
   if ((tree.owner !== null || tree.group !== null) && planMetadataChange(tree, found) !== undefined)
-    differing.push(`owner ${found.owner}:${found.group}`);
-  return differing.length === 0 ? undefined : `${entry.type} with ${differing.join(", ")}`;
+    differing += `, owner ${found.owner}:${found.group}`;
+  return differing === "" ? undefined : `${entry.type} with${differing.slice(1)}`;
 }
 
 /**
@@ -85,6 +85,14 @@ export function readValues({
   };
 }
 
+/** Returns the sorted names of the entries that differ between two versions of `files`, which most hosts share. */
+const listChangedNames = memoize((old: ReadonlyMap<string, string>) =>
+  memoize((wanted: ReadonlyMap<string, string>): readonly string[] => {
+    const changed = [...old.keys(), ...wanted.keys()].filter((name) => old.get(name) !== wanted.get(name));
+    return [...new Set(changed)].sort();
+  }),
+);
+
 /** Returns a plan line for each path that is added, changed or removed. */
 export function describeChangedPaths(
   before: Displayed<TreeSettings>,
@@ -97,8 +105,7 @@ export function describeChangedPaths(
     getStoredEntries(after),
     createTreeExcludeMatcher(after),
   ];
-  const changed = [...old.keys(), ...wanted.keys()].filter((name) => old.get(name) !== wanted.get(name));
-  return [...new Set(changed)].sort().flatMap((name): readonly PlanDetail[] => {
+  return listChangedNames(old)(wanted).flatMap((name): readonly PlanDetail[] => {
     const [oldEntry, newEntry] = [old.get(name), wanted.get(name)];
     if (isExcluded(name)) return [];
     const shown = quoteIfNeeded((newEntry ?? oldEntry)?.startsWith("directory") ? `${name}/` : name);

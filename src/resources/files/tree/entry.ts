@@ -2,21 +2,28 @@
 
 import { type DeliveredEntry, isPlainObject, type Plain } from "../../framework/index.ts";
 
+/** The desired permissions of an entry, in octal and as a number. Both are undefined if the mode is not managed. */
+interface EntryMode {
+  readonly mode: string | undefined;
+  readonly bits: number | undefined;
+}
+
 /** The desired state of one path in a tree. */
 export type TreeEntry =
-  | { readonly type: "file"; readonly mode: string | undefined; readonly sha256: string }
-  | { readonly type: "directory"; readonly mode: string | undefined }
+  | ({ readonly type: "file"; readonly sha256: string } & EntryMode)
+  | ({ readonly type: "directory" } & EntryMode)
   | { readonly type: "link"; readonly target: string }
   /** An entry with an unexpected file type. It can be found on a host, but is never part of the desired state. */
   | { readonly type: "other" };
 
 /** Parses one value of `files`. */
 export function parseEntry(text: string): TreeEntry {
-  const [type, bits = "", sha256 = ""] = text.split(" ");
+  const [type, word = "", sha256 = ""] = text.split(" ");
   // If a refresh found drift, the type is followed by a description of the drift instead of a mode.
-  const mode = /^[0-7]+$/.test(bits) ? bits : undefined;
-  if (type === "file") return { type, mode, sha256 };
-  if (type === "directory") return { type, mode };
+  const mode = /^[0-7]+$/.test(word) ? word : undefined;
+  const bits = mode === undefined ? undefined : Number.parseInt(mode, 8);
+  if (type === "file") return { type, mode, bits, sha256 };
+  if (type === "directory") return { type, mode, bits };
   return type === "link" ? { type, target: text.slice("link ".length) } : { type: "other" };
 }
 

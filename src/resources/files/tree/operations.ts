@@ -15,6 +15,7 @@ import {
   knownStrings,
   lines,
   makeLink,
+  memoize,
   normalizeSlashes,
   notMovedFunction,
   type Operation,
@@ -68,6 +69,17 @@ const refuse = (problem: string, cause?: FailureCause): Refusal => ({
 export const refuseUnreadable = (tree: PlannedTreeSettings, why: string, cause?: FailureCause): Refusal =>
   refuse(`${getRootPath(tree)} ${why}`, cause);
 
+/** Returns the entries of an earlier manifest that a new one lacks or has with another type. Most hosts share both. */
+const listObsoleteNames = memoize((old: ReadonlyMap<string, TreeEntry>) =>
+  memoize((wanted: ReadonlyMap<string, TreeEntry>): readonly string[] => {
+    const names: string[] = [];
+    old.forEach(({ type }, name) => {
+      if (type !== wanted.get(name)?.type && type !== "other") names.push(name);
+    });
+    return names;
+  }),
+);
+
 /**
  * Returns the operations that update a tree. Obsolete entries are deleted last, so that a website keeps working during
  * the update.
@@ -88,10 +100,7 @@ export function updateTree(
   const squatted = refuseUntrustedEntry(getRootPath(tree), facts.root, definiteValue(tree.owner));
   if (squatted !== undefined) return [squatted];
   const isExcluded = createTreeExcludeMatcher(tree);
-  const obsolete: string[] = [];
-  parseManifest(prior ?? {}).forEach(({ type }, name) => {
-    if (type !== wanted.get(name)?.type && type !== "other" && !isExcluded(name)) obsolete.push(name);
-  });
+  const obsolete = listObsoleteNames(parseManifest(prior ?? {}))(wanted).filter((name) => !isExcluded(name));
   const retyped = new Set(obsolete.filter((name) => wanted.has(name)));
   const isRetyped = (name: string) =>
     retyped.size > 0 && [name, ...listParents(name)].some((one) => retyped.has(one));
@@ -126,14 +135,15 @@ function writeEntries(
     group: definiteValue(tree.group),
   };
   const [inPlace, created, files]: [Operation[], Operation[], Operation[]] = [[], [], []];
-  for (const [name, entry] of parseManifest(tree)) {
+  let refusal: Refusal | undefined;
+  parseManifest(tree).forEach((entry, name) => {
     const operation = writeEntry(tree, destination, name, entry, findExisting(name));
-    if (operation === undefined) continue;
-    if (operation.do === "refuse") return [operation];
-    if (operation.do === "put") files.push(operation);
+    if (operation === undefined) return;
+    if (operation.do === "refuse") refusal ??= operation;
+    else if (operation.do === "put") files.push(operation);
     else (operation.treePart ? created : inPlace).push({ ...operation, pipelined: true });
-  }
-  return [...inPlace, ...created, ...files];
+  });
+  return refusal === undefined ? [...inPlace, ...created, ...files] : [refusal];
 }
 
 function writeEntry(

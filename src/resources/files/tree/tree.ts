@@ -145,8 +145,13 @@ function withEditedFiles({
  * instead of adopted, so destroying the step deletes the copied files.
  */
 function hasAnyFile({ entries }: TreeFacts, settings: Planned<TreeSettings>): boolean {
-  const files = [...parseManifest(settings)].filter(([, { type }]) => type !== "directory");
-  return files.length === 0 || files.some(([name]) => entries.has(name));
+  let hasOnlyDirectories = true;
+  for (const [name, { type }] of parseManifest(settings)) {
+    if (type === "directory") continue;
+    if (entries.has(name)) return true;
+    hasOnlyDirectories = false;
+  }
+  return hasOnlyDirectories;
 }
 
 const canCheck = ({ files, follow }: Planned<TreeSettings>): boolean => !hasUnknown([files, follow]);
