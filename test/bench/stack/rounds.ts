@@ -7,6 +7,7 @@ import { checkoutDirectory } from "../../support/lab/names.ts";
 import type { Command } from "../measure.ts";
 import { type Cost, measureCost } from "../peers/cost.ts";
 import type { Tool } from "../peers/tool.ts";
+import { measureTofuFloor } from "./tofu-floor.ts";
 import { findStackProblems, passwords, readServiceInvocations } from "./verify.ts";
 
 /** The hosts of the benchmark, and the working directory that every round replaces. */
@@ -24,6 +25,8 @@ export interface Conn3xRound {
   readonly tofuPlan: Cost;
   /** The CPU time of OpenTofu's `plan` and `show` during {@link tofuPlan}, in milliseconds. */
   readonly tofuTime: number;
+  /** The same two commands with a provider that only repeats recorded responses. */
+  readonly tofuFloor: Cost;
 }
 
 /** The costs of one round of the playbook. */
@@ -71,7 +74,10 @@ export async function measureConn3x(site: Site, dist: string, tofu: string): Pro
   const tofuTime = ["plan", "show"]
     .flatMap((command) => readFileSync(join(directory, `${command}.time`), "utf8").split(" "))
     .reduce((sum, seconds) => sum + Math.round(1000 * Number(seconds)), 0);
-  return { first, noOp, plan: embeddedPlan, tofuPlan, tofuTime };
+  const { cost: tofuFloor } = await measureTofuFloor(directory, tofu, plan, (command) =>
+    runChecked(site, command),
+  );
+  return { first, noOp, plan: embeddedPlan, tofuPlan, tofuTime, tofuFloor };
 }
 
 /**

@@ -59,7 +59,7 @@ const quantities: readonly Quantity[] = [
     // Conn3x cannot avoid the work that OpenTofu does to create a plan and to print it as JSON.
     name: "Plan with -engine=tofu, time added to the embedded engine's",
     read: ({ tofuPlan, plan }) => tofuPlan.elapsed - plan.elapsed,
-    reference: { name: "OpenTofu's own CPU time", conn3x: ({ tofuTime }) => tofuTime },
+    reference: { name: "OpenTofu with a replayed provider", conn3x: ({ tofuFloor }) => tofuFloor.elapsed },
     budget: 1.2,
   },
   {
