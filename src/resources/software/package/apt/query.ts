@@ -33,13 +33,11 @@ case $?$f in *'Status: '*) i=interrupted ;; 1) i='whole unprovided' ;; *) i=whol
 for f in /var/lib/dpkg/updates/[0-9]*; do if [ -e "$f" ]; then i=interrupted; fi; done
 echo "$i"`,
     script`printf '%s\n' \${c3x_r:+"$c3x_r"} "status $c3x_s"`,
-    // A package without a row is not installed, so it is not marked as automatic either.
-    script`case $c3x_r in ${containsAny(names.map(stripArchitecture))}) ${queryAutomatic(names.map(stripArchitecture))} ;; esac`,
+    // If dpkg has the only row, no other package is installed, so none is marked as automatic.
+    script`case $c3x_r in *'
+'*) f=y ;; 'dpkg	'*) f=${names.map(stripArchitecture).includes("dpkg") ? "y" : "n"} ;; *) f=y ;; esac
+[ $f = n ] || ${queryAutomatic(names.map(stripArchitecture))}`,
   ]);
-
-/** Returns a `case` pattern for the strings that contain one of the words. */
-const containsAny = (words: readonly string[]): Script =>
-  raw(words.map((word) => script`*${word}*`.text).join(" | ") || "*");
 
 /** Returns an extended regular expression for the `Provides` fields that list one of the names (deb-control(5)). */
 const providesPattern = (names: readonly string[]): string =>
