@@ -5,6 +5,8 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import { capabilities } from "./capabilities.ts";
+import copyAndHashLibrary from "./disk/copy-and-hash.sh";
+import { syncFile, trySyncFunction } from "./disk/sync-to-disk.ts";
 import inspectOldFile from "./inspect-old-file.sh";
 import { largeFileBytes, largeFileHashFunctions } from "./large-file-hashes.ts";
 import {
@@ -21,7 +23,6 @@ import { renameOver } from "./replace-by-rename.ts";
 import type { Script } from "./script.ts";
 import { lines, raw, script } from "./script.ts";
 import { registerFragment, registerLibrary } from "./shared-script-fragments.ts";
-import { syncFile, trySyncFunction } from "./sync/sync-to-disk.ts";
 import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
 import { enterParent, walkFunctions } from "./walk/safe-walk.ts";
 import { safetyCheckFunctions } from "./walk/safety-checks.ts";
@@ -70,12 +71,13 @@ export function putCommands(
 ): Script {
   const { content } = request;
   const sha256 = hashContent(content);
-  const write = writeTemporary(source, temporaryName(request.path, run), request);
+  const temporary = temporaryName(request.path, run);
+  const input = source === undefined ? raw("") : script`${source} | `;
   const size = Buffer.isBuffer(content) ? content.length : (content.size ?? 0);
-  if (size >= largeFileBytes) return replaceLargeFile(request, write, sha256);
+  if (size >= largeFileBytes) return replaceLargeFile(request, temporary, input, sha256);
   return replaceFile(
     request,
-    script`${write}
+    script`${writeTemporary(script`${input}cat >&4`, temporary, request)}
 sum=$(c3x_sha256 exec <"$held") || refuse 'the host needs sha256sum, shasum or openssl'
 [ "\${sum%%[ *]*}" = ${sha256} ] || exit ${damagedStatus}`,
   );
@@ -87,17 +89,27 @@ const syncTemporary = syncFile(raw('"$held"'));
  * Returns the commands that write and verify a large file, and then report its hash so that the next read need not
  * compute it again. The report is omitted if the file was written to after it was hashed, for example by `validate`.
  *
- * The content is flushed to disk while it is read back, so the sync before the rename has only metadata left to write.
+ * Hashing can take as long as the transfer, so the file is read back while it is written and flushed to disk. The sync before
+ * the rename then has only metadata left to write.
  */
-const replaceLargeFile = (request: PutFileRequest, write: Script, sha256: string): Script =>
+const replaceLargeFile = (
+  request: PutFileRequest,
+  temporary: Script,
+  input: Script,
+  sha256: string,
+): Script =>
   script`${largeFileHashFunctions}
+${raw(copyAndHashLibrary)}
 ${replaceFile(
   request,
-  script`${write}
+  script`${writeTemporary(
+    script`result=$({ { ${input}c3x_copy_in_parts && { ${syncTemporary}; } && printf written: >&6; } | c3x_hash_parts "$held"; } 6>&1)
+[ "\${result%%:*}" = written ]`,
+    temporary,
+    request,
+  )}
 hashed=$(c3x_print_version <&3)
-{ ${syncTemporary}; } &
-c3x_read_hash <"$held" || c3x_hash=
-wait $! || exit 1
+c3x_hash=\${result#*:}
 [ -n "$c3x_hash" ] || refuse 'the host needs sha256sum, shasum or openssl'
 [ "$c3x_hash" = ${sha256} ] || exit ${damagedStatus}`,
 )}
@@ -179,9 +191,11 @@ const refuseInPlace = raw(
  *
  * To save a process, the default ACL check is skipped if the file will be world-readable and other users cannot modify
  * the directory.
+ *
+ * @param copy a command that writes the content to descriptor 4
  */
 const writeTemporary = (
-  source: Script | undefined,
+  copy: Script,
   temporary: Script,
   { mode }: PutFileRequest,
 ): Script => script`temp=./${temporary}
@@ -194,7 +208,7 @@ if ! [ -e "$held" ]; then
   held=$temp
 fi
 case $c3x_shared:${mode === undefined ? raw("$like_mode") : octal(mode)} in : | :*[4-7]) ;; *) c3x_make_private "$temp" "$held"; esac
-${source === undefined ? raw("") : script`${source} | `}cat >&4 || exit 1
+${copy} || exit 1
 exec 3<"$held" 4>&- || exit 1
 [ "$held" = "$temp" ] || held=/proc/self/fd/3`;
 

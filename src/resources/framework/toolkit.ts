@@ -258,7 +258,7 @@ export { canonicalHostName } from "../../host/shell/known-hosts-name.ts";
 export { cloneFile } from "../../host/shell/preserve-attributes.ts";
 export { produceFile } from "../../host/shell/put-file-script.ts";
 export { renameOver } from "../../host/shell/replace-by-rename.ts";
-export { syncFileSystem } from "../../host/shell/sync/sync-to-disk.ts";
+export { syncFileSystem } from "../../host/shell/disk/sync-to-disk.ts";
 export { splitArguments } from "../../host/shell/split-arguments.ts";
 export { memoize } from "../../values/memoize.ts";
 export { fingerprint, hashHostName, isHashOf } from "../../host/shell/ssh-keys.ts";

@@ -53,6 +53,7 @@ function write(writer: Writer, failing: string, message: string) {
   writeFileSync(join(root, "target/file"), "old");
   for (const tool of ["dd", "sync"]) {
     const text = `#!/bin/sh
+[ "$1" != --version ] || exit
 echo "${tool} $#" >>${root}/calls
 case "$(wc -l <${root}/calls) ${tool} $*" in ${failing}) printf '${tool}: ${message}\\n0+0 records in\\n' >&2; exit 1 ;; esac`;
     writeFileSync(join(root, "bin", tool), text, { mode: 0o755 });

@@ -1,6 +1,16 @@
 /** Tests that a host reads a large file as rarely as possible, and still detects every change to it. */
 import { execFileSync } from "node:child_process";
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { randomBytes } from "node:crypto";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -92,6 +102,36 @@ test("rejects a large upload that does not have the expected hash", async () => 
   }
   const streamed = { size: content.length, sha256: "0".repeat(64), open };
   await expect(session.put({ path, content: streamed, follow: false })).rejects.toThrow(/checksum/);
+});
+
+test("starts to hash a large upload before it has ended", async () => {
+  const random = randomBytes(2 * largeFileBytes);
+  writeFileSync(`${path}.source`, random);
+  const started = join(root, "started");
+  const signalling = `#!/bin/sh\n{ head -c 1; : >${started}; cat; } | /usr/bin/sha256sum\n`;
+  writeFileSync(join(root, "bin/sha256sum"), signalling);
+  async function* open() {
+    yield random.subarray(0, largeFileBytes);
+    while (!existsSync(started)) await setTimeout(10);
+    yield random.subarray(largeFileBytes);
+  }
+  const sha256 = runSha256sum(`${path}.source`);
+  await session.put({ path, content: { size: random.length, sha256, open }, follow: false });
+  expect(runSha256sum(path)).toBe(sha256);
+});
+
+test.each([
+  ["is not from GNU", "exit 1", undefined],
+  [
+    "finds the disk full",
+    `[ "$1" != --version ] || exec echo 'dd (coreutils) 9.1'\nprintf 'dd: No space left on device\\n1+0 records in\\n' >&2; exit 1`,
+    expect.stringMatching(/: No space left on device$/),
+  ],
+])("writes a large file completely or not at all if dd %s", async (_, script, message) => {
+  writeFileSync(join(root, "bin/dd"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  const error = await session.put({ path, content, follow: false }).catch((error: Error) => error);
+  expect(error?.message).toEqual(message);
+  expect(readdirSync(join(root, "files"))).toEqual(message === undefined ? ["large"] : []);
 });
 
 test("hashes a large file with openssl if it works", async () => {
