@@ -169,4 +169,14 @@ ${systemd.enableAndStart!("a", systemd.parse(response, ["a"])[0]!)!.text}`,
   ])("queries systemd if %s", (_, invocations, restart) => {
     expect(start(invocations, `${active} NRestarts=0`, restart)).toEqual({ status: 0, isQueried: true });
   });
+
+  // RHEL 7 and Amazon Linux 2 have systemd 219. See https://github.com/stackabletech/agent/issues/284.
+  test.each([
+    ["no", active, 0],
+    ["on-failure", active, 0],
+    ["no", failed, 1],
+    ["on-failure", "ActiveState=activating SubState=auto-restart Result=exit-code", 1],
+  ])("works if systemd has no restart count: Restart=%s %s", (restart, shown, status) => {
+    expect(start(["", ""], shown, restart).status).toBe(status);
+  });
 });

@@ -157,6 +157,7 @@ const pollCount = 10;
  * A crash-looping service may appear to be up at every poll, so the script also checks the restart count of services
  * that restart only on failure. To save time, it queries systemd again only after the main process has exited.
  * A service with `Restart=no` stays failed, so its main process is checked only once, at the end of the second.
+ * systemd reports the restart count since version 235, and a missing count is treated as zero.
  *
  * @param isWatched a shell condition. If it is false, the service is checked only once.
  * @param restarts the restart count at the start, if it is known
@@ -170,6 +171,7 @@ while :; do
   now=$(systemctl show -p ActiveState -p SubState -p Result -p Type -p Restart -p NRestarts -p MainPID -p Id -- ${unit})
   again=\${now#*NRestarts=}
   again=\${again%%[!0-9]*}
+  again=\${again:-0}
   before=\${before:-$again}
   failed=
   case $now in
