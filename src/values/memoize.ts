@@ -4,6 +4,12 @@
  */
 
 /**
+ * The number of entries from which a result for a map or list, such as the `files` of a tree, is worth caching. For a
+ * smaller value, the cache entry costs about as much as the computation.
+ */
+export const minMemoizedEntries = 100;
+
+/**
  * Memoises a function of one immutable object. Arguments are compared by identity, and a result is cached until its
  * argument is garbage collected.
  */

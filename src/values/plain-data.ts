@@ -6,7 +6,7 @@
  */
 import { BigFloat } from "./big-float.ts";
 import { friendlyTypeName } from "./format-type.ts";
-import { memoize } from "./memoize.ts";
+import { memoize, minMemoizedEntries } from "./memoize.ts";
 import { isElements } from "./nested-values.ts";
 import { dynamicType, type Type } from "./type.ts";
 import {
@@ -60,7 +60,6 @@ export function toPlain({ data }: Value): Plain {
 
 /** Converts a large map only once. Every phase and the display of a plan convert a map such as the `files` of a tree. */
 const convertLargeMap = memoize((data: ReadonlyMap<string, Value>) => plainEntries(data, toPlain));
-const minMemoizedEntries = 100;
 
 /** Builds a plain object by applying `convert` to each entry of a map. */
 export function plainEntries<T>(

@@ -3,7 +3,7 @@
 import { BigFloat } from "../../values/big-float.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { jsonText, typeToJson } from "../../values/json/json.ts";
-import { memoize } from "../../values/memoize.ts";
+import { memoize, minMemoizedEntries } from "../../values/memoize.ts";
 import { isElements } from "../../values/nested-values.ts";
 import { compareText } from "../../values/set-order.ts";
 import { type Type, typeEquals } from "../../values/type.ts";
@@ -27,14 +27,12 @@ export function serializeValue(value: Value, type: Type, isInstance = false): st
   if (isElements(data))
     return `[${data.map((element, i) => serializeValue(element, elementType(type, i, element))).join(",")}]`;
   if (!isEntries(data)) throw new RangeError("An unknown value cannot be stored in the state");
-  if (type.kind === "map" && data.size >= minSharedMapSize && typeEquals(type, value.type))
+  if (type.kind === "map" && data.size >= minMemoizedEntries && typeEquals(type, value.type))
     return serializeLargeMap(value);
   return serializeEntries(value, data, type, isInstance);
 }
 
-/** The number of entries from which the text of a map, such as the `files` of a tree, is shared between all hosts. */
-const minSharedMapSize = 200;
-
+/** Serialises a large map only once, because a map such as the `files` of a tree is shared between all hosts. */
 const serializeLargeMap = memoize((value: Value): string =>
   serializeEntries(value, value.data as ReadonlyMap<string, Value>, value.type, false),
 );

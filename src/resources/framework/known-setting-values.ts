@@ -1,4 +1,5 @@
 /** @module Helpers for reading setting values that may be null or unknown. */
+import { minMemoizedEntries } from "../../values/memoize.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import { Unknown } from "../../values/value.ts";
 
@@ -8,13 +9,12 @@ export function hasUnknown(value: Plain | undefined): boolean {
   if (typeof value !== "object" || value === null || largeKnownValues.has(value)) return false;
   const elements = Object.values(value);
   if (elements.some(hasUnknown)) return true;
-  if (elements.length >= minLargeLength) largeKnownValues.add(value);
+  if (elements.length >= minMemoizedEntries) largeKnownValues.add(value);
   return false;
 }
 
 /** The large values without unknowns. The hooks check a map such as the `files` of a tree many times for each host. */
 const largeKnownValues = new WeakSet<object>();
-const minLargeLength = 100;
 
 /** Removes `Unknown` ("known after apply") from the type `T`, including from the elements of a list or map. */
 export type WithoutUnknowns<T> = T extends Unknown
