@@ -36,8 +36,8 @@ export interface FactReader {
    * Reads the current state of one object, such as a file or package, from its host.
    * @param object the settings that identify the object
    * @param look the purpose of the read, which determines whether a second, more detailed query is sent
-   * @param writes the change that the read verifies, if it consisted only of file writes. A wrapper that alters facts must
-   *   not pass it on, because they may become part of the result.
+   * @param writes the change that the read verifies, if it consisted only of file writes. The result may include
+   *   `writes.before`, so a wrapper that alters facts must omit this argument.
    * @throws HostError if the host cannot be queried
    */
   read<F, S extends Plain>(

@@ -94,6 +94,7 @@ export class BypassedInstances {
         if (isFirst || !hosts.has(host)) add(address, key);
         hosts.add(host);
         isFirst = false;
+        // The steps of a circuit share one set of keys, whose hosts were all added for the first step.
         if (seen.has(keys)) break;
       }
       seen.add(keys);

@@ -129,7 +129,7 @@ function addStoredMachines(
   { resources, types }: LoadedConfiguration,
   state: MutableState,
 ): boolean {
-  const latest = new Map<InstanceKey, string>();
+  const lastLogins = new Map<InstanceKey, string>();
   for (const [address, { type, instances, deposed }] of state.resources) {
     const version = types.get(type)?.schema.version;
     const isDelegated = resources.get(address)?.resource.origin?.runOn !== undefined;
@@ -137,12 +137,12 @@ function addStoredMachines(
       const found = stored.attributes.match(loginAddress);
       if (found === null || stored.schemaVersion !== version) return false;
       // Most instances of a host have the same login, which has to be recorded only once.
-      if (!isDelegated && found.length === 1 && latest.get(stored.key) === found[0]) continue;
+      if (!isDelegated && found.length === 1 && lastLogins.get(stored.key) === found[0]) continue;
       for (const machine of found.map(parseLoginAddress)) {
         if (isDelegated) machines.addShared(machine);
         else machines.add(machine, getHost(stored.key));
       }
-      if (!isDelegated) latest.set(stored.key, found[0]);
+      if (!isDelegated) lastLogins.set(stored.key, found[0]);
     }
   }
   return true;

@@ -33,7 +33,7 @@ case $?$f in *'Status: '*) i=interrupted ;; 1) i='whole unprovided' ;; *) i=whol
 for f in /var/lib/dpkg/updates/[0-9]*; do if [ -e "$f" ]; then i=interrupted; fi; done
 echo "$i"`,
     script`printf '%s\n' \${c3x_r:+"$c3x_r"} "status $c3x_s"`,
-    // If dpkg has the only row, no other package is installed, so none is marked as automatic.
+    // If dpkg-query has returned only the row of dpkg, no other requested package is installed, so none can be automatic.
     script`case $c3x_r in *'
 '*) f=y ;; 'dpkg	'*) f=${names.map(stripArchitecture).includes("dpkg") ? "y" : "n"} ;; *) f=y ;; esac
 [ $f = n ] || ${queryAutomatic(names.map(stripArchitecture))}`,
