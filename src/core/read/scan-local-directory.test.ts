@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -66,4 +66,27 @@ test("hashes small and large files as sha256sum does", async () => {
   });
   const config = fromPlain({ path: "/srv/site", source }, schemaType(treeKind.schema));
   expect(await readLocalTree(treeKind, config, new Map())).toEqual({ entries: new Map(expected) });
+});
+
+test.each([
+  ["file", "outside/key", { problem: expect.stringContaining("source/z") }],
+  ["directory", "outside", { entries: expect.any(Map) }],
+])("does not follow a link that replaces a listed %s", async (type, target, expected) => {
+  const root = mkdtempSync(join(tmpdir(), "conn3x-scan-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const [source, victim] = [join(root, "source"), join(root, "source/z")];
+  for (const directory of [source, join(root, "outside")]) mkdirSync(directory);
+  writeFileSync(join(root, "outside/key"), "secret");
+  writeFileSync(join(source, "a"), "");
+  if (type === "file") writeFileSync(victim, "");
+  else mkdirSync(victim);
+  const config = fromPlain({ path: "/srv/site", source }, schemaType(treeKind.schema));
+  // The scan lists the directory synchronously, and pauses after the first entry.
+  const scan = readLocalTree(treeKind, config, new Map());
+  rmSync(victim, { recursive: true });
+  symlinkSync(join(root, target), victim);
+  const tree = await scan;
+  expect(tree).toEqual(expected);
+  if (tree !== undefined && "entries" in tree)
+    expect([...tree.entries].slice(1)).toEqual([["z", { type: "link", target: join(root, target) }]]);
 });

@@ -3,7 +3,7 @@
  * it only once. The upload detects a file that has changed since then.
  */
 import { hash } from "node:crypto";
-import { type Dirent, readdirSync, readlinkSync } from "node:fs";
+import { type Dirent, lstatSync, readdirSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
@@ -76,11 +76,17 @@ async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTre
   }
 }
 
-async function readEntry(path: string, found: Dirent, buffer: Buffer): Promise<LocalEntry> {
+/**
+ * Reads one entry without following a symbolic link. The type in the listing is only a hint, because the entry may have
+ * been replaced since, and a name that is not valid UTF-8 can decode to the name of another entry.
+ */
+async function readEntry(path: string, listed: Dirent, buffer: Buffer): Promise<LocalEntry> {
+  const found = listed.isFile() ? listed : lstatSync(path);
   if (found.isDirectory()) return { type: "directory" };
   if (found.isSymbolicLink()) return { type: "link", target: readlinkSync(path) };
   if (!found.isFile()) return { type: "other" };
   const { stats, content } = readSmallFileSync(path, buffer);
+  if (!stats.isFile()) return { type: "other" };
   const sha256 = content === undefined ? await hashFile(path, stats) : hash("sha256", content);
   return { type: "file", sha256, executable: (stats.mode & 0o100) !== 0 };
 }

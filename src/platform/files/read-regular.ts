@@ -92,7 +92,7 @@ export function* readChunksSync(path: string, buffer: Buffer): Generator<Buffer>
 
 /**
  * Returns the metadata of a file, and its content if one read returns all of it. This is the cheapest way to read
- * thousands of small files. It throws the same errors as {@link readRegular}.
+ * thousands of small files. It throws the same errors as {@link readRegular}, and `ELOOP` for a symbolic link.
  * @param buffer the memory for the content, which the next call overwrites
  */
 export function readSmallFileSync(
@@ -100,7 +100,7 @@ export function readSmallFileSync(
   buffer: Buffer,
 ): { readonly stats: Stats; readonly content: Buffer | undefined } {
   checkAccess(path, "read");
-  const file = openSync(path, flags);
+  const file = openSync(path, flags | (constants.O_NOFOLLOW ?? 0));
   try {
     const stats = fstatSync(file);
     const isRead =
