@@ -166,6 +166,7 @@ ${systemd.enableAndStart!("a", systemd.parse(response, ["a"])[0]!)!.text}`,
   test.each<[string, [string, string], string]>([
     ["it publishes no invocation ID", ["", ""], "no"],
     ["a restart need not mean a crash", ["1", "1"], "always"],
+    ["a crash would not remove the link", ["1", "1"], "on-failure\nRestartMode=direct"],
   ])("queries systemd if %s", (_, invocations, restart) => {
     expect(start(invocations, `${active} NRestarts=0`, restart)).toEqual({ status: 0, isQueried: true });
   });

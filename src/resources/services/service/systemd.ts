@@ -46,6 +46,7 @@ const properties = [
   "Names",
   "Type",
   "Restart",
+  "RestartMode",
   "RemainAfterExit",
   "Result",
   "InactiveEnterTimestampMonotonic",
@@ -344,8 +345,12 @@ const isCurrent = (show: UnitProperties, name: string): boolean =>
   show.get("NeedDaemonReload") === "no" &&
   show.get("Id")?.replace(/\.service$/, "") === name;
 
-/** With `Restart=always` or `on-success`, the restart count also includes restarts after a successful exit. */
+/**
+ * With `Restart=always` or `on-success`, the restart count also includes restarts after a successful exit. With
+ * `RestartMode=direct`, a crashed unit skips the failed state (systemd.service(5)), and so keeps its invocation link.
+ */
 const recordsCrashes = (show: UnitProperties): boolean =>
+  show.get("RestartMode") !== "direct" &&
   /^(?:simple|exec|idle)$/.test(show.get("Type") ?? "") &&
   /^(?:no|on-failure|on-abnormal|on-abort|on-watchdog)$/.test(show.get("Restart") ?? "");
 
