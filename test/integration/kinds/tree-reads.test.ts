@@ -46,6 +46,14 @@ test("looks up the owner and group of an unchanged group of files again", () => 
   expect(facts.entries.get("0000")).toMatchObject({ owner: "alice", group: "staff" });
 });
 
+test.each(["0000", "1001"])("fails if the shell that reads the half with %s is killed", (name) => {
+  mkdirSync(join(root, name));
+  // The parent of stat is the shell of that half, because the command substitution replaces itself with stat.
+  const killing = `#!/bin/sh\ncase "$*" in *./${name}*) kill -KILL $PPID; exit ;; esac\nPATH=\${PATH#*:} exec stat "$@"\n`;
+  writeFileSync(join(root, name, "stat"), killing, { mode: 0o755 });
+  expect(() => read(undefined, name)).toThrow("the host's response is incomplete");
+});
+
 test("reuses the entries of an unchanged tree", () => {
   const { facts } = read();
   expect([...facts.entries.keys()]).toEqual(names);

@@ -183,12 +183,14 @@ ${lines(links.map(([path, target]) => script`c3x_check_target ${path} ${target}`
 
 /**
  * Returns the commands that print the groups of the given paths in order. If there are several groups, the second half of
- * the paths is read at the same time as the first, and its output waits in a pipe.
+ * the paths is read at the same time as the first, and its output waits in a pipe. The "joined" section is lost
+ * if the shell of either half dies.
  */
 function printInParallel(paths: readonly string[]): Script {
   if (splitArguments(paths).length < 2) return printGroups(paths);
   const middle = Math.ceil(paths.length / 2);
-  return script`c3x_second_half() { ${printGroups(paths.slice(middle))}; }
+  return script`c3x_second_half() { ${printGroups(paths.slice(middle))}; c3x_section joined; }
+c3x_section split
 printf %s "$(c3x_second_half)" | { { ${printGroups(paths.slice(0, middle))}; } </dev/null; exec cat; }`;
 }
 
@@ -200,6 +202,8 @@ function parseTree(record: Sections, earlier: TreeFacts | undefined): ReadResult
   const why = record.get("unreadable");
   if (why !== undefined) return unreadable(why, parseFailureCause(record.get("cause")));
   if (!record.has("time")) return { state: "absent" };
+  if (record.has("split") && !record.has("joined"))
+    throw new ResponseError("could not be read: the host's response is incomplete");
   const groups = new Map(earlier?.groups);
   const listed = record.all("group").map((text) => {
     const known = earlier?.groups.get(text);
