@@ -120,7 +120,7 @@ systemctl restart ssh`),
     expect([runs("apt-get"), runs("apt-cache")]).toEqual([3, 0]);
     // apt checks two features of dpkg, unpacks and configures. It does not query the architectures.
     expect(runs("dpkg")).toBe(4);
-    expect(runs("systemctl")).toBeLessThanOrEqual(5);
+    expect(runs("systemctl")).toBeLessThanOrEqual(6);
   });
 
   test("a first apply of a tree with 10 directories stays within its budget", once, async () => {

@@ -237,6 +237,14 @@ describeLab("kinds", () => {
       },
     );
 
+    test("has reloaded systemd when the first start of an enabled service is complete", async () => {
+      const unit = "[Service]\\nExecStart=/bin/sleep 600\\n[Install]\\nWantedBy=multi-user.target\\n";
+      await host().must(`printf "${unit}" >/etc/systemd/system/fresh.service; systemctl daemon-reload`);
+      await made("service", { name: "fresh", running: true, enabled: true });
+      const shown = await host().exec("systemctl show -p WantedBy fresh; systemctl disable -q --now fresh");
+      expect(shown.stdout.trim()).toBe("WantedBy=multi-user.target");
+    });
+
     test.each(["no", "on-failure"])("detects a crash after a first start: Restart=%s", async (restart) => {
       const name = `fragile-${restart}`;
       // This `sleep` replaces the second of the watch. It kills the service, and returns when systemd has reacted.

@@ -181,3 +181,45 @@ ${systemd.enableAndStart!("a", systemd.parse(response, ["a"])[0]!)!.text}`,
     expect(start(["", ""], shown, restart).status).toBe(status);
   });
 });
+
+describe("the reload after enabling a unit", () => {
+  /**
+   * Runs the script for a unit with the given [Install] section, and returns its status and its `systemctl` calls.
+   * @param failing a pattern for the arguments with which `systemctl` fails
+   */
+  function enable(install: string | undefined, failing = "nothing") {
+    const fragment = join(root, "a.service");
+    if (install !== undefined) writeFileSync(fragment, `[Install]\n${install}\n`);
+    writeFileSync(join(root, "readlink"), "#!/bin/sh\necho 1", { mode: 0o755 });
+    const response = `links\n\nId=a.service\nFragmentPath=${fragment}\nLoadState=loaded\nNeedDaemonReload=no\nUnitFileState=disabled\nType=simple\nRestart=no\nActiveState=inactive\nResult=success\nInactiveEnterTimestampMonotonic=0\n`;
+    const { status, stdout } = spawnSync("/bin/sh", [], {
+      encoding: "utf8",
+      env: { PATH: `${root}:${process.env.PATH}` },
+      input: `sleep() { :; }
+systemctl() { echo "$*"; case $* in ${failing}) return 1 ;; esac; }
+${systemd.enableAndStart!("a", systemd.parse(response, ["a"])[0]!)!.text}`,
+    });
+    return { status, calls: stdout.trim().split("\n") };
+  }
+  const deferred = ["enable --no-reload --now -- a", "daemon-reload"];
+
+  test("follows the start if enabling only adds dependencies to other units", () => {
+    expect(enable("WantedBy=multi-user.target\n#Alias=b.service")).toEqual({ status: 0, calls: deferred });
+  });
+
+  test.each([
+    ["an alias", "Alias=b.service"],
+    ["a unit that is enabled with it", "  Also = a.socket"],
+    ["a command that delays the end of the start", "[Service]\nExecStartPost=/bin/true"],
+    ["a unit file that cannot be read", undefined],
+  ])("precedes the start of a unit with %s", (_, install) => {
+    expect(enable(install)).toEqual({ status: 0, calls: ["enable --now -- a"] });
+  });
+
+  test.each([
+    ["start", "enable*"],
+    ["reload", "daemon-reload"],
+  ])("runs and fails the step if the %s fails", (_, failing) => {
+    expect(enable("WantedBy=multi-user.target", failing)).toEqual({ status: 1, calls: deferred });
+  });
+});

@@ -210,15 +210,53 @@ done`;
  *
  * While a unit runs, systemd publishes its invocation ID as the target of a link, and each start assigns a new ID
  * (`$INVOCATION_ID` in systemd.exec(5)). The link is not a stable interface, so systemd is queried if it is missing.
+ *
+ * @param afterPause commands that run before the ID is read again. They are omitted if the ID is not used.
  */
-function watchStart(unit: string, { id, neverStarted, recordsCrashes }: KnownUnitState): Script {
-  if (id === undefined || !neverStarted || !recordsCrashes) return verifyStaysUp(unit);
-  const printInvocation = script`exec readlink -- ${`/run/systemd/units/invocation:${id}`}`;
-  return script`if invocation=$(${printInvocation}); then
-  sleep 1
-  [ "$(${printInvocation})" != "$invocation" ] || exit 0
-fi
+function watchStart(unit: string, known: KnownUnitState, afterPause = raw("")): Script {
+  if (!canWatchInvocation(known)) return verifyStaysUp(unit);
+  const printInvocation = script`exec readlink -- ${`/run/systemd/units/invocation:${known.id}`}`;
+  return script`invocation=$(${printInvocation}) && sleep 1
+${afterPause}
+[ -z "$invocation" ] || [ "$(${printInvocation})" != "$invocation" ] || exit 0
 ${verifyStaysUp(unit, raw("true"), 0)}`;
+}
+
+const canWatchInvocation = ({ id, neverStarted, recordsCrashes }: KnownUnitState): boolean =>
+  id !== undefined && neverStarted === true && recordsCrashes === true;
+
+/**
+ * Returns a script that enables a unit and starts it for the first time.
+ *
+ * After a unit has been enabled, systemd must reload all unit files, which usually takes longer than the start. The reload
+ * therefore runs during the watch, unless the unit has `Alias=` or `Also=`. The other settings of the [Install] section
+ * only add dependencies to other units (systemd.unit(5)), so they cannot affect the start.
+ *
+ * Until the reload, systemd discards the exit status of a service that ends successfully, which an error message would
+ * show. That period is normally a few milliseconds, but `ExecStartPost=` extends it, so such units also reload first.
+ */
+function enableAndStart(unit: string, facts: ServiceFacts): Script {
+  const reloadAndStart = script`systemctl enable --now -- ${unit} || exit`;
+  const { fragment, dropIns = [] } = facts;
+  if (fragment === undefined || !canWatchInvocation(facts))
+    return lines([reloadAndStart, watchStart(unit, facts)]);
+  return script`reload='' must_reload_first=''
+for f in ${[fragment, ...dropIns]}; do
+  [ -r "$f" ] || { must_reload_first=1; break; }
+  while read -r line || [ -n "$line" ]; do
+    case $line in Alias* | Also* | ExecStartPost*) must_reload_first=1 ;; esac
+  done <"$f"
+done
+if [ -n "$must_reload_first" ]; then
+  ${reloadAndStart}
+elif systemctl enable --no-reload --now -- ${unit}; then
+  systemctl daemon-reload &
+  reload=$!
+else
+  systemctl daemon-reload
+  exit 1
+fi
+${watchStart(unit, facts, raw('[ -z "$reload" ] || wait "$reload" || exit'))}`;
 }
 
 export const systemd: InitSystem = {
@@ -272,8 +310,7 @@ ${verifyStaysUp(unit)}`,
   // The state "disabled" rules out a SysV script, for which `--now` has no effect in some versions of systemd.
   enableAndStart: (unit, facts) =>
     facts.isCurrent && facts.neverStarted && facts.fileState === "disabled"
-      ? script`systemctl enable --now -- ${unit} || exit
-${watchStart(unit, facts)}`
+      ? enableAndStart(unit, facts)
       : undefined,
   disable: withCanonicalName("disable"),
   mask: withCanonicalName("mask"),
