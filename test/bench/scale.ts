@@ -16,7 +16,7 @@ const defaultHosts = 1000;
  * The CPU time of a run in which instances share no work, as a multiple of {@link measureJsonRoundTrip}. It was measured
  * with 1,000 hosts on the last build without shared results, and is about the same for both workloads.
  */
-const unsharedCost = { first: 56, plan: 27 } as const;
+const unsharedCost = { first: 39, plan: 19 } as const;
 
 /** The fraction of {@link unsharedCost} that each run may take. */
 const allowedFraction = {
