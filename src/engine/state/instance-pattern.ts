@@ -2,6 +2,7 @@
  * @module Reads the instances of a large resource quickly. Their source texts usually differ only in the key, the private
  * data and the strings and numbers in the attributes, so one regular expression can check the syntax of all of them.
  */
+import { escapeRegExp } from "../../lang/regexp/escape-regexp.ts";
 import { JsonScanner, numberPattern, stringPattern } from "../../values/json/json-scanner.ts";
 import type { SharedFieldReaders } from "./json-type-checks.ts";
 import type { StateInstance } from "./state.ts";
@@ -24,8 +25,6 @@ const maxPatternLength = 10_000;
 
 /** Matches a string with its colon if it is a key, a string value, or a number, in valid JSON text. */
 const token = /"(?:[^"\\]|\\.)*"(\s*:)?|-?\d[\d.eE+-]*/g;
-
-const escapeRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 
 /**
  * Derives a pattern from an instance that has been read successfully.

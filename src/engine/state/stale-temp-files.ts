@@ -1,6 +1,8 @@
 /** @module Removes the temporary files that killed processes left behind while writing or locking a state file. */
+
 import { readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { escapeRegExp } from "../../lang/regexp/escape-regexp.ts";
 import { hasProcessExited, type ProcessIdentity } from "../../platform/files/process-identity.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { temporaryNamePattern } from "../../platform/files/replace-file.ts";
@@ -15,7 +17,7 @@ const abandonedAfterMs = 60_000;
  */
 export async function removeStaleTempFiles(statePath: string): Promise<void> {
   const directory = dirname(statePath);
-  const name = basename(statePath).replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
+  const name = escapeRegExp(basename(statePath));
   // The state, its backup and its journal are only written under the lock. This process now holds the lock, so any
   // temporary copies of them are left over from an earlier run.
   const replacing = temporaryNamePattern(`(?:${name}|${name}\\.backup|\\.${name}\\.journal)`);
