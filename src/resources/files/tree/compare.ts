@@ -39,12 +39,12 @@ export function describeEntryDrift(
 ): string | undefined {
   if (entry.type === "other" || getEntryType(found) !== entry.type) return "different file type";
   if (entry.type === "link") return found.hasDesiredTarget ? undefined : "link with a different target";
-  let differing = "";
-  if (entry.type === "file" && found.sha256 !== entry.sha256) differing += ", different content";
-  if (entry.bits !== undefined && entry.bits !== found.mode) differing += `, mode ${formatMode(found.mode)}`;
+  const differing: string[] = [];
+  if (entry.type === "file" && found.sha256 !== entry.sha256) differing.push("different content");
+  if (entry.bits !== undefined && entry.bits !== found.mode) differing.push(`mode ${formatMode(found.mode)}`);
   if ((tree.owner !== null || tree.group !== null) && planMetadataChange(tree, found) !== undefined)
-    differing += `, owner ${found.owner}:${found.group}`;
-  return differing === "" ? undefined : `${entry.type} with${differing.slice(1)}`;
+    differing.push(`owner ${found.owner}:${found.group}`);
+  return differing.length === 0 ? undefined : `${entry.type} with ${differing.join(", ")}`;
 }
 
 /**
