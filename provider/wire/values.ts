@@ -2,6 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { isEntries } from "../../src/values/compact-entries.ts";
 import { fromJson, parseJson } from "../../src/values/json/json.ts";
+import { memoize, memoizeByString } from "../../src/values/memoize.ts";
 import { decodeMsgpack, encodeMsgpack } from "../../src/values/msgpack/msgpack.ts";
 import { MsgpackValueError } from "../../src/values/msgpack/value-error.ts";
 import { isElements, isWhollyKnown } from "../../src/values/nested-values.ts";
@@ -57,7 +58,7 @@ export class WireValueError extends Error {
  */
 export function fromWireValue(wire: DynamicValue | undefined, type: Type): Value {
   if (wire === undefined) return nullValue(type);
-  if (wire.msgpack.length > 0) return shareLogin(fromMsgpack(wire.msgpack, type));
+  if (wire.msgpack.length > 0) return fromRecentMsgpack(wire.msgpack, type);
   if (wire.json.length === 0) return nullValue(type);
   const read = fromJson(parseJson(Buffer.from(wire.json).toString("utf8")), type);
   if ("value" in read) return read.value;
@@ -67,9 +68,22 @@ export function fromWireValue(wire: DynamicValue | undefined, type: Type): Value
   );
 }
 
+/** Limits the memory of the decoded values that are kept for each type. The count exceeds the default parallelism. */
+const recentValues = { maxCount: 200, maxBytes: 4096 };
+
+const getCachingDecoder = memoize((type: Type) =>
+  memoizeByString(recentValues.maxCount, (bytes) => fromMsgpack(Buffer.from(bytes, "latin1"), type)),
+);
+
+/** Reuses a recently decoded value, because the engine sends each state and configuration in two consecutive calls. */
+const fromRecentMsgpack = (bytes: Uint8Array, type: Type): Value =>
+  bytes.length > recentValues.maxBytes
+    ? fromMsgpack(bytes, type)
+    : getCachingDecoder(type)(Buffer.from(bytes).toString("latin1"));
+
 function fromMsgpack(bytes: Uint8Array, type: Type): Value {
   try {
-    return decodeMsgpack(bytes, type);
+    return shareLogin(decodeMsgpack(bytes, type));
   } catch (error) {
     if (!(error instanceof MsgpackValueError)) throw error;
     throw new WireValueError(error.message, error.path, { cause: error });
