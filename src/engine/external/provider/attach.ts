@@ -135,6 +135,8 @@ export async function attachProvider(
       socketPath: socket.path,
       log: createLog(process.env, (line) => process.stderr.write(line)),
     });
+    // The first connection loads the libraries again, and reports any error.
+    stored.then(preloadProtocolLibraries).catch(() => undefined);
     const codes = recordDiagnosticCodes();
     return {
       environment: {
@@ -171,6 +173,12 @@ export async function attachProvider(
     removeSocket();
     throw error;
   }
+}
+
+/** Loads gRPC while the engine parses the configuration, so that the engine's first request does not wait for it. */
+async function preloadProtocolLibraries(stored: readonly EngineStateInstance[]): Promise<void> {
+  // Commands that do not preload the state, such as `workspace list`, may never connect to the provider.
+  if (stored.length > 0) await import("../../../../provider/plugin-connection.ts");
 }
 
 const createOfflineSessionPool = (): SessionPool =>
