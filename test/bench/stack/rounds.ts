@@ -68,7 +68,7 @@ export async function measureConn3x(site: Site, dist: string, tofu: string): Pro
   const first = await measureFirstRun(site, apply);
   const noOp = await measureNoOp(site, apply, unchanged);
   const embeddedPlan = await measureNoOp(site, plan, unchanged);
-  // This run initialises the working directory, and adds the code for external engines to the code cache.
+  // This run initialises the working directory, which the measured plan must not pay for.
   await measureNoOp(site, [...apply, "-engine=./timed-tofu"], unchanged);
   const tofuPlan = await measureNoOp(site, [...plan, "-engine=./timed-tofu"], unchanged);
   const tofuTime = ["plan", "show"]
