@@ -68,7 +68,9 @@ export function withFigureTable(page: string, name: string, { date, figures }: S
   const start = page.indexOf(opening);
   const end = page.indexOf(closing, start);
   if (start < 0 || end < 0) throw new Error(`docs/benchmarks.md has no table for the benchmark "${name}".`);
-  const rounds = Math.max(...figures.map(({ values }) => values.length));
+  // A run with `--only` keeps the other rows, which may have another number of rounds.
+  const counts = [...new Set(figures.map(({ values }) => values.length))].sort((a, b) => a - b);
+  const rounds = counts.join(" or ");
   const table = `\n${formatFigureTable(figures)}\n\nThese figures are the medians of ${rounds} rounds. They were last updated on ${date}.\n\n`;
   return page.slice(0, start + opening.length) + table + page.slice(end);
 }
