@@ -48,6 +48,8 @@ const layers = parseTable({
     lang/eval host/ssh revision compiler core provider engine engine/json`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
+  fleet: `values values/schema diagnostics platform/files platform/process platform/http lang/hcl lang/eval lang/decryption
+    host/ssh revision compiler core engine engine/history`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
   "sdk/api": "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers",
@@ -57,7 +59,7 @@ const layers = parseTable({
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/ssh
     lang/decryption host/login host/inventory revision resources compiler core plugins provider engine engine/json
-    engine/history analyzers cli/demo sdk/conformance`,
+    engine/history analyzers fleet cli/demo sdk/conformance`,
 });
 
 /** Other layers import these only through their `index.ts`. */

@@ -1,0 +1,126 @@
+/**
+ * @module Orders the activities of a run. This code runs inside a Temporal workflow, so it must be deterministic and
+ * must not import anything but types.
+ */
+import type {
+  Approval,
+  CombinedPlanResult,
+  RunEnvironment,
+  RunInput,
+  RunStatus,
+  StageResult,
+  StageSummary,
+} from "./protocol.ts";
+
+type RunResult = NonNullable<RunStatus["result"]>;
+type StatusReporter = (change: Partial<RunStatus>) => void;
+
+/**
+ * Plans all shards, waits for the approval and applies the plan stage by stage.
+ *
+ * @returns the final status
+ * @throws the error of an activity that has exhausted its retries, after the shards have been released
+ */
+export async function orchestrateRun(input: RunInput, environment: RunEnvironment): Promise<RunStatus> {
+  let status: RunStatus = { phase: "planning", completedStages: 0 };
+  const report: StatusReporter = (change) => {
+    status = { ...status, ...change };
+    environment.report(status);
+  };
+  let result: RunResult = "failed";
+  report({});
+  try {
+    result = await planAndApply(input, environment, report);
+  } finally {
+    const { run, shards } = input;
+    await settleAll(
+      shards.map(({ id, zone }) => environment.activities(zone).releaseShard({ run, shard: id })),
+    );
+  }
+  report({ phase: "finished", result });
+  return status;
+}
+
+async function planAndApply(
+  input: RunInput,
+  environment: RunEnvironment,
+  report: StatusReporter,
+): Promise<RunResult> {
+  const plan = await planShards(input, environment);
+  if (plan === undefined) return "cancelled";
+  if (plan.status !== "planned") return "failed";
+  const planned = { plan: plan.digest, stages: plan.stages.length };
+  if (input.operation === "plan") {
+    report(planned);
+    return "planned";
+  }
+  report({ ...planned, phase: "awaiting_approval" });
+  const approval = await environment.waitForApproval(plan.digest);
+  if (approval === undefined) return "cancelled";
+  report({ phase: "applying" });
+  const latest = new Map<number, StageResult>();
+  for (const [index, stage] of plan.stages.entries()) {
+    const pause = getPause(stage, [...latest.values()]);
+    if (pause > 0) await environment.sleep(pause);
+    if (!(await environment.mayContinue())) return "cancelled";
+    await applyStage(input, environment, { index, stage, approval }, latest);
+    report({ completedStages: index + 1 });
+    if ([...latest.values()].some(({ isFatal }) => isFatal)) return "failed";
+  }
+  return (await environment.mayContinue()) ? "applied" : "cancelled";
+}
+
+/** Plans in rounds until every shard has the values that it needs from the others. Returns undefined if cancelled. */
+async function planShards(
+  { run, shards, coordinatingZone }: RunInput,
+  environment: RunEnvironment,
+): Promise<CombinedPlanResult | undefined> {
+  for (let round = 0; await environment.mayContinue(); round++) {
+    const results = await settleAll(
+      shards.map(({ id, zone }) => environment.activities(zone).planShard({ run, shard: id, round })),
+    );
+    if (!(await environment.mayContinue())) break;
+    if (results.some(({ status }) => status === "failed")) return { status: "failed" };
+    const combined = await environment.activities(coordinatingZone).combinePlans({ run, round });
+    if (combined.status !== "incomplete") return combined;
+  }
+  return undefined;
+}
+
+/** Runs a stage on its shards, and stores each result in `latest` under the index of the shard. */
+async function applyStage(
+  { run, shards }: RunInput,
+  environment: RunEnvironment,
+  {
+    index,
+    stage,
+    approval,
+  }: { readonly index: number; readonly stage: StageSummary; readonly approval: Approval },
+  latest: Map<number, StageResult>,
+): Promise<void> {
+  const apply = async (position: number): Promise<void> => {
+    const { id, zone } = shards[position]!;
+    latest.set(
+      position,
+      await environment.activities(zone).applyStage({ run, shard: id, stage: index, approval }),
+    );
+  };
+  if (stage.isExclusive) for (const position of stage.shards) await apply(position);
+  else await settleAll(stage.shards.map(apply));
+}
+
+/** Returns the time to wait before a stage, in milliseconds. */
+const getPause = ({ pauses = [] }: StageSummary, results: readonly StageResult[]): number =>
+  Math.max(
+    0,
+    ...pauses.map(({ rollout, maxFailures, milliseconds }) => {
+      const failed = results.reduce((sum, { failedHosts }) => sum + (failedHosts[rollout] ?? 0), 0);
+      return failed > maxFailures ? 0 : milliseconds;
+    }),
+  );
+
+/** Like `Promise.all`, but waits for all promises, so that no shard is released while one of its activities is running. */
+async function settleAll<T>(promises: readonly Promise<T>[]): Promise<readonly T[]> {
+  await Promise.allSettled(promises);
+  return Promise.all(promises);
+}

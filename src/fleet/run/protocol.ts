@@ -1,0 +1,112 @@
+/**
+ * @module The messages between the orchestrator of a run, its activities and its clients. Temporal stores all of them
+ * in clear text, so they contain only IDs, counts, digests and signatures. Everything else is in the state backend.
+ */
+import type { ShardReference } from "../shard.ts";
+
+/** Identifies a run and its inputs. */
+export interface RunReference {
+  readonly id: string;
+  readonly workspace: string;
+  /** The version of Conn3x that started the run. */
+  readonly version: string;
+  /** The digest of the signed bundle. It is empty in a run with `-local`. */
+  readonly bundle: string;
+}
+
+/** The argument of the orchestrator. */
+export interface RunInput {
+  readonly run: RunReference;
+  readonly operation: "plan" | "apply";
+  readonly shards: readonly ShardReference[];
+  /** The zone whose workers combine the plans. */
+  readonly coordinatingZone: string;
+}
+
+/** Permits the workers to apply a plan. */
+export interface Approval {
+  /** The digest of the combined plan. */
+  readonly plan: string;
+  /** The signature over the run and the digest. It is empty in a run with `-local`. */
+  readonly signature: string;
+}
+
+export interface ShardTask {
+  readonly run: RunReference;
+  readonly shard: string;
+}
+
+/**
+ * The work that the orchestrator delegates. Each activity can be repeated safely. It resolves even if planning or
+ * applying fails, and stores the diagnostics in the backend. It rejects if it should be retried, for example because
+ * the backend is unavailable.
+ */
+export interface RunActivities {
+  /** Plans one shard and stores the plan. */
+  planShard(task: ShardTask & { readonly round: number }): Promise<ShardPlanResult>;
+  /** Combines the plans of all shards and divides their changes into stages. */
+  combinePlans(task: { readonly run: RunReference; readonly round: number }): Promise<CombinedPlanResult>;
+  /** Applies the changes of one shard in one stage. */
+  applyStage(task: ShardTask & { readonly stage: number; readonly approval: Approval }): Promise<StageResult>;
+  /** Ends the reservation of a shard. It is called for every shard, however the run ends. */
+  releaseShard(task: ShardTask): Promise<void>;
+}
+
+export interface ShardPlanResult {
+  /** With `incomplete`, the plan needs values from other shards and must be repeated in the next round. */
+  readonly status: "planned" | "incomplete" | "failed";
+}
+
+export type CombinedPlanResult =
+  | { readonly status: "planned"; readonly digest: string; readonly stages: readonly StageSummary[] }
+  | { readonly status: "incomplete" | "failed" };
+
+/** A part of an apply that needs no coordination between shards. Stages run one after another. */
+export interface StageSummary {
+  /** The indexes in {@link RunInput.shards} of the shards that have work. */
+  readonly shards: readonly number[];
+  /** Whether the shards must run one at a time, because they may change the same machine. */
+  readonly isExclusive?: true;
+  /** The pauses before the rollout batches that start with this stage. */
+  readonly pauses?: readonly RolloutPause[];
+}
+
+export interface RolloutPause {
+  /** The index of the circuit in {@link StageResult.failedHosts}. */
+  readonly rollout: number;
+  /** The pause is omitted if more hosts have failed, because the rollout then stops. */
+  readonly maxFailures: number;
+  readonly milliseconds: number;
+}
+
+export interface StageResult {
+  /** Whether the whole run must stop, for example because the shard's state has changed since the plan. */
+  readonly isFatal: boolean;
+  /** For each rollout, the number of the shard's hosts that have failed in this or an earlier stage. */
+  readonly failedHosts: readonly number[];
+}
+
+/** The progress of a run. */
+export interface RunStatus {
+  readonly phase: "planning" | "awaiting_approval" | "applying" | "finished";
+  /** The digest of the combined plan, once it exists. */
+  readonly plan?: string;
+  /** The number of stages, once the plan exists. */
+  readonly stages?: number;
+  readonly completedStages: number;
+  /** How the run ended. With `applied`, individual hosts may still have failed. */
+  readonly result?: "planned" | "applied" | "failed" | "cancelled";
+}
+
+/** The services that the orchestrator needs. A Temporal workflow provides them, and so does the CLI with `-local`. */
+export interface RunEnvironment {
+  /** Returns the activities that run on the workers of a zone. They reject only once their retries are exhausted. */
+  activities(zone: string): RunActivities;
+  /** Resolves with an approval for the plan with this digest, or with undefined if the run is cancelled. */
+  waitForApproval(plan: string): Promise<Approval | undefined>;
+  /** Waits for as long as the run is paused, and resolves with false if it has been cancelled. */
+  mayContinue(): Promise<boolean>;
+  /** Waits for a number of milliseconds, or until the run is cancelled. */
+  sleep(milliseconds: number): Promise<void>;
+  report(status: RunStatus): void;
+}

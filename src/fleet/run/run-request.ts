@@ -1,0 +1,24 @@
+/** @module The options of a sharded run. They are part of the signed bundle, and never reach Temporal. */
+import type { Plan, RunFilterOptions } from "../../engine/index.ts";
+import type { Shard } from "../shard.ts";
+
+/** Describes a run. It contains only JSON data. */
+export interface FleetRunRequest {
+  /** The ID of the run: 12 hexadecimal digits, as in the history. */
+  readonly id: string;
+  readonly workspace: string;
+  /** Whether the run ends with its plan, or continues with an apply once the plan has been approved. */
+  readonly operation: "plan" | "apply";
+  readonly mode: Plan["mode"];
+  readonly refresh: boolean;
+  readonly replace: readonly string[];
+  readonly selection: RunFilterOptions;
+  /** The time to wait for a shard that another run has reserved, in milliseconds. */
+  readonly lockTimeout: number;
+  /** The maximum number of concurrent operations in each shard. */
+  readonly parallelism: number;
+  /** The value of `plantimestamp()` in all shards, in RFC 3339 format. */
+  readonly planTime: string;
+  /** The shards that the run opens. */
+  readonly shards: readonly Shard[];
+}
