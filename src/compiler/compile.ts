@@ -27,6 +27,7 @@ import {
 import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import { type DirectoryDeclarations, declareAll } from "./declare/collect-declarations.ts";
 import type { CircuitHostsReference, KindRegistry } from "./declare/declaration.ts";
+import { declareFleet } from "./declare/fleet.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { orderEncryptionBlocks } from "./declare/opentofu-blocks/encryption-blocks.ts";
 import { listProcedures } from "./declare/procedure.ts";
@@ -144,6 +145,8 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   const providerSettings = buildProviderSettings(circuits, declared, options);
   const providers = withProviderSettings(found.providers, providerSettings, report);
   const procedures = listProcedures(found.procedures, options.isModule === true, report);
+  const backend = selectBackend(found.backends, report);
+  const fleet = declareFleet(found.fleets, { backend, isModule: options.isModule === true }, report);
   for (const module of modules.values()) diagnostics.push(...module.diagnostics);
   return {
     directory: options.directory,
@@ -156,7 +159,8 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     moved,
     removed: found.removed,
     imports: found.imports,
-    backend: selectBackend(found.backends, report),
+    backend,
+    ...(fleet && { fleet }),
     ...(found.encryption.length > 0 && { encryption: orderEncryptionBlocks(found.encryption, report) }),
     providers,
     providerSettings,

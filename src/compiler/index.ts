@@ -116,3 +116,4 @@ export { maintenanceRecordType } from "../resources/index.ts";
 export { mayDecryptFiles } from "./emit/decryption-calls.ts";
 export type { EphemeralResource } from "./ephemeral-model.ts";
 export { findTerraformCycles } from "./emit/secrets-provider.ts";
+export type { FleetBlock } from "./fleet-model.ts";

@@ -9,6 +9,7 @@ import type { Comment } from "../lang/hcl/parse/parse.ts";
 import type { Attribute, Block, Expression, HclBody } from "../lang/hcl/syntax-tree.ts";
 import type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock } from "./analyzer-model.ts";
 import type { EphemeralResource } from "./ephemeral-model.ts";
+import type { FleetBlock } from "./fleet-model.ts";
 import type { ProcedureStepRole, ProcedureSummary } from "./procedure-model.ts";
 
 export type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock };
@@ -56,6 +57,8 @@ export interface Configuration {
   readonly analyzers: readonly AnalyzerBlock[];
   /** The backend that stores the state. If it is absent, the state is stored in a local file. */
   readonly backend?: BackendBlock | undefined;
+  /** The `fleet` block. Absent if the state is not sharded. */
+  readonly fleet?: FleetBlock;
   /** The `encryption` blocks in the order in which they are merged. Absent if there are none. */
   readonly encryption?: readonly Block[];
   /** The `provider "conn3x"` blocks, including the arguments that the compiler has added. */

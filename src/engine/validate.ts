@@ -15,6 +15,7 @@ import { addFailingHosts } from "./evaluate/add-hosts-to-errors.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import { validateEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
 import { checkRollout } from "./evaluate/hosts/host-schedule.ts";
+import { getHostPlacements } from "./evaluate/hosts/host-zones.ts";
 import { getInventory } from "./evaluate/hosts/inventory.ts";
 import {
   checkCircuitHosts,
@@ -85,6 +86,7 @@ export function validateConfiguration(
   const values = new ResourceValueStore();
   const scopes = createScopeFactory(loaded.evalContext, values, (problem) => problems.report(problem));
   checkRollouts(loaded, scopes, problems);
+  if (configuration.fleet !== undefined) problems.reportAll(getHostPlacements(loaded).problems);
   checkImports(loaded, problems);
   validateEphemeralResources(loaded, provider, problems);
   const holders = validateResources(loaded, values, { scopes, provider, problems, visit });

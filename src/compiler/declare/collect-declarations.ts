@@ -64,6 +64,7 @@ export interface DirectoryDeclarations {
   readonly checks: CheckBlock[];
   readonly analyzers: AnalyzerBlock[];
   readonly backends: BackendBlock[];
+  readonly fleets: Block[];
   readonly encryption: Block[];
   readonly providers: Block[];
   readonly unsupportedBlocks: { readonly block: Block; readonly reason: string }[];
@@ -105,6 +106,7 @@ export function declareAll(
     checks: [],
     analyzers: [],
     backends: [],
+    fleets: [],
     encryption: [],
     providers: [],
     unsupportedBlocks: [],
@@ -195,6 +197,10 @@ const readerByBlockType: Readonly<Record<string, BlockReader>> = {
   analyzer: (block, found, { report }) => {
     checkInCircuitFile(block, "An analyzer", report);
     pushIfDefined(found.analyzers, declareAnalyzer(block, report));
+  },
+  fleet: (block, found, { report }) => {
+    checkInCircuitFile(block, "A fleet block", report);
+    found.fleets.push(block);
   },
   terraform: readSettings,
   tofu: readSettings,

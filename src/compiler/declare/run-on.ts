@@ -117,8 +117,8 @@ function resolveRunOnObject(
   scope: CircuitNameScope,
   report: DiagnosticCallback,
 ): SshTargetHost {
-  const { address, settings, vars, groups } = readHostObject(object, report);
-  for (const [name, range] of Object.entries({ vars, groups })) {
+  const { address, settings, vars, groups, zone } = readHostObject(object, report);
+  for (const [name, range] of Object.entries({ vars, groups, zone })) {
     if (range === undefined) continue;
     report(
       errorDiagnostic(

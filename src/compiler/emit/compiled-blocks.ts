@@ -46,7 +46,7 @@ export const getOutputName = (source: ParsedFile, format: "hcl" | "json"): strin
  * OpenTofu.
  */
 export const needsCompiling = ({ type }: Block): boolean =>
-  ["circuit", "analyzer", "procedure"].includes(type);
+  ["circuit", "analyzer", "procedure", "fleet"].includes(type);
 
 /**
  * Returns the OpenTofu blocks that a `circuit` block compiles to. They define its hosts, facts, steps, handlers, module

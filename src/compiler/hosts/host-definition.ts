@@ -21,6 +21,7 @@ export interface HostDefinition {
   readonly settings: ReadonlyMap<string, Expression>;
   readonly vars: Expression | undefined;
   readonly groups: Expression | undefined;
+  readonly zone?: Expression | undefined;
 }
 
 /** Wraps `report` to add the host name to each diagnostic, if the host's key is a literal. */
@@ -47,6 +48,7 @@ export function readHostObject(value: ObjectExpression, report: DiagnosticCallba
     settings,
     vars: written.get("vars"),
     groups: written.get("groups"),
+    zone: written.get("zone"),
   };
 }
 

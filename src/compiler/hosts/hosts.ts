@@ -54,18 +54,21 @@ export type HostSettingsSummary = Omit<NormalisedHosts, "expression">;
 
 /**
  * Rewrites a `hosts` expression so that every host is an object with the same attributes, and reports invalid hosts.
+ *
+ * @param keepsZone whether the hosts keep their `zone`. Compiled hosts omit it, because no step depends on it.
  */
 export function normaliseHosts(
   hosts: Expression,
   values: VariablesAndLocals,
   report: DiagnosticCallback,
+  keepsZone = false,
 ): NormalisedHosts {
-  if (hosts.kind === "parentheses") return normaliseHosts(hosts.inner, values, report);
+  if (hosts.kind === "parentheses") return normaliseHosts(hosts.inner, values, report, keepsZone);
   if (hosts.kind === "object") checkHostNames(hosts, report);
   return (
-    normaliseObjectLiteral(hosts, values, report) ??
-    normaliseForExpression(hosts, values, report) ??
-    normaliseDynamicHosts(hosts, inferElementShape(hosts, values))
+    normaliseObjectLiteral(hosts, values, report, keepsZone) ??
+    normaliseForExpression(hosts, values, report, keepsZone) ??
+    normaliseDynamicHosts(hosts, inferElementShape(hosts, values), keepsZone)
   );
 }
 
@@ -77,6 +80,7 @@ function normaliseObjectLiteral(
   hosts: Expression,
   values: VariablesAndLocals,
   report: DiagnosticCallback,
+  keepsZone: boolean,
 ): NormalisedHosts | undefined {
   if (hosts.kind !== "object") return undefined;
   const isPlain = (value: Expression) => hasPlainShape(value, inferShape(value, values));
@@ -96,7 +100,7 @@ function normaliseObjectLiteral(
     const name = nameFromKey(key);
     return {
       key: literalKey(key) === undefined ? buildValidatedName(key) : key,
-      value: buildHostObject(name, host, settings, haveGroups),
+      value: buildHostObject(name, host, settings, { haveGroups, keepsZone }),
     };
   });
   return {
@@ -114,6 +118,7 @@ function normaliseForExpression(
   hosts: Expression,
   values: VariablesAndLocals,
   report: DiagnosticCallback,
+  keepsZone: boolean,
 ): NormalisedHosts | undefined {
   if (hosts.kind !== "for" || hosts.key === undefined || hosts.grouped) return undefined;
   if (!hasPlainShape(hosts.value, inferForValueShape(hosts, values))) return undefined;
@@ -122,7 +127,7 @@ function normaliseForExpression(
   const expression: ForExpression = {
     ...hosts,
     key: buildValidatedName(hosts.key),
-    value: buildHostObject(hosts.key, host, settings, host.groups !== undefined),
+    value: buildHostObject(hosts.key, host, settings, { haveGroups: host.groups !== undefined, keepsZone }),
   };
   return {
     expression,
@@ -139,7 +144,11 @@ function normaliseForExpression(
  *
  * @param shape the inferred structure that all of the hosts share, if any
  */
-function normaliseDynamicHosts(hosts: Expression, shape: ValueShape | undefined): NormalisedHosts {
+function normaliseDynamicHosts(
+  hosts: Expression,
+  shape: ValueShape | undefined,
+  keepsZone: boolean,
+): NormalisedHosts {
   const build = buildAt(hosts);
   const host = build.path("host");
   const optional = (name: string, otherwise: Expression) =>
@@ -158,6 +167,7 @@ function normaliseDynamicHosts(hosts: Expression, shape: ValueShape | undefined)
       port: optional("port", build.nullValue()),
       ...Object.fromEntries(names.map((name) => [name, optional(name, build.nullValue())])),
       vars: optional("vars", build.object({})),
+      ...(keepsZone && { zone: optional("zone", build.nullValue()) }),
       ...(shape?.attributes.has("groups") === false
         ? {}
         : { groups: normaliseGroups(optional("groups", build.nullValue())) }),
@@ -224,7 +234,7 @@ function buildHostObject(
   name: Expression,
   host: HostDefinition,
   settings: readonly string[],
-  haveGroups: boolean,
+  { haveGroups, keepsZone }: { readonly haveGroups: boolean; readonly keepsZone: boolean },
 ): Expression {
   const build = buildAt(host.address);
   const set = (setting: string) => host.settings.get(setting) ?? build.nullValue();
@@ -234,6 +244,7 @@ function buildHostObject(
     port: set("port"),
     ...Object.fromEntries(settings.map((setting) => [setting, set(setting)])),
     vars: host.vars ?? build.object({}),
+    ...(keepsZone && { zone: host.zone ?? build.nullValue() }),
     ...(haveGroups
       ? { groups: host.groups === undefined ? build.tuple([]) : normaliseGroups(host.groups) }
       : {}),

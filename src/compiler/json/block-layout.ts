@@ -29,6 +29,7 @@ export const topLevelLayout: BlockLabelCountLookup = layoutFromLabelCounts({
   module: 1,
   check: 1,
   analyzer: 1,
+  fleet: 0,
   moved: 0,
   removed: 0,
   import: 0,
@@ -90,6 +91,7 @@ export function getBlockLayout(
 ): BlockLabelCountLookup {
   if ((path[0] === "terraform" || path[0] === "tofu") && path[1] === "encryption")
     return encryptionLayouts[type] ?? argumentsOnly;
+  if (path[0] === "fleet") return layoutFromLabelCounts({ temporal: 0 });
   switch (type) {
     case "circuit":
       return (name, value) => circuitBlocks.get(name) ?? sshBlockLayout(name, value);

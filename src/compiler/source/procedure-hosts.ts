@@ -56,7 +56,7 @@ function toHostObjects(hosts: Expression): Expression {
     keyName: "name",
     valueName: "host",
     // Errors in these hosts are reported when their own circuit is compiled.
-    collection: normaliseHosts(hosts, { variables: new Map(), locals: new Map() }, () => undefined)
+    collection: normaliseHosts(hosts, { variables: new Map(), locals: new Map() }, () => undefined, true)
       .expression,
     key: build.path("name"),
     value: build.call("merge", build.object({ groups: build.tuple([]) }), build.path("host")),

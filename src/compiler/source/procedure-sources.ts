@@ -77,7 +77,9 @@ export function selectProcedureSources(
 }
 
 const isAlwaysNeeded = ({ type, labels }: Block): boolean =>
-  type === "provider" ? labels[0]?.value === "conn3x" : ["terraform", "tofu", "analyzer"].includes(type);
+  type === "provider"
+    ? labels[0]?.value === "conn3x"
+    : ["terraform", "tofu", "analyzer", "fleet"].includes(type);
 
 /** Checks whether a reference names the procedure itself, or one of its module calls or local values. */
 const isOwnName = ({ labels, body }: Block, name: string): boolean =>

@@ -29,6 +29,7 @@ export const topLevelTypes: readonly string[] = [
   "tofu",
   "analyzer",
   "procedure",
+  "fleet",
 ];
 
 const isConn3xType = (label: string | undefined): boolean => label?.startsWith("conn3x_") ?? false;

@@ -8,7 +8,9 @@ import {
   invalidGroupNameError,
   invalidGroupsError,
   invalidHostError,
+  invalidZoneError,
   isHostName,
+  isZoneName,
   missingAddressError,
   nameSettingError,
 } from "./host-problems.ts";
@@ -54,6 +56,8 @@ function checkHostObject(
   for (const { name, value } of entries) {
     if (name === "address") for (const setting of checkAddress(value, report)) unusable.add(setting);
     if (name === "groups") checkGroups(value, (problem) => reportUnusable(problem, name));
+    if (name === "zone" && !isValidZone(value))
+      reportUnusable(invalidZoneError({ range: value.range }), name);
     // An unrecognised setting in a bastion is reported as an error, but the rest of the bastion can still be used.
     if (name === "bastion")
       checkJumpHosts(
@@ -106,6 +110,9 @@ function checkGroups(
       report(invalidGroupNameError(quoted(group.text!), { range: group.range }));
   }
 }
+
+const isValidZone = ({ kind, text = "" }: UnvalidatedSshSettingValue): boolean =>
+  kind === "unknown" || kind === "null" || (kind === "string" && isZoneName(text));
 
 function checkAddress(address: UnvalidatedSshSettingValue, report: HostProblemReporter): ReadonlySet<string> {
   const problem = findAddressProblem(address);

@@ -89,6 +89,16 @@ export const invalidGroupNameError = (actual: string, location: DiagnosticLocati
     location,
   );
 
+export const isZoneName = (name: string): boolean => /^[a-z0-9][a-z0-9-]*$/.test(name);
+
+export const invalidZoneError = (location: DiagnosticLocation): Diagnostic =>
+  errorDiagnostic(
+    "invalid-host-zone",
+    "Invalid host zone",
+    'A zone must be a string of lower-case letters, digits and dashes that does not start with a dash, such as zone = "dmz".',
+    location,
+  );
+
 export const sensitiveHostsError = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "sensitive-hosts",

@@ -21,7 +21,7 @@ export const sharedSshSettings: readonly string[] = sshSettings.filter(
 );
 
 /** The attribute names that are allowed in a host object. */
-export const hostSettings: readonly string[] = ["address", "vars", "groups", ...sharedSshSettings];
+export const hostSettings: readonly string[] = ["address", "vars", "groups", "zone", ...sharedSshSettings];
 
 /**
  * The names of sensitive SSH settings, such as `password`, which must be kept out of the state. See `jumpHostSecrets`

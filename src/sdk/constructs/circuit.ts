@@ -150,6 +150,8 @@ export interface Host extends Ssh {
    * `rollout.first`.
    */
   groups?: readonly string[];
+  /** The network zone, whose workers manage the host. It has an effect only with a `fleet` block. */
+  zone?: string;
   /** Arbitrary data about the host, which expressions can read as `host.vars`. */
   vars?: unknown;
 }

@@ -25,7 +25,8 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
     const path = [element.blockType, ...element.labels];
     if (element.blockType === "circuit" || element.blockType === "procedure")
       circuits.add(path, circuitJson(element));
-    else if (element.blockType === "analyzer") circuits.add(path, elementJson(element));
+    else if (element.blockType === "analyzer" || element.blockType === "fleet")
+      circuits.add(path, elementJson(element));
     else {
       const body = elementJson(element);
       // Only the compiler can resolve `circuit.NAME.hosts`.

@@ -12,6 +12,7 @@ import type { Value } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import { getEarlyScopes } from "../names/early-scopes.ts";
 import { circuitNames } from "../resources/instance-identity.ts";
+import { defaultZone, getHostPlacements } from "./host-zones.ts";
 
 /**
  * Maps each host name in a `hosts` argument to the host's groups. The whole map is undefined if the hosts are not known
@@ -29,8 +30,13 @@ export class Inventory {
   /** The names of the `circuit` blocks whose hosts or host groups cannot be determined before planning. */
   readonly incomplete: readonly string[];
   readonly #groups = new Map<string, readonly string[]>();
+  readonly #findZone: (host: string) => string | undefined;
 
-  constructor(circuits: ReadonlyMap<string, HostGroups>) {
+  constructor(
+    circuits: ReadonlyMap<string, HostGroups>,
+    findZone: (host: string) => string | undefined = () => undefined,
+  ) {
+    this.#findZone = findZone;
     for (const hosts of circuits.values())
       for (const [host, groups = []] of hosts ?? [])
         this.#groups.set(host, [...new Set([...this.groupsOf(host), ...groups])]);
@@ -45,13 +51,18 @@ export class Inventory {
     return this.#groups.get(host) ?? [];
   }
 
+  /** Returns the zone of a host. It is `default` if the host sets none, or if no circuit lists the host. */
+  zoneOf(host: string): string {
+    return this.#findZone(host) ?? defaultZone;
+  }
+
   has(circuit: string | undefined, host: string): boolean {
     return circuit !== undefined && this.circuits.get(circuit)?.has(host) === true;
   }
 
   /** Returns a smaller inventory with only the hosts and groups that the named `circuit` block defines. */
   of(circuit: string): Inventory {
-    return new Inventory(new Map([[circuit, this.circuits.get(circuit)]]));
+    return new Inventory(new Map([[circuit, this.circuits.get(circuit)]]), this.#findZone);
   }
 }
 
@@ -67,7 +78,8 @@ export function getInventory(loaded: LoadedConfiguration): Inventory {
   return inventory;
 }
 
-function evaluateInventory({ evalContext, circuits }: LoadedConfiguration): Inventory {
+function evaluateInventory(loaded: LoadedConfiguration): Inventory {
+  const { evalContext, circuits } = loaded;
   const scopes = getEarlyScopes(evalContext);
   const all = [...circuits].map(([name, { module }]): [string, HostGroups] => {
     const local = module.configuration.locals.get(hostsLocalName(circuitNames(name)[1]));
@@ -78,7 +90,7 @@ function evaluateInventory({ evalContext, circuits }: LoadedConfiguration): Inve
       isEntries(data) ? new Map([...data].map(([key, host]) => [key, readHostGroups(host)])) : undefined,
     ];
   });
-  return new Inventory(new Map(all));
+  return new Inventory(new Map(all), (host) => getHostPlacements(loaded).hosts.get(host)?.zone);
 }
 
 /**

@@ -99,6 +99,7 @@ export const connectionVariables = indexByName([
     "ansible_connection",
     pluginSetting({ ssh: {}, smart: {}, paramiko: {}, paramiko_ssh: {}, local: { transport: "local" } }),
   ],
+  ["conn3x_zone", stringSetting("zone")],
   ["ansible_become", booleanSetting("become")],
   ["ansible_become_user ansible_sudo_user", stringSetting("become_user")],
   [
