@@ -52,6 +52,19 @@ export function confineFiles({ isUntrusted, writesInCheckout }: FileConfinementO
   boundary = { checkout, roots, grants: new Map() };
 }
 
+/** The code of the error for a path that a worker cannot read because the run's bundle omits it. */
+export const notBundledCode = "ERR_CHECKOUT_NOT_BUNDLED";
+
+let readGuard: ((path: string) => void) | undefined;
+
+/** Sets a function that is called before each checked read, and that throws to refuse it. */
+export function guardReads(guard: (path: string) => void): void {
+  readGuard = guard;
+}
+
+/** Applies only the function of {@link guardReads} to a path. */
+export const checkReadGuard = (path: string): void => readGuard?.(path);
+
 /** Returns whether `-untrusted` is in effect. */
 export const isCheckoutUntrusted = (): boolean => boundary?.roots.read !== undefined;
 
@@ -81,6 +94,7 @@ export function checkAccess(
   access: FileAccessMode,
   subject: "entry" | "target" = "target",
 ): void {
+  if (access === "read") checkReadGuard(path);
   const root = boundary?.roots[access];
   if (boundary === undefined || root === undefined) return;
   const resolved = resolvePath(path);
@@ -95,6 +109,7 @@ export function checkAccess(
  * ignores the exceptions made with {@link grantAccess}.
  */
 export function checkConfiguredPath(path: string, access: FileAccessMode): void {
+  if (access === "read") checkReadGuard(path);
   const root = boundary?.roots[access];
   if (root === undefined) return;
   const resolved = resolvePath(path);
