@@ -49,7 +49,7 @@ const layers = parseTable({
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
   fleet: `values values/schema diagnostics platform/files platform/process platform/http lang/hcl lang/eval lang/decryption
-    host/ssh revision compiler core engine engine/history`,
+    lang/regexp host/ssh revision compiler core engine engine/history`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
   "sdk/api": "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers",

@@ -23,13 +23,15 @@ export type DeclaredVariables = Configuration["variables"];
  * binary format contains HCL. If the file cannot be decrypted, its variables are unknown.
  *
  * @param declared the variables of the configuration. Other values are dropped, so that no plan can store them.
+ * @param absolutePath the location of the file, if `path` is only its name for messages
  */
 export function decryptVariables(
   path: string,
   content: Buffer,
   declared?: DeclaredVariables,
+  absolutePath = resolve(path),
 ): CollectedVariables {
-  const file = { path, absolutePath: resolve(path), content };
+  const file = { path, absolutePath, content };
   let names = [...(declared?.keys() ?? [])];
   const leaveUnknown = (problem: Diagnostic): CollectedVariables => ({
     inputs: names.map((name) => ({ name, text: "", form: "broken", source: path })),

@@ -44,6 +44,12 @@ export const renameSync = withBoundaryCheck(fs.renameSync, "entry", "entry");
 export const rmSync = withBoundaryCheck(fs.rmSync, "entry");
 export const writeFileSync = withBoundaryCheck(fs.writeFileSync, "target");
 
+/** Creates a symbolic link at `path`. The target is not checked, because each access through the link is. */
+export function symlinkSync(target: string, path: string): void {
+  checkAccess(path, "write", "entry");
+  fs.symlinkSync(target, path);
+}
+
 /**
  * Opens a directory read-only for `fsync`. It skips the check for write access, because it does not modify any files.
  */
