@@ -52,17 +52,17 @@ export async function extractArchive(archive: string, directory: string): Promis
   const { index, contents } = await readArchive(archive);
   const created = new Map([[".", "directory"]]);
   let offset = 0;
-  for (const [path, type, detail] of index) {
+  for (const [path, type, sizeOrTarget] of index) {
     if (!isPlainRelativePath(path) || created.has(path) || created.get(dirname(path)) !== "directory")
       throw invalidBundleError(`The path ${JSON.stringify(path.slice(0, 200))} is not allowed.`);
     created.set(path, type);
     const destination = join(directory, path);
     if (type === "directory") mkdirSync(destination, { mode: 0o700 });
-    else if (type === "link") symlinkSync(detail, destination);
+    else if (type === "link") symlinkSync(sizeOrTarget, destination);
     else {
-      const content = contents.subarray(offset, offset + detail);
-      if (content.length < detail) throw invalidBundleError("Its archive is truncated.");
-      offset += detail;
+      const content = contents.subarray(offset, offset + sizeOrTarget);
+      if (content.length < sizeOrTarget) throw invalidBundleError("Its archive is truncated.");
+      offset += sizeOrTarget;
       writeFileSync(destination, content, { flag: "wx", mode: type === "executable" ? 0o700 : 0o600 });
     }
   }
@@ -85,9 +85,10 @@ async function readArchive(archive: string): Promise<{ index: readonly IndexEntr
 
 function isIndexEntry(entry: unknown): entry is IndexEntry {
   if (!Array.isArray(entry) || typeof entry[0] !== "string") return false;
-  const [, type, detail] = entry;
-  if (type === "link") return typeof detail === "string" && /^[^\0]+$/.test(detail);
-  if (type === "file" || type === "executable") return Number.isSafeInteger(detail) && detail >= 0;
+  const [, type, sizeOrTarget] = entry;
+  if (type === "link") return typeof sizeOrTarget === "string" && /^[^\0]+$/.test(sizeOrTarget);
+  if (type === "file" || type === "executable")
+    return Number.isSafeInteger(sizeOrTarget) && sizeOrTarget >= 0;
   return type === "directory";
 }
 

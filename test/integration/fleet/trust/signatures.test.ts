@@ -189,7 +189,7 @@ describe("an approval", () => {
   const approve = async (key: string, approved = run) =>
     signApproval(await loadSigner(process.env, key), approved, plan);
 
-  async function verify(approval: Approval, lines = both, requiresSecondPerson = true) {
+  async function verify(approval: Approval, lines: readonly string[] = both, requiresSecondPerson = true) {
     const allowedSigners = allow(...lines);
     const { author } = await open(run, allowedSigners);
     return verifyApproval({ approval, run, allowedSigners, author, requiresSecondPerson });
