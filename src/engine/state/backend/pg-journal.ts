@@ -2,38 +2,32 @@
  * @module Stores journal segments in a table next to the state table. OpenTofu reads only the state table. The
  * statements use the session that holds the state lock, so they fail once the lock is lost.
  */
-import { createHash } from "node:crypto";
 import type { DiagnosticCodeAndSummary } from "../../../diagnostics/diagnostic.ts";
 import { JournalAccessError, type SegmentStore } from "../journal/segment-store.ts";
 import { requestFailures } from "../state-backend.ts";
-import { getSqlState, isMissingTableError, type PgSession } from "./pg-session.ts";
+import {
+  type CompanionTable,
+  createCompanionTable,
+  formatCompanionName,
+  formatSetupStatements,
+  isDenial,
+} from "./pg-companion-table.ts";
+import { isMissingTableError, type PgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
-import { formatTableName } from "./pg-table.ts";
 
-const columns = "workspace text, segment text, lines text NOT NULL, PRIMARY KEY (workspace, segment)";
+export const journalTable: CompanionTable = {
+  suffix: "journal",
+  columns: "workspace text, segment text, lines text NOT NULL, PRIMARY KEY (workspace, segment)",
+  privileges: "SELECT, INSERT, DELETE",
+};
 
 /** The number of segments that one statement reads, which keeps a response below the session's size limit. */
 const segmentsPerQuery = 100;
 
-/** Lists the roles that can read the state table, and whether they can also update it. Grantee 0 is `PUBLIC`. */
-const granteesQuery = `SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END AS role,
-    bool_or(privilege_type = 'UPDATE') AS writes
-  FROM pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
-  WHERE oid = $1::regclass GROUP BY grantee HAVING bool_or(privilege_type = 'SELECT')`;
-
-const rowSecurityQuery = "SELECT 1 FROM pg_class WHERE oid = $1::regclass AND relrowsecurity";
-
-/** Returns the name of the journal's table. PostgreSQL would truncate a name of more than 63 bytes. */
-function getJournalTable(stateTable: string): string {
-  const name = `${stateTable}_conn3x_journal`;
-  if (Buffer.byteLength(name) <= 63) return name;
-  return `conn3x_journal_${createHash("sha256").update(stateTable).digest("hex").slice(0, 16)}`;
-}
-
 /** Returns the workspaces that have a journal. A missing or inaccessible table counts as empty. */
 export async function listJournalWorkspaces({ query }: PgSession, settings: PgSettings): Promise<string[]> {
   try {
-    const statement = `SELECT DISTINCT workspace FROM ${formatJournalTable(settings)}`;
+    const statement = `SELECT DISTINCT workspace FROM ${formatCompanionName(settings, journalTable)}`;
     return (await query(statement, [], requestFailures.read)).map(({ workspace }) => String(workspace));
   } catch (error) {
     if (isMissingTableError(error) || isDenial(error)) return [];
@@ -41,20 +35,14 @@ export async function listJournalWorkspaces({ query }: PgSession, settings: PgSe
   }
 }
 
-const formatJournalTable = (settings: PgSettings): string =>
-  formatTableName({ ...settings, table: getJournalTable(settings.table) });
-
-const isDenial = (error: unknown): boolean => getSqlState(error) === "42501";
-
 /** @param stateName the display name of the state */
 export function createPgSegmentStore(
-  { query }: PgSession,
+  session: PgSession,
   settings: PgSettings,
   workspace: string,
   stateName: string,
 ): SegmentStore {
-  const table = formatJournalTable(settings);
-  const creation = `CREATE TABLE IF NOT EXISTS ${table} (${columns})`;
+  const table = formatCompanionName(settings, journalTable);
   const name = `the journal of ${stateName}`;
   return { name, list, read, write, delete: deleteSegments };
 
@@ -100,32 +88,14 @@ export function createPgSegmentStore(
     });
   }
 
-  /** Creates the table, and gives the roles that share the state the same access to its journal. */
   async function createTable(): Promise<void> {
     const title = requestFailures.write;
-    if (settings.skips.table)
-      throw createAccessError(title, "Its table does not exist, and skip_table_creation is set.");
-    const stateTable = [formatTableName(settings)];
-    // A role that a policy limits to one workspace could otherwise read and forge the journals of the others.
-    if ((await query(rowSecurityQuery, stateTable, title)).length > 0)
-      throw createAccessError(
-        title,
-        'Its table does not exist, and the state table uses row-level security. The new table will need equivalent policies for its column "workspace".',
-      );
-    const grants = (await query(granteesQuery, stateTable, title)).map(
-      ({ role, writes }) => `GRANT ${writes ? "SELECT, INSERT, DELETE" : "SELECT"} ON ${table} TO ${role}`,
-    );
-    try {
-      // The statements of one query form a transaction.
-      await query([creation, ...grants].join("; "), [], title);
-    } catch (error) {
-      // A run in another workspace has created the table at the same moment.
-      if (!/^(?:23505|42P07|42710)$/.test(getSqlState(error))) throw convertDenial(error, title);
-    }
+    const obstacle = await createCompanionTable(session, settings, journalTable, title);
+    if (obstacle !== undefined) throw createAccessError(title, obstacle);
   }
 
   function run(statement: string, values: readonly string[], title: DiagnosticCodeAndSummary) {
-    return query(statement, [workspace, ...values], title).catch((error: unknown) => {
+    return session.query(statement, [workspace, ...values], title).catch((error: unknown) => {
       throw convertDenial(error, title);
     });
   }
@@ -135,11 +105,10 @@ export function createPgSegmentStore(
   }
 
   function createAccessError(title: DiagnosticCodeAndSummary, reason: string): JournalAccessError {
-    const grant = `GRANT SELECT, INSERT, DELETE ON ${table} TO ROLE`;
-    const advice = `To store the journal in the database, run these statements as the owner of the schema, for each role that writes the state:\n    ${creation};\n    ${grant};`;
+    const advice = `To store the journal in the database, run these statements as the owner of the schema, for each role that writes the state:${formatSetupStatements(settings, journalTable)}`;
     return new JournalAccessError(title, `${reason} ${advice}`);
   }
 }
 
-/** Formats segment names, which need no quoting, as an array literal. */
-const formatArray = (names: readonly string[]): string => `{${names.join(",")}}`;
+/** Formats names, which need no quoting, as an array literal. */
+export const formatArray = (names: readonly string[]): string => `{${names.join(",")}}`;

@@ -13,6 +13,9 @@ const queryTimeout = 60_000;
 /** The size limit for a query result in bytes, far above the size of a realistic state. */
 const maxResponseBytes = 256 * 2 ** 20;
 
+/** The value of a statement's parameter. A buffer is sent as it is, to a `text` or `bytea` parameter. */
+export type PgValue = string | Buffer | null;
+
 export interface PgSession {
   /**
    * Runs an SQL statement and returns its rows.
@@ -22,7 +25,7 @@ export interface PgSession {
    */
   query(
     statement: string,
-    values: readonly string[],
+    values: readonly PgValue[],
     title: DiagnosticCodeAndSummary,
   ): Promise<readonly QueryResultRow[]>;
   /**
@@ -37,8 +40,14 @@ export interface PgSession {
  * Creates a session without connecting yet.
  *
  * @param name the display name of the state, for error messages
+ * @param repeatsStatements whether to repeat a statement once on a new connection if the server has closed the old one.
+ *   All statements of the session must then be idempotent.
  */
-export function createPgSession(connection: PgSettings["connection"], name: string): PgSession {
+export function createPgSession(
+  connection: PgSettings["connection"],
+  name: string,
+  repeatsStatements = false,
+): PgSession {
   let client: Client | undefined;
   let isLost = false;
   let socket: Socket | undefined;
@@ -64,7 +73,7 @@ export function createPgSession(connection: PgSettings["connection"], name: stri
 
   async function query(
     statement: string,
-    values: readonly string[],
+    values: readonly PgValue[],
     title: DiagnosticCodeAndSummary,
   ): Promise<readonly QueryResultRow[]> {
     if (isLost && session.isLocked)
@@ -73,11 +82,17 @@ export function createPgSession(connection: PgSettings["connection"], name: stri
         title.summary,
         `The connection to ${name} was lost, which released the state lock.`,
       );
+    const wasConnected = client !== undefined;
     try {
       before = socket?.bytesRead ?? 0;
       client ??= await connect();
       return (await client.query(statement, [...values])).rows;
     } catch (error) {
+      if (repeatsStatements && !isStatementError(error)) {
+        client = undefined;
+        socket?.destroy();
+        if (wasConnected && isDisconnection(error)) return query(statement, values, title);
+      }
       const failure = new BackendError(title.code, title.summary, `${name}: ${describePgError(error)}.`);
       failure.cause = error;
       throw failure;
@@ -131,6 +146,16 @@ export function createPgSession(connection: PgSettings["connection"], name: stri
     session.isLocked = false;
     await closing?.end().catch(() => undefined);
   }
+}
+
+/** Checks whether the server has rejected a statement, and the connection is still usable. */
+const isStatementError = (error: unknown): boolean =>
+  (error as { readonly severity?: string }).severity !== undefined && !isDisconnection(error);
+
+/** Checks whether the connection was closed. The SQLSTATE codes 57P01 to 57P05 announce the end of the session. */
+function isDisconnection(error: unknown): boolean {
+  const { code = "", message } = error as NodeJS.ErrnoException;
+  return /^(?:57P0\d|ECONNRESET|EPIPE)$/.test(code) || message.startsWith("Connection terminated");
 }
 
 /** Returns the SQLSTATE code of a failed query, or an empty string if the error has none. */

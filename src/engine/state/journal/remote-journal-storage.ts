@@ -4,6 +4,7 @@
  * Every line is also appended to a local file. While the backend works, that file is `.NAME.copy.journal`, which only
  * the provider reads, to stop a plain OpenTofu run in the same directory. If the backend fails, the file is renamed to
  * `.NAME.journal`, from which the next run recovers. Versions without a remote journal used that name too.
+ * The journal of a shard has no local files.
  */
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -29,9 +30,8 @@ export class RemoteJournalStorage implements JournalStorage {
   readonly isRemote = true;
   readonly #remoteName: string;
   readonly #log: SegmentLog;
-  readonly #copyPath: string;
-  /** The local journal, which exists only if it has lines that the backend may lack. */
-  readonly #fallback: JournalStorage;
+  /** The local files. The fallback exists only if it has lines that the backend may lack. */
+  readonly #local: { readonly copyPath: string; readonly fallback: JournalStorage } | undefined;
   #file: JournalFile | undefined;
   /** Whether the local file currently has the name of the fallback. */
   #usesFallback = false;
@@ -50,12 +50,23 @@ export class RemoteJournalStorage implements JournalStorage {
   #next: { readonly done: Promise<void>; callers: number } | undefined;
   #lastWrite = { start: 0, callers: 0 };
 
-  /** @param localPath the base path from which the names of the local files are derived */
-  constructor(store: SegmentStore, localPath: string) {
+  /** @param localPath the base path from which the names of the local files are derived, or undefined to use none */
+  constructor(store: SegmentStore, localPath: string | undefined) {
     this.#remoteName = store.name;
     this.#log = new SegmentLog(store);
-    this.#copyPath = journalPath(`${localPath}.copy`);
-    this.#fallback = createFileJournalStorage(journalPath(localPath));
+    if (localPath === undefined) return;
+    this.#local = {
+      copyPath: journalPath(`${localPath}.copy`),
+      fallback: createFileJournalStorage(journalPath(localPath)),
+    };
+  }
+
+  get #copyPath(): string {
+    return this.#local!.copyPath;
+  }
+
+  get #fallback(): JournalStorage {
+    return this.#local!.fallback;
   }
 
   get name(): string {
@@ -82,7 +93,7 @@ export class RemoteJournalStorage implements JournalStorage {
 
   async read(): Promise<readonly string[] | undefined> {
     const remote = await this.#log.read().catch((error: unknown) => this.#acceptDenial(error));
-    const local = await this.#fallback.read();
+    const local = await this.#local?.fallback.read();
     const isConflict =
       local !== undefined && remote?.some((line, i) => i < local.length && line !== local[i]);
     if (isConflict) throw this.#createConflictError();
@@ -94,13 +105,13 @@ export class RemoteJournalStorage implements JournalStorage {
   }
 
   append(line: string): void {
-    if (this.#file === undefined) {
+    if (this.#file === undefined && this.#local !== undefined) {
       if (this.#denial !== undefined) this.#usesFallback = true;
       const file = new JournalFile(this.#usesFallback ? this.#fallback.name : this.#copyPath);
       this.#file = file;
       if (file.isEmpty) file.append(joinLines(this.#inherited));
     }
-    this.#file.append(`${line}\n`);
+    this.#file?.append(`${line}\n`);
     if (this.#denial === undefined) this.#pending.push(line);
   }
 
@@ -140,6 +151,7 @@ export class RemoteJournalStorage implements JournalStorage {
       await this.#send();
       if (this.#usesFallback) await this.#renameLocalFile(false);
     } catch (error) {
+      if (this.#local === undefined) throw error;
       if (!this.#usesFallback) await this.#renameLocalFile(true);
       await this.#file?.durable();
       if (this.#hasGeneration) throw error;
@@ -170,8 +182,10 @@ export class RemoteJournalStorage implements JournalStorage {
     this.#hasGeneration = lines.length > 0 && this.#denial === undefined;
     if (!this.#hasGeneration) await this.#removeRemote();
     this.#usesFallback = this.#denial !== undefined && lines.length > 0;
-    await this.#fallback.replace(this.#usesFallback ? lines : []);
-    await createFileJournalStorage(this.#copyPath).replace(this.#usesFallback ? [] : lines);
+    if (this.#local !== undefined) {
+      await this.#fallback.replace(this.#usesFallback ? lines : []);
+      await createFileJournalStorage(this.#copyPath).replace(this.#usesFallback ? [] : lines);
+    }
     this.#inherited = [];
     this.#pending = [];
     this.#sending = [];
@@ -193,7 +207,7 @@ export class RemoteJournalStorage implements JournalStorage {
 
   /** Switches to the local journal if the error is a missing permission, and rethrows any other error. */
   #acceptDenial(error: unknown): undefined {
-    if (!(error instanceof JournalAccessError)) throw error;
+    if (!(error instanceof JournalAccessError) || this.#local === undefined) throw error;
     this.#denial = error;
     return undefined;
   }

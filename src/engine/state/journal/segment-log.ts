@@ -15,7 +15,7 @@ const namePattern = /^\d{6,}-[\da-f]{12}\.\d{6,}$/;
 
 const pad = (number: number): string => String(number).padStart(6, "0");
 const formatName = (generation: string, position: number): string => `${generation}.${pad(position)}`;
-const getGeneration = (name: string): string => name.slice(0, name.indexOf("."));
+export const getGeneration = (name: string): string => name.slice(0, name.indexOf("."));
 const getNumber = (name: string): number => Number.parseInt(name, 10);
 
 /** Returns segment 0 of each generation, with the current generation last. */
@@ -87,7 +87,8 @@ export class SegmentLog {
     await this.#checkOwner();
     this.#highestNumber =
       names.reduce((max, name) => Math.max(max, getNumber(name)), this.#highestNumber) + 1;
-    const generation = `${pad(this.#highestNumber)}-${randomBytes(6).toString("hex")}`;
+    const id = `${this.#store.generationPrefix ?? ""}${randomBytes(6).toString("hex")}`.slice(0, 12);
+    const generation = `${pad(this.#highestNumber)}-${id}`;
     const first = formatName(generation, 0);
     // Deleting the missing segment checks the permission. A journal that cannot be removed would block later runs.
     await this.#store.delete([first]);

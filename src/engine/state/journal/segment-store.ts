@@ -9,6 +9,8 @@ import { BackendError } from "../state-backend.ts";
 export interface SegmentStore {
   /** The location of the segments in messages, without credentials. */
   readonly name: string;
+  /** The hexadecimal digits with which the random part of this writer's segment names begins. */
+  readonly generationPrefix?: string;
   /** Returns the names of all segments in any order. */
   list(): Promise<readonly string[]>;
   /** Returns the text of each named segment, or undefined for one that does not exist. */
