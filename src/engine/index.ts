@@ -63,3 +63,8 @@ export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "
 export { outputValues } from "./state/stored-object.ts";
 export { formatState } from "./state/write-state.ts";
 export type { StateBackend } from "./state/state-backend.ts";
+export { BackendError } from "./state/state-backend.ts";
+
+// The storage of sharded configurations.
+export { openShardDriver } from "./state/shards/load-shard-driver.ts";
+export type { ShardDriver } from "./state/shards/shard-driver.ts";

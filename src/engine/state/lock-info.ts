@@ -70,11 +70,15 @@ export const stateLockedError = (lines: readonly string[], remedy: string): Diag
 /**
  * Formats the available fields of a lock as lines for an error message. Returns `fallback` if all fields are missing.
  */
-export function formatLockInfo(info: Partial<LockInfo> | undefined, fallback: string): readonly string[] {
+export function formatLockInfo(
+  info: Partial<LockInfo> | undefined,
+  fallback: string,
+  heading = "The state is locked by another process:",
+): readonly string[] {
   const { ID, Path, Operation, Who, Version, Created } = info ?? {};
   const members = { ID, Path, Operation: Operation && formatOperation(Operation), Who, Version, Created };
   const reported = Object.entries(members)
     .filter(([, value]) => typeof value === "string")
     .map(([name, value]) => `  ${`${name}:`.padEnd(10)} ${value}`);
-  return reported.length === 0 ? [fallback] : ["The state is locked by another process:", ...reported];
+  return reported.length === 0 ? [fallback] : [heading, ...reported];
 }

@@ -73,7 +73,9 @@ async function open(
   return {
     store: writer,
     warnings:
-      backend.isRemote && read.entries.length > 0 ? await checkObsoleteErroredState(writer.identity) : [],
+      backend.isRemote && !backend.isShard && read.entries.length > 0
+        ? await checkObsoleteErroredState(writer.identity)
+        : [],
   };
 }
 

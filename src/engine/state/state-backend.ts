@@ -23,6 +23,8 @@ export interface StateBackend {
   readonly foldInterval: number;
   /** Whether the state is stored on a server instead of in a local file. */
   readonly isRemote: boolean;
+  /** Whether the state belongs to a shard. Any machine may continue the run, so nothing is kept in local files. */
+  readonly isShard?: boolean | undefined;
   /** The warnings that `init` shows about unsafe settings, such as an unencrypted connection. */
   readonly cautions?: readonly Diagnostic[] | undefined;
   /** The workspaces that are stored in the same location. It is absent if the backend supports only one state. */

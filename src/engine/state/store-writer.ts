@@ -262,7 +262,8 @@ export class StateStoreWriter implements StateStore {
       // will retry.
       if (error instanceof BackendError && backend === "more to come") return;
       this.#fail(error);
-      if (backend === "last" && error instanceof BackendError) await this.#keepHere(content);
+      if (backend === "last" && error instanceof BackendError && !this.#backend.isShard)
+        await this.#keepHere(content);
     }
   }
 
@@ -287,6 +288,8 @@ export class StateStoreWriter implements StateStore {
 
   #describeRecovery(): string {
     const { name, isRemote } = this.#backend.journal;
+    if (this.#backend.isShard)
+      return `No further changes were started. The next attempt or run continues from ${name}.`;
     return isRemote
       ? `No further changes were started. Changes that could not be saved are recorded in ${name}. When the backend is available again, rerun the command in this directory to save them and to continue.`
       : `The changes of this run are recorded in ${name}. When the backend is available again, rerun the command in this directory to save them.`;

@@ -32,6 +32,8 @@ export interface LeaseRequest {
   readonly run: string;
   /** The operation that the error of a competing run names, such as `OperationTypeApply`. */
   readonly operation: string;
+  /** The user that the error of a competing run names. Defaults to `USER@MACHINE` of this process. */
+  readonly user?: string | undefined;
   /** Whether the run must already have reserved the shard. Otherwise, the lease reserves it. */
   readonly resume: boolean;
   /** The time to wait for the reservation of another run, in milliseconds. */
@@ -44,6 +46,8 @@ export interface LeaseRequest {
 export interface ShardLease {
   /** The fencing token, which is higher than that of every earlier lease on the shard. */
   readonly token: number;
+  /** Identifies the shard among those of all backends and workspaces. It is the `scope` of the fence on hosts. */
+  readonly scope: string;
   /**
    * The shard's state and journal. The backend rejects every write once a later lease exists. Its `lock` succeeds
    * immediately and its `close` leaves the lease in place. It keeps nothing in local files.

@@ -38,21 +38,36 @@ export async function resolveConfiguredBackend(
 ): Promise<BackendResolution> {
   const problems: Diagnostic[] = [];
   const report: DiagnosticCallback = (diagnostic) => problems.push(diagnostic);
+  const found = await readInitializedBackend(configuration, report);
+  const usable = found && createBackend(found.declaration, found.overrides, environment, report, workspace);
+  return usable === undefined ? { problems } : { usable };
+}
+
+/**
+ * Returns the declared backend and the `-backend-config` overrides of `conn3x init`.
+ * @returns undefined after reporting why the backend cannot be used
+ */
+export async function readInitializedBackend(
+  configuration: Pick<Configuration, "backend" | "incomplete">,
+  report: DiagnosticCallback,
+): Promise<
+  { readonly declaration: BackendDeclaration; readonly overrides: BackendSettingValues } | undefined
+> {
   const { record, problem } = await readRecord();
-  if (problem !== undefined) return { problems: [problem] };
+  const problems = problem === undefined ? [] : [problem];
+  const refuse = (): undefined => void problems.forEach((one) => void report(one));
+  if (problems.length > 0) return refuse();
   const { backend, incomplete } = configuration;
   // The `backend` block may be in a file that failed to parse, so fall back to the settings that `conn3x init` saved.
   const declaration =
     incomplete && backend === undefined && record !== undefined
       ? record
-      : readBackendDeclaration(backend, report);
-  if (problems.length > 0) return { problems };
-  if (isCheckoutUntrusted() && remoteBackends.has(declaration.type))
-    return { problems: [untrustedBackendError] };
+      : readBackendDeclaration(backend, (diagnostic) => problems.push(diagnostic));
+  if (problems.length > 0) return refuse();
   const change = detectBackendChange(record, declaration);
-  if (change !== undefined) return { problems: [initRequiredError(change, declaration)] };
-  const usable = createBackend(declaration, record?.given ?? {}, environment, report, workspace);
-  return usable === undefined ? { problems } : { usable: usable };
+  if (isCheckoutUntrusted() && remoteBackends.has(declaration.type)) problems.push(untrustedBackendError);
+  else if (change !== undefined) problems.push(initRequiredError(change, declaration));
+  return problems.length > 0 ? refuse() : { declaration, overrides: record?.given ?? {} };
 }
 
 /** Reads the type and settings of a `backend` block. A missing block means the `local` backend. */

@@ -4,31 +4,52 @@
  * advisory lock on the row's ID, or on an ID derived from the table name until the row exists.
  * Source: https://opentofu.org/docs/language/settings/backends/pg/
  */
+import type { QueryResultRow } from "pg";
 import {
   type Diagnostic,
   type DiagnosticCodeAndSummary,
   errorDiagnostic,
 } from "../../../diagnostics/diagnostic.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
+import { leaseTable, readReservation } from "../shards/pg-lease-table.ts";
+import { describeReservation } from "../shards/reservation.ts";
 import { requestFailures, type StateBackend } from "../state-backend.ts";
 import { listConnectionWarnings } from "./connection-problem.ts";
+import { formatCompanionName } from "./pg-companion-table.ts";
 import { createCreationNotice } from "./pg-creation-notice.ts";
 import { createPgSegmentStore, listJournalWorkspaces } from "./pg-journal.ts";
 import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
-import { createPgSession, isMissingTableError } from "./pg-session.ts";
+import { createPgSession, isMissingTableError, type PgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
 import { formatTableName, prepareTable } from "./pg-table.ts";
 import { createRemoteBackend, type RemoteLockResult, type StateServer } from "./state-server.ts";
 
 export function createPgBackend(settings: PgSettings, workspace = defaultWorkspace): StateBackend {
+  const { identity, name } = describePgState(settings, workspace);
+  return createRemoteBackend("pg", identity, createPgServer(settings, workspace, name));
+}
+
+/** Returns the string that identifies a workspace's state, and its name in messages. */
+export function describePgState(settings: PgSettings, workspace: string) {
   const { host, port, database } = settings.connection;
   const where = `${host}:${port}/${database}`;
   const row = `${settings.schema}.${settings.table}${workspace === defaultWorkspace ? "" : `, workspace ${workspace}`}`;
-  return createRemoteBackend(
-    "pg",
-    `${where} ${row}`,
-    createPgServer(settings, workspace, `postgres://${where} (${row})`),
-  );
+  return { identity: `${where} ${row}`, name: `postgres://${where} (${row})` };
+}
+
+/** Returns the workspaces that have a state or a journal. */
+export async function listPgWorkspaces(session: PgSession, settings: PgSettings): Promise<readonly string[]> {
+  try {
+    const rows = await session.query(
+      `SELECT name FROM ${formatTableName(settings)}`,
+      [],
+      requestFailures.read,
+    );
+    return [...rows.map((row) => String(row.name)), ...(await listJournalWorkspaces(session, settings))];
+  } catch (error) {
+    if (isMissingTableError(error)) return [];
+    throw error;
+  }
 }
 
 const checkConnectionSecurity = ({ connection: { host, ssl } }: PgSettings): readonly Diagnostic[] =>
@@ -49,7 +70,7 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
   const creation = computeCreationLockId(settings.schema, settings.table);
   const notice = createCreationNotice(session, Number(creation), fnv1(Buffer.from(workspace)));
 
-  const workspaces = { list: listWorkspaces, deleteCurrent };
+  const workspaces = { list: () => listPgWorkspaces(session, settings), deleteCurrent };
   return {
     name,
     cautions: checkConnectionSecurity(settings),
@@ -62,16 +83,6 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
     forceUnlock,
     close,
   };
-
-  async function listWorkspaces(): Promise<readonly string[]> {
-    try {
-      const rows = await query(`SELECT name FROM ${table}`, [], requestFailures.read);
-      return [...rows.map((row) => String(row.name)), ...(await listJournalWorkspaces(session, settings))];
-    } catch (error) {
-      if (isMissingTableError(error)) return [];
-      throw error;
-    }
-  }
 
   async function deleteCurrent(): Promise<void> {
     await query(`DELETE FROM ${table} WHERE name = $1`, [workspace], requestFailures.write);
@@ -97,9 +108,26 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
   async function lock(): Promise<RemoteLockResult> {
     const title = requestFailures.lock;
     await prepareTable(session, settings, title);
-    const locking = `SELECT id, pg_try_advisory_lock(id) AS own, pg_try_advisory_lock($1) AS creation FROM ${table} WHERE name = $2`;
-    const [row] = await query(locking, [creation, workspace], title);
-    if (row === undefined) {
+    const locking = `SELECT id, pg_try_advisory_lock(id) AS own, CASE WHEN id IS NOT NULL THEN pg_try_advisory_lock($1) END AS creation,
+        has_table_privilege(to_regclass($3), 'SELECT') AS leases
+      FROM (SELECT (SELECT id FROM ${table} WHERE name = $2)) AS state (id)`;
+    const [row] = await query(
+      locking,
+      [creation, workspace, formatCompanionName(settings, leaseTable)],
+      title,
+    );
+    const result = await completeLock(row!);
+    // A sharded run keeps its reservation while it has no session, and therefore no advisory lock.
+    const reservation =
+      row!.leases === true ? await readReservation(session, settings, workspace) : undefined;
+    if (reservation === undefined) return result;
+    await result.release?.();
+    return { held: describeReservation(reservation) };
+  }
+
+  async function completeLock(row: QueryResultRow): Promise<RemoteLockResult> {
+    const title = requestFailures.lock;
+    if (row.id === null) {
       const [tableLock] = await query("SELECT pg_try_advisory_lock($1) AS own", [creation], title);
       if (tableLock?.own !== true) return held(creation);
       await notice.announce();

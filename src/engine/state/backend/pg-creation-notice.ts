@@ -19,13 +19,16 @@ const otherWorkspaceQuery = `SELECT 1 FROM pg_locks
   WHERE locktype = 'advisory' AND granted AND objsubid = 2 AND classid = $1 AND objid <> $2
     AND database = (SELECT oid FROM pg_database WHERE datname = current_database())`;
 
-/** The lower 31 bits of the two hashes identify the table and the workspace. */
+/** Returns the two keys of a notice. The lower 31 bits of the hashes identify the table and the workspace. */
+export const getNoticeKeys = (tableHash: number, workspaceHash: number): readonly string[] =>
+  [tableHash, workspaceHash].map((hash) => String(hash & 0x7fffffff));
+
 export function createCreationNotice(
   { query }: PgSession,
   tableHash: number,
   workspaceHash: number,
 ): CreationNotice {
-  const keys = [tableHash, workspaceHash].map((hash) => String(hash & 0x7fffffff));
+  const keys = getNoticeKeys(tableHash, workspaceHash);
   return {
     announce: async () =>
       void (await query("SELECT pg_try_advisory_lock($1, $2)", keys, requestFailures.lock)),

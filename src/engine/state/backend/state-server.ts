@@ -80,7 +80,7 @@ export interface LockConflict {
 export const localDirectory = ".conn3x";
 
 /** The interval between uploads of the state during a run, in milliseconds. OpenTofu uses the same interval. */
-const foldInterval = 20_000;
+export const foldInterval = 20_000;
 
 /** The delay between attempts to acquire a held lock, in milliseconds. */
 const retryInterval = 1000;
@@ -204,7 +204,7 @@ async function releaseLocks(
  *
  * @returns a hexadecimal hash, or `none` if the state is missing or empty
  */
-function contentHash(text: string | undefined): string {
+export function contentHash(text: string | undefined): string {
   if (text === undefined || text.trim() === "") return "none";
   return createHash("sha256").update(normalizeState(text)).digest("hex");
 }

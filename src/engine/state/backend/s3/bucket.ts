@@ -40,6 +40,8 @@ export interface Bucket {
     failure: DiagnosticCodeAndSummary,
     options?: PutOptions,
   ): Promise<boolean>;
+  /** Writes an object like {@link put}, but returns its new entity tag, or undefined if a condition was not met. */
+  putVersion(...parameters: Parameters<Bucket["put"]>): Promise<string | undefined>;
   /**
    * Deletes an object if it exists.
    * @param ifMatch leaves the object in place if it has another entity tag, provided that the server supports this
@@ -87,11 +89,13 @@ export function createBucket(settings: S3Settings): Bucket {
     }
   }
 
+  const putVersion: Bucket["putVersion"] = (Key, body, failure, options = {}) =>
+    send(Key, failure, (session) => putObject(session, settings, Key, body, options));
   return {
     describe,
     get: (Key, failure) => send(Key, failure, (session) => getObject(session, settings, Key)),
-    put: (Key, body, failure, options = {}) =>
-      send(Key, failure, (session) => putObject(session, settings, Key, body, options)),
+    put: async (...parameters) => (await putVersion(...parameters)) !== undefined,
+    putVersion,
     delete: (Key, failure, ifMatch) =>
       send(Key, failure, (session) => deleteObject(session, settings, Key, ifMatch)),
     list: (Prefix, failure) => send(Prefix, failure, (session) => listKeys(session, settings, Prefix)),
@@ -125,7 +129,7 @@ async function putObject(
   Key: string,
   Body: Uint8Array,
   { ifAbsent, ifMatch, tags }: PutOptions,
-): Promise<boolean> {
+): Promise<string | undefined> {
   const command = new aws.PutObjectCommand({
     Bucket,
     Key,
@@ -139,14 +143,13 @@ async function putObject(
     ...encryptionParameters(encryption),
   });
   try {
-    await client.send(command);
-    return true;
+    return (await client.send(command)).ETag ?? "";
   } catch (error) {
     // S3 returns 409 if another conditional write of the object is in progress.
     const isUnmet =
       getErrorStatus(error) === 412 ||
       /^(?:ConditionalRequestConflict|NoSuchKey)$/.test((error as Error).name);
-    if (isUnmet && (ifAbsent || ifMatch !== undefined)) return false;
+    if (isUnmet && (ifAbsent || ifMatch !== undefined)) return undefined;
     throw error;
   }
 }

@@ -7,7 +7,7 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../..
 import { requestFailures, type StateBackend } from "../../state-backend.ts";
 import { listConnectionWarnings } from "../connection-problem.ts";
 import { createRemoteBackend } from "../state-server.ts";
-import { createBucket } from "./bucket.ts";
+import { type Bucket, createBucket } from "./bucket.ts";
 import { createS3SegmentStore, getJournalPrefix } from "./s3-journal.ts";
 import { createS3Lock } from "./s3-lock.ts";
 import { getStateKey, type S3Settings } from "./s3-settings.ts";
@@ -32,20 +32,23 @@ export function createS3Backend(settings: S3Settings, workspace: string): StateB
     segments: createS3SegmentStore(bucket, settings, key, holdsLock),
     workspace,
     workspaces: {
-      async list() {
-        const prefix = settings.workspacePrefix === "" ? "" : `${settings.workspacePrefix}/`;
-        // Only the default workspace's key keeps repeated slashes.
-        const suffix = posix.normalize(settings.key);
-        return (await bucket.list(prefix, requestFailures.read)).flatMap((found) => {
-          const [candidate = "", ...rest] = found.slice(prefix.length).split("/");
-          const object = rest.join("/");
-          const isStored = object === suffix || object.startsWith(getJournalPrefix(suffix));
-          return candidate !== "" && isStored ? [candidate] : [];
-        });
-      },
+      list: () => listS3Workspaces(bucket, settings),
       deleteCurrent: () => bucket.delete(key, requestFailures.write),
     },
     close: async () => bucket.close(),
+  });
+}
+
+/** Returns the workspaces that have a state or a journal, except the default workspace. */
+export async function listS3Workspaces(bucket: Bucket, settings: S3Settings): Promise<readonly string[]> {
+  const prefix = settings.workspacePrefix === "" ? "" : `${settings.workspacePrefix}/`;
+  // Only the default workspace's key keeps repeated slashes.
+  const suffix = posix.normalize(settings.key);
+  return (await bucket.list(prefix, requestFailures.read)).flatMap((found) => {
+    const [candidate = "", ...rest] = found.slice(prefix.length).split("/");
+    const object = rest.join("/");
+    const isStored = object === suffix || object.startsWith(getJournalPrefix(suffix));
+    return candidate !== "" && isStored ? [candidate] : [];
   });
 }
 

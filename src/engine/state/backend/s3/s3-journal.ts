@@ -57,7 +57,8 @@ export function createS3SegmentStore(
   };
 }
 
-async function mapConcurrently<T>(
+/** Sends one request for each name, a limited number at a time. Returns the results in the order of the names. */
+export async function mapConcurrently<T>(
   names: readonly string[],
   request: (name: string) => Promise<T>,
 ): Promise<T[]> {

@@ -120,7 +120,7 @@ function withUnlockAdvice(error: unknown, id: string): unknown {
   );
 }
 
-const describeHolder = (info: Partial<LockInfo> | undefined, name: string): LockConflict => ({
+export const describeHolder = (info: Partial<LockInfo> | undefined, name: string): LockConflict => ({
   lines: formatLockInfo(info, `The state is locked, but ${name} does not describe the lock holder.`),
   remedy: `If you are sure that the process is no longer running, ${info?.ID ? `run "conn3x force-unlock ${info.ID}"` : "delete that object"}.`,
 });

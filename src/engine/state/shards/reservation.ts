@@ -1,0 +1,40 @@
+/** @module The messages about reservations and leases. */
+import type { LockConflict } from "../backend/state-server.ts";
+import { formatLockInfo, type LockInfo } from "../lock-info.ts";
+import { BackendError, requestFailures } from "../state-backend.ts";
+
+/** The claim of a run on a shard, which lasts from its first lease until the run ends. */
+export interface Reservation {
+  readonly shard: string;
+  readonly run: string;
+  readonly info: Partial<LockInfo> | undefined;
+}
+
+export const describeReservation = ({ shard, run, info }: Reservation): LockConflict => ({
+  lines: [
+    ...formatLockInfo({ ...info, ID: run }, "", `The shard "${shard}" is reserved by another run:`),
+    "A run keeps its reservations while it waits for an approval or a worker, and also if its process is killed.",
+  ],
+  remedy: `If you are sure that the run has ended, run "conn3x force-unlock ${run}".`,
+});
+
+/** Returns the error for a write that the backend has rejected because of its fencing token. */
+export const createFencedError = (name: string): BackendError =>
+  new BackendError(
+    "shard-lease-lost",
+    "Lost the lease on a shard",
+    `This process may no longer write ${name}, because its lease has ended or another process has taken it over.`,
+  );
+
+export const createModifiedError = (name: string): BackendError =>
+  new BackendError(
+    requestFailures.write.code,
+    requestFailures.write.summary,
+    `Another program modified ${name} during this run, so it was not overwritten.`,
+  );
+
+/** The code and summary for failed requests for the objects of a sharded configuration. */
+export const objectFailures = {
+  read: { code: "fleet-storage-read-failed", summary: "Failed to read fleet data" },
+  write: { code: "fleet-storage-write-failed", summary: "Failed to save fleet data" },
+} as const;
