@@ -7,6 +7,7 @@ import type {
   CombinedPlanResult,
   RunEnvironment,
   RunInput,
+  RunProgress,
   RunStatus,
   StageResult,
   StageSummary,
@@ -18,11 +19,24 @@ type StatusReporter = (change: Partial<RunStatus>) => void;
 /**
  * Plans all shards, waits for the approval and applies the plan stage by stage.
  *
+ * @param progress a checkpoint from which to continue the apply
  * @returns the final status
  * @throws the error of an activity that has exhausted its retries, after the shards have been released
  */
-export async function orchestrateRun(input: RunInput, environment: RunEnvironment): Promise<RunStatus> {
-  let status: RunStatus = { phase: "planning", completedStages: 0 };
+export async function orchestrateRun(
+  input: RunInput,
+  environment: RunEnvironment,
+  progress?: RunProgress,
+): Promise<RunStatus> {
+  let status: RunStatus =
+    progress === undefined
+      ? { phase: "planning", completedStages: 0 }
+      : {
+          phase: "applying",
+          plan: progress.approval.plan,
+          stages: progress.stages.length,
+          completedStages: progress.completedStages,
+        };
   const report: StatusReporter = (change) => {
     status = { ...status, ...change };
     environment.report(status);
@@ -30,7 +44,9 @@ export async function orchestrateRun(input: RunInput, environment: RunEnvironmen
   let result: RunResult = "failed";
   report({});
   try {
-    result = await planAndApply(input, environment, report);
+    result = await (progress === undefined
+      ? planAndApply(input, environment, report)
+      : applyStages(input, environment, report, progress));
   } finally {
     const { run, shards } = input;
     await settleAll(
@@ -58,8 +74,25 @@ async function planAndApply(
   const approval = await environment.waitForApproval(plan.digest);
   if (approval === undefined) return "cancelled";
   report({ phase: "applying" });
-  const latest = new Map<number, StageResult>();
-  for (const [index, stage] of plan.stages.entries()) {
+  return applyStages(input, environment, report, {
+    approval,
+    stages: plan.stages,
+    completedStages: 0,
+    results: [],
+  });
+}
+
+async function applyStages(
+  input: RunInput,
+  environment: RunEnvironment,
+  report: StatusReporter,
+  { approval, stages, completedStages, results }: RunProgress,
+): Promise<RunResult> {
+  const latest = new Map(results);
+  for (const [index, stage] of stages.entries()) {
+    if (index < completedStages) continue;
+    if (index > completedStages)
+      await environment.checkpoint?.({ approval, stages, completedStages: index, results: [...latest] });
     const pause = getPause(stage, [...latest.values()]);
     if (pause > 0) await environment.sleep(pause);
     if (!(await environment.mayContinue())) return "cancelled";
@@ -82,6 +115,7 @@ async function planShards(
     if (!(await environment.mayContinue())) break;
     if (results.some(({ status }) => status === "failed")) return { status: "failed" };
     const combined = await environment.activities(coordinatingZone).combinePlans({ run, round });
+    if (!(await environment.mayContinue())) break;
     if (combined.status !== "incomplete") return combined;
   }
   return undefined;

@@ -98,6 +98,15 @@ export interface RunStatus {
   readonly result?: "planned" | "applied" | "failed" | "cancelled";
 }
 
+/** The data from which an apply can continue between two stages. */
+export interface RunProgress {
+  readonly approval: Approval;
+  readonly stages: readonly StageSummary[];
+  readonly completedStages: number;
+  /** The latest result of each shard, with the shard's index in {@link RunInput.shards}. */
+  readonly results: readonly (readonly [number, StageResult])[];
+}
+
 /** The services that the orchestrator needs. A Temporal workflow provides them, and so does the CLI with `-local`. */
 export interface RunEnvironment {
   /** Returns the activities that run on the workers of a zone. They reject only once their retries are exhausted. */
@@ -109,4 +118,6 @@ export interface RunEnvironment {
   /** Waits for a number of milliseconds, or until the run is cancelled. */
   sleep(milliseconds: number): Promise<void>;
   report(status: RunStatus): void;
+  /** Is called between two stages. It never resolves if the environment continues the run elsewhere. */
+  checkpoint?(progress: RunProgress): Promise<void>;
 }
