@@ -15,6 +15,7 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { build } from "esbuild";
 import { buildCli, buildProgram, buildProvider, bundleOptions } from "./bundle.mjs";
+import { buildFleet } from "./bundle-fleet.mjs";
 import { layOutMirror } from "./mirror.mjs";
 import { loadReference } from "./reference.mjs";
 
@@ -52,6 +53,7 @@ process.chdir(root);
 await rm("dist", { recursive: true, force: true });
 await Promise.all([
   buildCli(resolve("dist"), version),
+  buildFleet(resolve("dist"), version),
   buildProvider("provider/main.ts", resolve("dist/provider"), version),
   build({
     ...bundleOptions(version),

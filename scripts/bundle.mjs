@@ -38,6 +38,16 @@ const separateAwsBundle = {
     onResolve({ filter: /^\.\/aws-library\.ts$/ }, () => ({ path: "./conn3x-aws.cjs", external: true })),
 };
 
+/** Keeps the Temporal client in a separate bundle, which `bundle-fleet.mjs` builds. Only runs on workers load it. */
+const separateTemporalBundle = {
+  name: "temporal-apart",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\.\/client-library\.ts$/ }, () => ({
+      path: "./conn3x-temporal.cjs",
+      external: true,
+    })),
+};
+
 /** Keeps the 500 kB of character tables in a separate bundle, so that only runs that use a legacy encoding load them. */
 const separateCharsetBundle = {
   name: "charsets-apart",
@@ -137,6 +147,7 @@ export const bundleOptions = (version) => ({
     separateAwsBundle,
     separateCelBundle,
     separateCharsetBundle,
+    separateTemporalBundle,
     withoutProtoFiles,
     withPluginThread,
     withAgeLibrary,

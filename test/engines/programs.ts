@@ -1,12 +1,14 @@
-/** @module Finds the secret managers and the S3 server that tests use as independent implementations. */
+/** @module Finds the secret managers and the servers that tests use as independent implementations. */
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 
-export type TestProgram = "age" | "age-keygen" | "ansible-vault" | "sops" | "vault" | "weed";
+export type TestProgram = "age" | "age-keygen" | "ansible-vault" | "sops" | "temporal" | "vault" | "weed";
 
-/** The directory into which `.ci/run` installs the programs. It is not on the PATH, because it also contains a Python. */
-const installed = join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), "test-programs/bin");
+/** The directories into which `.ci/run` installs the programs. They are not on the PATH, because one contains a Python. */
+const installed = ["test-programs", "temporal"].map((name) =>
+  join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), name, "bin"),
+);
 
 /**
  * Returns the absolute path of a program. If the program is not installed, prints a warning and returns undefined, and
@@ -14,7 +16,7 @@ const installed = join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3
  * @throws Error if the program is not installed and `CI=true`
  */
 export function findTestProgram(name: TestProgram): string | undefined {
-  const directories = [installed, ...(process.env.PATH ?? "").split(delimiter)];
+  const directories = [...installed, ...(process.env.PATH ?? "").split(delimiter)];
   const found = directories.map((directory) => join(directory, name)).find((path) => existsSync(path));
   if (found !== undefined) return found;
   if (process.env.CI === "true") throw new Error(`The tests need ${name}, which is not installed.`);

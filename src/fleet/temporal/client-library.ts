@@ -1,0 +1,7 @@
+/** @module The parts of the Temporal client that Conn3x uses. This file is a separate bundle, which is loaded on demand. */
+export {
+  ApplicationFailure,
+  Client,
+  Connection,
+  WorkflowNotFoundError,
+} from "@temporalio/client";

@@ -1,0 +1,41 @@
+/** @module Starts the workflow of a run. */
+import type { RunInput } from "../run/protocol.ts";
+import type { TemporalClient } from "./temporal-client.ts";
+import {
+  maxWaitMs,
+  type RunMemo,
+  type WorkflowInput,
+  workflowIdPrefix,
+  workflowQueue,
+  workflowType,
+} from "./workflow-contract.ts";
+
+/**
+ * The default of {@link WorkflowInput.maxHistoryEvents}. Temporal permits 51,200 events, but a worker that takes over a
+ * run must replay all of them.
+ */
+const maxHistoryEvents = 2000;
+
+/**
+ * Starts a workflow, which waits for a worker if there is none.
+ * @returns the memo of the workflow
+ * @throws BackendError
+ */
+export async function startWorkflow(
+  temporal: TemporalClient,
+  input: RunInput & Partial<WorkflowInput>,
+): Promise<RunMemo> {
+  const { run, operation, shards } = input;
+  const zones = [...new Set(shards.map(({ zone }) => zone))];
+  const memo = { run, operation, zones, startTime: new Date().toISOString() } satisfies RunMemo;
+  await temporal.request((client) =>
+    client.workflow.start(workflowType, {
+      workflowId: workflowIdPrefix + run.id,
+      workflowIdReusePolicy: "REJECT_DUPLICATE",
+      taskQueue: workflowQueue,
+      args: [{ approvalTimeout: maxWaitMs, maxHistoryEvents, ...input } satisfies WorkflowInput],
+      memo,
+    }),
+  );
+  return memo;
+}

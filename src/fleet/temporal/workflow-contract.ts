@@ -1,0 +1,89 @@
+/**
+ * @module The names and messages that the workflow of a run shares with clients and workers. Temporal stores them in
+ * clear text. The workflow imports this file, so it must not import anything but types.
+ */
+import type {
+  Approval,
+  RunActivities,
+  RunInput,
+  RunProgress,
+  RunReference,
+  RunStatus,
+} from "../run/protocol.ts";
+
+export const workflowType = "conn3xRun";
+
+/**
+ * The task queue of all workflows, which every worker serves. Increase the number if a change to the workflow cannot
+ * replay the recorded histories in the tests. Workers then never receive a history of an incompatible release.
+ */
+export const workflowQueue = "conn3x-runs-v1";
+
+export const getZoneQueue = (zone: string): string => `conn3x-zone-${zone}`;
+
+export const workflowIdPrefix = "conn3x-";
+
+/** The names of the update that approves a plan, and of the signals. The signal `pause` has a boolean argument. */
+export const messageNames = { approve: "approve", pause: "pause", cancel: "cancel" } as const;
+
+/** The time in milliseconds after which a run ends if it is not approved, or if no worker accepts an activity. */
+export const maxWaitMs = 24 * 3_600_000;
+
+export interface WorkflowInput extends RunInput {
+  /** The time to wait for an approval, in milliseconds. */
+  readonly approvalTimeout: number;
+  /** The number of history events after which the workflow continues as new, at the next stage. */
+  readonly maxHistoryEvents: number;
+  /** The progress of the previous workflow execution, after a continue-as-new. */
+  readonly progress?: RunProgress;
+}
+
+/** The memo of a workflow. Clients can read it without a worker. */
+export interface RunMemo {
+  readonly run: RunReference;
+  readonly operation: RunInput["operation"];
+  /** The zones of the shards. */
+  readonly zones: readonly string[];
+  /** The start of the run in RFC 3339 format. A continue-as-new resets Temporal's own start time. */
+  readonly startTime: string;
+  readonly status?: WorkflowStatus;
+}
+
+export interface WorkflowStatus extends RunStatus {
+  readonly isPaused?: boolean;
+  readonly isCancelled?: boolean;
+  /** Whether the run has ended because it was not approved in time. */
+  readonly isExpired?: boolean;
+  /** The failure that has ended the run. */
+  readonly failure?: WorkerFailure;
+}
+
+/** Describes a failed activity without its message, which can contain values. */
+export interface WorkerFailure {
+  /** The code of the diagnostic. */
+  readonly code: string;
+  /** The identity of the worker, as `PID@HOST`. It is missing if the activity has timed out. */
+  readonly worker?: string;
+  /** The worker's version of Conn3x. */
+  readonly version?: string;
+  /** The key of the object in the backend that contains the diagnostic, if the worker could store it. */
+  readonly key?: string;
+}
+
+/** The activities on the task queue of a zone. */
+export interface ZoneActivities extends RunActivities {
+  /** Rejects if the worker does not accept the approval. */
+  verifyApproval(task: { readonly run: RunReference; readonly approval: Approval }): Promise<void>;
+}
+
+/** The activities on {@link workflowQueue}. */
+export interface SharedActivities {
+  /** Ends the reservation of a shard whose zone has not done so. */
+  releaseReservation(task: { readonly run: RunReference; readonly shard: string }): Promise<void>;
+}
+
+/** Returns the ID of an activity. It names the zone, so that clients can report a zone without a worker. */
+export const formatActivityId = (zone: string, sequence: number): string => `${zone}/${sequence}`;
+
+export const getActivityZone = (activityId: string): string | undefined =>
+  /^(.+)\/\d+$/.exec(activityId)?.[1];
