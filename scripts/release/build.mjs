@@ -10,12 +10,14 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { nativePackage } from "../bundle-fleet.mjs";
 import { layOutMirror } from "../mirror.mjs";
 import { loadReference } from "../reference.mjs";
-import { bundledLicences, nodeLicence } from "./notices.mjs";
+import { bundledLicences, nodeLicence, workerLicences } from "./notices.mjs";
 import { signChecksums, writeProviderRelease } from "./provider.mjs";
 import { readRuntime } from "./runtime.mjs";
 
@@ -50,7 +52,13 @@ try {
   const tarball = npmTarball(licences);
   const archive = archiveWithNode(tarball);
   await layOutMirror(join(stage, `${release}-mirror`));
-  const names = [tarball, archive, singleFile(archive), compress(`${release}-mirror`)];
+  const names = [
+    tarball,
+    archive,
+    singleFile(archive),
+    compress(`${release}-mirror`),
+    ...workerPackages(await workerLicences()),
+  ];
   const sums = names.map((name) => `${sha256(readFileSync(join(target, name)))}  ${name}\n`).join("");
   writeFileSync(join(target, "SHA256SUMS"), sums);
   process.stdout.write(sums);
@@ -103,6 +111,38 @@ function archiveWithNode(tarball) {
   for (const [shell, path] of Object.entries(completions))
     write(join(prefix, "share", path), execFileSync(program, ["completion", shell]));
   return compress(forPlatform);
+}
+
+/**
+ * Builds the optional worker package for npm, and as an archive that extends the archive with Node.js. npm installs the
+ * native library from Temporal's own package, and the archive contains it for one platform.
+ */
+function workerPackages(licences) {
+  const name = `conn3x-worker-${manifest.version}`;
+  const archive = `${name}-${process.platform}-${process.arch}`;
+  const directory = join(stage, archive, "lib/conn3x/dist/worker");
+  const { version, license, engines, devDependencies } = manifest;
+  cpSync(join(root, "dist/worker"), directory, { recursive: true });
+  cpSync(join(root, "LICENSE"), join(directory, "LICENSE"));
+  write(join(directory, "THIRD-PARTY-LICENSES"), licences);
+  const description = "The Temporal SDK and the workflow for conn3x worker";
+  const dependencies = { [nativePackage]: devDependencies["@temporalio/worker"] };
+  const workerManifest = {
+    name: "conn3x-worker",
+    version,
+    description,
+    license,
+    engines,
+    main: "index.cjs",
+    dependencies,
+  };
+  write(join(directory, "package.json"), JSON.stringify(workerManifest, undefined, 2));
+  execFileSync("npm", ["pack", "--loglevel=error", "--pack-destination", target], { cwd: directory });
+  const native = createRequire(import.meta.url)(`${nativePackage}/common.js`).getPrebuiltPath();
+  const nativeRoot = join(dirname(native), "../..");
+  for (const path of [relative(nativeRoot, native), "sdk-core/LICENSE.txt"])
+    cpSync(join(nativeRoot, path), join(directory, "node_modules", nativePackage, path));
+  return [`${name}.tgz`, compress(archive)];
 }
 
 /**

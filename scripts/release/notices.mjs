@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { bundleOptions } from "../bundle.mjs";
+import { clientEntryPoints, temporalBundleOptions, workerEntryPoints } from "../bundle-fleet.mjs";
 
 /** Returns the licence texts of all packages that the programs import. */
 export async function bundledLicences() {
-  const options = bundleOptions("");
   const entryPoints = [
     "src/cli/cli.ts",
     "provider/main.ts",
@@ -16,19 +16,26 @@ export async function bundledLicences() {
     // The programs embed this library as a string, so it is not among their imports.
     "age-encryption",
   ];
-  const { metafile } = await build({
-    ...options,
-    entryPoints,
-    outdir: "unused",
-    write: false,
-    metafile: true,
-  });
-  const packages = Object.keys(metafile.inputs).flatMap(
-    (path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [],
+  return collectLicences([
+    { ...bundleOptions(""), entryPoints },
+    { ...temporalBundleOptions(""), entryPoints: clientEntryPoints },
+  ]);
+}
+
+/** Returns the licence texts of the packages in the worker package. */
+export const workerLicences = () =>
+  collectLicences([{ ...temporalBundleOptions(""), entryPoints: workerEntryPoints }]);
+
+async function collectLicences(builds) {
+  const results = await Promise.all(
+    builds.map((options) => build({ ...options, outdir: "unused", write: false, metafile: true })),
   );
+  const packages = results
+    .flatMap(({ metafile }) => Object.keys(metafile.inputs))
+    .flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
   return [...new Set(packages)]
     .sort()
-    .map((path) => notice(join(options.absWorkingDir, path)))
+    .map((path) => notice(join(builds[0].absWorkingDir, path)))
     .join("\n\n");
 }
 

@@ -81,6 +81,21 @@ describe("a release", { tags: ["exhaustive"] }, () => {
       ).toContain("-F");
     });
 
+    test("the worker's archive adds the package that conn3x worker needs", async () => {
+      const start = "! TEMPORAL_ADDRESS=127.0.0.1:1 conn3x worker -allowed-signers=/etc/hostname 2>&1";
+      await there(
+        "mkdir worker && cat > worker/main.circuit.hcl",
+        'fleet {}\nterraform {\n  backend "pg" {}\n}\n',
+      );
+      expect(await there(`cd worker && ${start}`)).toContain("missing-worker-package");
+      await there(
+        "tar -xz -C /usr/local --strip-components=1 --keep-directory-symlink",
+        readFileSync(join(directory, `${name.replace("conn3x", "conn3x-worker")}.tar.gz`)),
+      );
+      // The worker loads its package, including the native library, before it checks the backend.
+      expect(await there(`cd worker && ${start}`)).toContain("conn3x init");
+    });
+
     test("the npm package includes the manual page and the third-party licences", async () => {
       await here(
         `npm install --global --offline --cache cache --prefix prefix ./conn3x-${manifest.version}.tgz; prefix/bin/conn3x kinds`,
