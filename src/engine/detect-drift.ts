@@ -23,6 +23,7 @@ import { prepareProvider } from "./prepare-provider.ts";
 import { createSelection, type InstanceSelection, registerConfiguredInstances } from "./select/selection.ts";
 import type { RunFilterOptions } from "./select/selection-options.ts";
 import { peekState } from "./state/read-without-lock.ts";
+import { checkNotSharded } from "./state/sharded-marker.ts";
 import { MutableState, type StateResource } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
@@ -56,7 +57,8 @@ export async function detectDrift(
   );
   await prepareProvider(loaded, options, problems, { listUses: () => [], checksLogins: false });
   const { file, problem } = await peekState(options.statePath);
-  if (problem !== undefined) problems.report(problem);
+  const refusal = problem ?? (configuration.fleet === undefined ? checkNotSharded(file) : undefined);
+  if (refusal !== undefined) problems.report(refusal);
   if (problems.failed || file === undefined) return failure();
   const state = new MutableState(file);
   const selection = createSelection(options, loaded, state, "refresh-only");

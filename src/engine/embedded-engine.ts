@@ -51,7 +51,8 @@ import { createWorkspace, deleteWorkspace, listWorkspaces } from "./state/backen
 import { editState, pushState } from "./state/edit.ts";
 import { type PendingStateEdit, prepareMoves, prepareRemoval } from "./state/instance-edits.ts";
 import { discardJournal } from "./state/journal/discard-journal.ts";
-import { peekState } from "./state/read-without-lock.ts";
+import { peekState, type ReadStateWithoutLockResult } from "./state/read-without-lock.ts";
+import { checkNotSharded } from "./state/sharded-marker.ts";
 import type { StateFile } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
 import { listStoredInstances, type StoredInstance } from "./state/stored-instances.ts";
@@ -127,9 +128,10 @@ export const embeddedEngine: Engine = {
       events: () => {},
     }),
 
-  runConsole,
+  runConsole: async (request) =>
+    runConsole(request, await peekCompleteState(await openProjectBackend(request.project))),
 
-  readState: async (source) => peekState(await openSourceBackend(source)),
+  readState: async (source) => peekCompleteState(await openSourceBackend(source)),
 
   removeInstances: (request, addresses) =>
     editInstances(request, "state rm", (instances) => prepareRemoval(instances, addresses)),
@@ -277,10 +279,20 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
   return { ...run, diagnostics: [...run.diagnostics, ...(await checkUnencryptedFallback(project))] };
 }
 
-async function runConsole({ project, diagnostics, report, prompt }: ConsoleRequest): Promise<boolean> {
+/** Reads a state without locking it. The root state of a sharded workspace is an error, because it lacks the instances. */
+async function peekCompleteState(backend: StateBackend): Promise<ReadStateWithoutLockResult> {
+  const read = await peekState(backend);
+  const problem = read.file && checkNotSharded(read.file);
+  return problem === undefined ? read : { problem };
+}
+
+/** Runs the expression console on a state that the caller has read. */
+export async function runConsole(
+  { project, diagnostics, report, prompt }: ConsoleRequest,
+  { file: state, problem }: ReadStateWithoutLockResult,
+): Promise<boolean> {
   // The console also works in a directory without configuration files, so ignore that error.
   const found = diagnostics.filter(({ code }) => code !== "no-configuration");
-  const { file: state, problem } = await peekState(await openProjectBackend(project));
   report(problem === undefined ? found : [...found, problem]);
   if (hasErrors(found) || state === undefined) return false;
   const opened = openConsole({
@@ -311,7 +323,7 @@ async function editInstances(
   };
   let diagnostics: readonly Diagnostic[];
   if (request.dryRun) {
-    const { file, problem } = await peekState(backend);
+    const { file, problem } = await peekCompleteState(backend);
     diagnostics = file === undefined ? [problem] : check(file);
   } else {
     diagnostics = await editState({ path: backend, operation, lockTimeout: request.lockTimeout }, (store) => {

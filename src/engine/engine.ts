@@ -309,6 +309,8 @@ export interface EncryptionVariables {
 
 /** The options that determine where the state is stored, and how it is encrypted. */
 export interface StateLocationOptions extends Pick<Project, "statePath">, EncryptionVariables {
+  /** Whether the caller reads only the outputs, so that an engine may omit the resources. The default is false. */
+  readonly needsOnlyOutputs?: boolean;
   /** Loads the configuration. An engine calls it only if it needs the configuration to find the state. */
   readonly loadConfiguration: () => Promise<Configuration>;
 }

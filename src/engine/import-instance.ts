@@ -59,7 +59,9 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
   if (!problems.failed && target !== undefined) checkConfigured(target, loaded, problems);
   if (problems.failed || target === undefined) return problems.all;
   const providerSource = findDeclaredProviderSource(configuration);
-  return editState({ path: statePath, operation: "import", lockTimeout, providerSource }, async (store) => {
+  const acceptsSharded = configuration.fleet !== undefined;
+  const terms = { path: statePath, operation: "import", lockTimeout, providerSource, acceptsSharded };
+  return editState(terms, async (store) => {
     const { resource, key } = target;
     if (store.state.get(resource, key) !== undefined)
       problems.report(addressInUseError(instanceAddress(resource, key)));

@@ -1,4 +1,5 @@
 /** @module Defines checks that can stop a run even though the configuration is valid, such as deadlock detection. */
+import type { Configuration } from "../compiler/index.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { displayName } from "../values/step-name.ts";
 import { buildTaskGroups } from "./apply/task-groups.ts";
@@ -6,6 +7,7 @@ import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
 import { sortTopologically } from "./graph/topological-sort.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
+import { checkNotSharded, withShardedMarker } from "./state/sharded-marker.ts";
 import type { StateFile } from "./state/state.ts";
 import { subjectFromAddress } from "./step-address.ts";
 
@@ -34,9 +36,16 @@ export function checkForDeadlock(
 
 /**
  * Reports an error if the state contains resources of other providers, which the embedded engine can neither update nor
- * destroy.
+ * destroy. The marker of a sharded workspace is an error only without a `fleet` block.
  */
-export function checkForForeignResources({ foreign }: StateFile, problems: DiagnosticCollector): void {
+export function checkForForeignResources(
+  file: StateFile,
+  problems: DiagnosticCollector,
+  { fleet }: Pick<Configuration, "fleet">,
+): void {
+  const sharded = fleet === undefined ? checkNotSharded(file) : undefined;
+  if (sharded !== undefined) problems.report(sharded);
+  const { foreign } = withShardedMarker(file, false);
   const managed = foreign.filter(({ mode }) => mode === "managed").map(({ address }) => address);
   if (managed.length === 0) return;
   problems.report(

@@ -136,7 +136,7 @@ async function planUnderLock(
     ? await openStore(backend, findDeclaredProviderSource(options.configuration))
     : { store: createMemoryStore() };
   problems.reportAll(problem === undefined ? warnings : [problem]);
-  if (store !== undefined) checkForForeignResources(store.file, problems);
+  if (store !== undefined) checkForForeignResources(store.file, problems, options.configuration);
   if (store !== undefined && saved !== undefined)
     problems.reportAll(
       checkStaleness(saved, store.identity, options.configuration, selectedWorkspace(process.env)),
@@ -309,7 +309,10 @@ function createPlannedRun(
 }
 
 /** Returns a run without a plan, for use when planning has failed. */
-const createFailedRun = (diagnostics: readonly Diagnostic[], lock?: StateFileLock): RunAwaitingApply => ({
+export const createFailedRun = (
+  diagnostics: readonly Diagnostic[],
+  lock?: StateFileLock,
+): RunAwaitingApply => ({
   plan: undefined,
   diagnostics,
   apply: () => Promise.reject(new Error("Cannot apply because planning did not produce a plan")),

@@ -3,6 +3,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diag
 import { didYouMean } from "../diagnostics/suggestions.ts";
 import { defaultWorkspace } from "../values/urn.ts";
 import {
+  checkNotShardWorkspace,
   isValidWorkspaceName,
   saveSelectedWorkspace,
   selectedWorkspace,
@@ -31,6 +32,8 @@ export async function selectCheckedWorkspace(
 ): Promise<WorkspaceSelectionResult> {
   const fail = (problem: Diagnostic) => ({ diagnostics: [problem] });
   if (!isValidWorkspaceName(name)) return fail(invalidNameError(name));
+  const reserved = checkNotShardWorkspace(name);
+  if (reserved !== undefined) return fail(reserved);
   const { TF_WORKSPACE: override } = process.env;
   if (override && override !== name) return fail(overriddenError(override));
   // The default workspace always exists. It can be selected even if the backend cannot be reached.

@@ -19,7 +19,10 @@ type OutputCommandOption = StateOption | EngineOption | BooleanOptionSpec<"json"
 
 export async function runOutput(context: CommandContext<OutputCommandOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
-  const { file, problem } = await engine.readState(createStateRequest(context));
+  const { file, problem } = await engine.readState({
+    ...createStateRequest(context),
+    needsOnlyOutputs: true,
+  });
   if (file === undefined) {
     terminal.report([problem]);
     return 1;

@@ -11,6 +11,7 @@ import {
   moduleHostsLocalName,
   orderedHostsLocalName,
 } from "../generated-names.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
 import type { Circuit, Configuration, ParsedFile } from "../model.ts";
 import { rewriteCircuitHosts } from "../per-host/circuit-hosts-references.ts";
 import { getSourceType } from "../source/configuration-files.ts";
@@ -50,9 +51,10 @@ export const needsCompiling = ({ type }: Block): boolean =>
 
 /**
  * Returns the OpenTofu blocks that a `circuit` block compiles to. They define its hosts, facts, steps, handlers, module
- * calls and moves. An `analyzer` or `procedure` block compiles to nothing.
+ * calls and moves. An `analyzer` or `procedure` block compiles to nothing, and a `fleet` block to an error.
  */
 export function listCompiledBlocks(block: Block, configuration: Configuration): readonly CompiledBlock[] {
+  if (block.type === "fleet") return [{ block: buildFleetGuard(block), origin: formatOrigin(block) }];
   const circuit = configuration.circuits.find((one) => one.range === block.header);
   if (circuit === undefined) return [];
   const hosts = configuration.locals.get(hostsLocalName(circuit.name))!;
@@ -68,6 +70,19 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
     ...buildMemberBlocks(circuit, configuration),
     ...circuit.moved.filter((moved) => moved.hosts === undefined).map(movedBlock),
   ].map((compiled) => ({ block: prepareBlock(compiled, configuration), origin: formatOrigin(compiled) }));
+}
+
+/**
+ * Builds a local value that fails every plan of OpenTofu and Terraform, which would see none of the instances in the
+ * shards. A local value cannot have an error message, so it passes its message to `tobool`, which quotes it.
+ */
+function buildFleetGuard({ header }: Block): Block {
+  const build = buildAt(header);
+  const message =
+    "The state of this configuration is sharded, so only Conn3x can plan it. To use OpenTofu or Terraform, run 'conn3x shards merge', remove the fleet block and run 'conn3x compile'.";
+  return build.block("locals", [
+    build.attribute("conn3x_fleet", build.call("tobool", build.string(message))),
+  ]);
 }
 
 /** Applies the rewrites that a block needs before it is written to the directory of `configuration`. */

@@ -53,7 +53,7 @@ export async function selectStore(
     createDirectoryStore(join(directory, encodeURIComponent(workspace)));
   const nextToState = (path: string) => createDirectoryStore(historyPath(path), path);
   const readSettings = (spec: BackendSettingsSchema) =>
-    readBackendSettings(configuration, spec, engine !== embeddedEngine, environment);
+    readBackendSettings(configuration, spec, engine.name !== embeddedEngine.name, environment);
   const directory = environment.CONN3X_HISTORY_DIR || settings.directory;
   if (directory !== undefined) return inDirectory(directory);
   if (statePath !== undefined) return nextToState(statePath);

@@ -3,6 +3,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { toBackend } from "./file-backend.ts";
 import { openStore } from "./open-store.ts";
 import { readState } from "./read-state.ts";
+import { checkNotSharded } from "./sharded-marker.ts";
 import { isEmptyState, type StateFile } from "./state.ts";
 import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
 import type { StateStore } from "./store.ts";
@@ -16,6 +17,8 @@ export interface StateEditOptions {
   readonly lockTimeout: number;
   /** The provider's source address to record. By default, the state keeps its current address. */
   readonly providerSource?: string | undefined;
+  /** Whether the state may be the root state of a sharded workspace. The default is false. */
+  readonly acceptsSharded?: boolean;
 }
 
 /**
@@ -29,7 +32,8 @@ export function editState(
   return withStateLock(options, async (backend) => {
     const { store, problem, warnings } = await openStore(backend, options.providerSource);
     if (store === undefined) return [problem];
-    const reported = await edit(store);
+    const refusal = options.acceptsSharded ? undefined : checkNotSharded(store.file);
+    const reported = refusal === undefined ? await edit(store) : [refusal];
     return [...warnings, ...reported, ...(await store.close())];
   });
 }
@@ -49,7 +53,9 @@ export function pushState(
     if (pushed.problem !== undefined) return [pushed.problem];
     const { store, problem } = await openStore(backend);
     if (store === undefined) return [problem];
-    const conflict = force ? undefined : checkPushAllowed(store.file, pushed.state);
+    const conflict =
+      (options.acceptsSharded ? undefined : checkNotSharded(store.file)) ??
+      (force ? undefined : checkPushAllowed(store.file, pushed.state));
     const closed = await store.close();
     if (conflict !== undefined || hasErrors(closed)) return [...closed, ...(conflict ? [conflict] : [])];
     await backend.backUp();
@@ -58,7 +64,8 @@ export function pushState(
   });
 }
 
-function checkPushAllowed(stored: StateFile, pushed: StateFile): Diagnostic | undefined {
+/** Returns an error if a pushed state has another lineage or a lower serial than the stored one. */
+export function checkPushAllowed(stored: StateFile, pushed: StateFile): Diagnostic | undefined {
   // As in OpenTofu, an empty state can always be overwritten. A new workspace has such a state.
   if (isEmptyState(stored)) return undefined;
   if (stored.lineage !== "" && stored.lineage !== pushed.lineage) {

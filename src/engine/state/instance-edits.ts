@@ -24,7 +24,8 @@ export interface PendingStateEdit {
   readonly problem: Diagnostic | undefined;
   /** The affected instances. A deposed object is not listed separately from its instance. */
   readonly edits: readonly { readonly address: string; readonly movedTo?: string }[];
-  apply(store: StateStore): void;
+  /** Applies the edit, or only the part that concerns the objects which `includes` accepts. */
+  apply(store: StateStore, includes?: (object: StoredInstance) => boolean): void;
 }
 
 /** Prepares a `state rm` operation for the instances that match the given addresses. */
@@ -36,8 +37,9 @@ export function prepareRemoval(
   return {
     problem,
     edits: uniqueAddresses(selected).map((address) => ({ address })),
-    apply(store) {
-      for (const { resource, stored } of selected) store.remove(resource, stored.key, stored.deposed);
+    apply(store, includes = () => true) {
+      for (const { resource, stored } of selected.filter(includes))
+        store.remove(resource, stored.key, stored.deposed);
     },
   };
 }
@@ -69,10 +71,11 @@ export function prepareMoves(
   return {
     problem,
     edits: [...destinations].map(([address, movedTo]) => ({ address, movedTo })),
-    apply(store) {
+    apply(store, includes = () => true) {
+      const own = moves.filter(({ from }) => includes(from));
       // All instances are removed first, because one may move to the old address of another.
-      for (const { from } of moves) store.remove(from.resource, from.stored.key, from.stored.deposed);
-      for (const { from, resource, key } of moves)
+      for (const { from } of own) store.remove(from.resource, from.stored.key, from.stored.deposed);
+      for (const { from, resource, key } of own)
         store.put(from.type, resource.name, { ...from.stored, key }, resource.module);
     },
   };

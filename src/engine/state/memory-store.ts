@@ -18,6 +18,7 @@ export function createMemoryStore(): StateStore {
     put: (type, name, instance, module) => state.put(type, name, instance, module),
     remove: (resource, key, deposed) => state.remove(resource, key, deposed),
     setOutputs: (outputs) => state.setOutputs(outputs),
+    setSharded: () => {},
     reencrypt: () => undefined,
     setCheckResults: (text) => state.setCheckResults(text),
     hasRemoteJournal: false,

@@ -98,7 +98,7 @@ interface MutableStateResource extends StateResource {
 
 /** The mutable state of a run: the current instances, outputs and check results. */
 export class MutableState {
-  readonly #base: StateFile;
+  #base: StateFile;
   readonly #resources = new Map<string, MutableStateResource>();
   #outputs: ReadonlyMap<string, StateOutput>;
   #checkResults: string;
@@ -170,6 +170,10 @@ export class MutableState {
 
   setCheckResults(text: string): void {
     this.#checkResults = text;
+  }
+
+  setForeignResources(foreign: readonly UnmanagedStateResource[]): void {
+    this.#base = { ...this.#base, foreign };
   }
 
   /** Returns the state as a `StateFile`. The result is not a copy, so serialise it before modifying the state again. */

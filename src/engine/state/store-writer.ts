@@ -22,6 +22,7 @@ import {
   updateLine,
 } from "./journal/journal.ts";
 import { type UnrecordedChange, UnrecordedChanges } from "./journal/unrecorded-changes.ts";
+import { withShardedMarker } from "./sharded-marker.ts";
 import type { MutableState, StateFile, StateInstance, StateOutput } from "./state.ts";
 import { BackendError, type StateBackend } from "./state-backend.ts";
 import type { StateStore, StateVersionIdentity } from "./store.ts";
@@ -128,6 +129,11 @@ export class StateStoreWriter implements StateStore {
 
   setCheckResults(text: string): void {
     this.state.setCheckResults(text);
+    this.#changed = true;
+  }
+
+  setSharded(isSharded: boolean): void {
+    this.state.setForeignResources(withShardedMarker(this.file, isSharded).foreign);
     this.#changed = true;
   }
 

@@ -42,6 +42,8 @@ export interface StateStore {
    * recomputes it.
    */
   setCheckResults(text: string): void;
+  /** Adds or removes the marker of a sharded workspace. It is saved with the state, and not in the journal. */
+  setSharded(isSharded: boolean): void;
   /** Makes {@link close} write the state even without changes, if it is stored with a previous encryption method. */
   reencrypt(): void;
   /** Whether the journal is stored in a remote backend, where a change survives a kill only after {@link durable}. */

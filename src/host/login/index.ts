@@ -42,6 +42,7 @@ export {
   invalidHostNameError,
   hostNamePattern,
   isHostName,
+  isZoneName,
   missingHostNameError,
   sensitiveHostsError,
 } from "./host-problems.ts";

@@ -5,12 +5,14 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
+import { isHostName, isZoneName } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import { getEarlyScopes } from "../names/early-scopes.ts";
+import { findHostRenames, type HostRename } from "./host-renames.ts";
 import { createHostRanges } from "./host-source-ranges.ts";
 
 /** The zone of a host that does not set `zone`. */
@@ -31,9 +33,10 @@ export interface HostPlacement {
 export interface HostPlacements {
   /** The hosts by name. Hosts whose name or zone is unknown are omitted. */
   readonly hosts: ReadonlyMap<string, HostPlacement>;
+  readonly renames: readonly HostRename[];
   /** The errors that prevent sharding: sensitive zones, hosts with two zones, and names and zones that depend on resources. */
   readonly problems: readonly Diagnostic[];
-  /** The errors for names and zones that are unknown only because a variable is unset or a file was not decrypted. */
+  /** The errors for names and zones that are invalid, or that depend on an unset variable or an undecrypted file. */
   readonly unresolved: readonly Diagnostic[];
 }
 
@@ -48,7 +51,9 @@ export const getHostPlacements = memoize((loaded: LoadedConfiguration): HostPlac
     const unknown = references.valuesOf(module, [circuit.hosts]).length > 0 ? problems : unresolved;
     const { value, diagnostics } = evaluate(circuit.hosts, scopes.scope({}, undefined, module));
     if (diagnostics.length === 0 && isUnknown(value)) unknown.push(unknownHostsError(name, circuit.hosts));
-    if (diagnostics.length > 0 || !isEntries(value.data) || value.marks !== undefined) continue;
+    else if (diagnostics.length > 0 || !isEntries(value.data) || value.marks !== undefined)
+      unresolved.push(unknownHostsError(name, circuit.hosts));
+    if (!isEntries(value.data) || value.marks !== undefined) continue;
     const ranges = createHostRanges(circuit.hosts, module.configuration.locals);
     for (const [host, definition] of value.data) {
       const locate = () => ranges.setting(host, "zone");
@@ -57,24 +62,26 @@ export const getHostPlacements = memoize((loaded: LoadedConfiguration): HostPlac
       const endpoints = [...(first?.endpoints ?? []), ...readEndpoint(definition)];
       if (zone === unknownZone) unknown.push(unknownZoneError(host, locate()));
       else if (zone === undefined) problems.push(unknownZoneError(host, locate()));
+      else if (!isHostName(host) || !isZoneName(zone)) unresolved.push(unknownZoneError(host, locate()));
       else if (first === undefined) hosts.set(host, { zone, endpoints, locate, circuit: name });
       else if (first.zone === zone) hosts.set(host, { ...first, endpoints });
       else problems.push(zoneConflictError(host, first, zone, locate()));
     }
   }
-  return { hosts, problems, unresolved };
+  const moves = findHostRenames(loaded.configuration, (host) => hosts.get(host)?.zone);
+  return { hosts, renames: moves.renames, problems: [...problems, ...moves.problems], unresolved };
 });
 
 const unknownZone = Symbol("unknown zone");
 
-/** Returns the zone of a host, or undefined if it is sensitive or ephemeral. */
+/** Returns the zone of a host, or undefined if it is sensitive or ephemeral. It is empty if it is not a string. */
 function readZone(definition: Value): string | typeof unknownZone | undefined {
   if (isUnknown(definition)) return definition.type.kind === "string" ? defaultZone : unknownZone;
   const zone = isEntries(definition.data) ? definition.data.get("zone") : undefined;
   if (zone === undefined || isNull(zone)) return defaultZone;
   if (zone.marks !== undefined || definition.marks !== undefined) return undefined;
   if (isUnknown(zone)) return unknownZone;
-  return typeof zone.data === "string" ? zone.data : defaultZone;
+  return typeof zone.data === "string" ? zone.data : "";
 }
 
 function readEndpoint({ data }: Value): readonly string[] {

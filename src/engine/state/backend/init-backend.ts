@@ -22,6 +22,7 @@ import { rm } from "../../../platform/files/write.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
 import { pushState } from "../edit.ts";
 import { peekState } from "../read-without-lock.ts";
+import { hasShardedMarker } from "../sharded-marker.ts";
 import { isEmptyState, type StateFile } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { formatState } from "../write-state.ts";
@@ -220,6 +221,7 @@ async function migrateState(
   const destination = await peekState(usable);
   if (destination.problem !== undefined) return { diagnostics: [destination.problem] };
   if (isAlreadyMigrated(source.file, destination.file)) return { diagnostics: [] };
+  if (hasShardedMarker(source.file)) return { diagnostics: [shardedMigrationError(before)] };
   if (elsewhere === "refuse") return { diagnostics: [migrationRequiredError(before, source.file, usable)] };
   if (
     destination.file.lineage !== "" &&
@@ -269,6 +271,13 @@ async function removeOldState(before: StateBackend, needsBackup: boolean): Promi
 
 const countInstances = ({ resources, foreign }: StateFile): number =>
   [...resources.values()].reduce((sum, { instances }) => sum + instances.size, foreign.length);
+
+const shardedMigrationError = (before: StateBackend): Diagnostic =>
+  errorDiagnostic(
+    "state-sharded",
+    "State is sharded",
+    `The state in ${before.name} is sharded, so it cannot be copied to another backend. Restore the previous backend settings and run "conn3x shards merge" in that workspace. Then migrate the state, and run "conn3x shards split".`,
+  );
 
 const migrationRequiredError = (before: StateBackend, state: StateFile, usable: StateBackend): Diagnostic =>
   errorDiagnostic(

@@ -9,22 +9,24 @@ import {
 import { defaultWorkspace } from "../../../values/urn.ts";
 import { withStateLock } from "../edit.ts";
 import { openStore } from "../open-store.ts";
+import { hasShardedMarker } from "../sharded-marker.ts";
 import { emptyStateFile } from "../state.ts";
 import { diagnosticFromBackendError, type StateBackend } from "../state-backend.ts";
 import { listStoredInstances } from "../stored-instances.ts";
 import { serializeState } from "../write-state.ts";
-import { isValidWorkspaceName } from "./workspace.ts";
+import { isShardWorkspace, isValidWorkspaceName } from "./workspace.ts";
 
 /** The names of all workspaces. The default workspace is first, and the others are sorted. */
 export type WorkspaceList =
   | { readonly names: readonly string[]; readonly problem?: undefined }
   | { readonly names?: undefined; readonly problem: Diagnostic };
 
-/** Lists the workspaces that are stored in the same location as the backend's state. */
+/** Lists the workspaces that are stored in the same location as the backend's state, except those of shards. */
 export async function listWorkspaces(backend: StateBackend): Promise<WorkspaceList> {
   try {
     const stored = (await backend.workspaces?.list()) ?? [];
-    return { names: [...new Set([defaultWorkspace, ...stored.filter(isValidWorkspaceName).sort()])] };
+    const names = stored.filter((name) => isValidWorkspaceName(name) && !isShardWorkspace(name));
+    return { names: [...new Set([defaultWorkspace, ...names.sort()])] };
   } catch (error) {
     return {
       problem: diagnosticFromBackendError(
@@ -73,6 +75,7 @@ export const deleteWorkspace = (
     const count = listStoredInstances(store.state).length + store.file.foreign.length + unfinished;
     const closed = await store.close();
     if (hasErrors(closed)) return closed;
+    if (hasShardedMarker(store.file)) return [shardedWorkspaceError(name)];
     if (count > 0 && !force) return [workspaceNotEmptyError(name, count)];
     // Otherwise, a later workspace with the same name would recover the unfinished changes.
     await backend.journal.replace([]);
@@ -87,6 +90,13 @@ const workspaceNotEmptyError = (name: string, count: number): Diagnostic =>
     "workspace-not-empty",
     "Workspace is not empty",
     `The state of the workspace "${name}" contains ${formatCount(count)}. To remove their objects from the hosts, first run "TF_WORKSPACE=${name} conn3x destroy". To leave the objects on the hosts and stop managing them, pass -force.`,
+  );
+
+const shardedWorkspaceError = (name: string): Diagnostic =>
+  errorDiagnostic(
+    "state-sharded",
+    "State is sharded",
+    `The instances of the workspace "${name}" are stored in shards. Run "TF_WORKSPACE=${name} conn3x shards merge" first, and then delete the workspace.`,
   );
 
 const abandonedObjectsWarning = (name: string, count: number): Diagnostic =>

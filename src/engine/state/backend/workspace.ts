@@ -42,9 +42,23 @@ export const isValidWorkspaceName = (name: string): boolean =>
 /** The rule of {@link isValidWorkspaceName}, for messages. */
 export const workspaceNameRule = "letters, digits and the characters - _ . ~ $ & + : = @";
 
+/** Checks whether a workspace holds the state of a shard, such as `default@shard-dmz-2`. */
+export const isShardWorkspace = (name: string): boolean => /.@shard-[a-z0-9][a-z0-9-]*-\d+$/.test(name);
+
+/** Returns an error if a workspace holds the state of a shard, which commands must not treat as a complete state. */
+export const checkNotShardWorkspace = (name: string): Diagnostic | undefined =>
+  isShardWorkspace(name)
+    ? errorDiagnostic(
+        "workspace-is-shard",
+        "Workspace name is reserved for a shard",
+        `Conn3x uses the workspace "${name}" for one shard of another workspace. Select "${name.slice(0, name.lastIndexOf("@shard-"))}" instead, and use -limit to choose hosts.`,
+      )
+    : undefined;
+
 /** Returns an error if the selected workspace has an invalid name. */
 export function checkSelectedWorkspace(environment: NodeJS.ProcessEnv): Diagnostic | undefined {
-  if (isValidWorkspaceName(selectedWorkspace(environment))) return undefined;
+  const name = selectedWorkspace(environment);
+  if (isValidWorkspaceName(name)) return checkNotShardWorkspace(name);
   // The name is not quoted, because the file could be a link to a file that contains a secret.
   const [source, advice] = environment.TF_WORKSPACE
     ? ["TF_WORKSPACE", "Correct or unset the variable."]
