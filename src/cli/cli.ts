@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { type Engine, embeddedEngine, selectEngine } from "../engine/index.ts";
+import { type Engine, embeddedEngine, routeByFleet, selectEngine } from "../engine/index.ts";
 import { delayOptimization, tuneGarbageCollector } from "../platform/v8/flags.ts";
 import { settingsFile } from "../plugins/settings-file.ts";
 import type { ExitCode } from "./command.ts";
@@ -56,7 +56,7 @@ async function dispatchCommand(parsed: ParsedCommandLine, terminal: Terminal): P
     terminal.report([errorDiagnostic("directory-not-found", "Failed to change directory", detail)]);
     return 1;
   }
-  const engine = selectCommandEngine(command.name, options);
+  const engine = routeByFleet(selectCommandEngine(command.name, options), loadFleetEngine);
   const refused =
     limitPrograms(command, options, engine) ??
     confineCommand(command, options, args) ??
@@ -85,6 +85,8 @@ function selectCommandEngine(command: string, options: ParsedOptions<OptionSpec>
   if (engineOption === undefined || (isLint && options.value("plan") === undefined)) return embeddedEngine;
   return selectEngine(engineOption.value("engine"), process.env, isLint ? "tofu" : undefined);
 }
+
+const loadFleetEngine = async (): Promise<Engine> => (await import("../fleet/fleet-engine.ts")).fleetEngine;
 
 function tryChangeDirectory(directory: string): boolean {
   try {

@@ -113,7 +113,7 @@ export interface CommandRegistry {
 /** Returns the part of a usage line that follows the command name, such as `[options] ADDRESS [NAME...]`. */
 export function formatUsage({ args = [] }: Pick<CommandDefinition, "args">): string {
   const words = args.map(({ name, required = false, many = false }) => {
-    const word = `${name}${many ? "..." : ""}`;
+    const word = `${name}${many && !name.includes("...") ? "..." : ""}`;
     return required ? word : `[${word}]`;
   });
   return ["[options]", ...words].join(" ");

@@ -24,6 +24,7 @@ import { historyCommands } from "./history/history-commands.ts";
 import { hostCommands } from "./host-commands.ts";
 import { pluginCommands } from "./plugins/plugin-commands.ts";
 import { instanceNameParser } from "./state/instance-name.ts";
+import { shardCommands } from "./state/shard-commands.ts";
 import { stateCommands } from "./state/state-commands.ts";
 import { workspaceCommands } from "./state/workspace-commands.ts";
 
@@ -222,11 +223,12 @@ const stateAccessCommands: readonly CommandDefinition[] = [
   }),
   ...stateCommands,
   ...workspaceCommands,
+  ...shardCommands,
   command({
     name: "force-unlock",
     summary: "Release a stale lock on the state",
     description:
-      "Use this command to release a stale lock that was acquired on another machine or in an HTTP backend. Other stale locks, such as PostgreSQL locks and locks left by a killed process on this machine, are released automatically. Never release the lock of a run that is still in progress.",
+      "Use this command to release a stale lock that was acquired on another machine or in an HTTP backend. Other stale locks, such as PostgreSQL locks and locks left by a killed process on this machine, are released automatically. With a fleet block, the ID is that of a run, and the command releases all shards that the run has reserved. Never release the lock of a run that is still in progress.",
     args: [
       {
         name: "LOCK_ID",
@@ -316,6 +318,7 @@ const otherCommands: readonly CommandDefinition[] = [
 const groups: readonly CommandGroup[] = [
   { name: "state", summary: "Inspect or modify the state without connecting to hosts" },
   { name: "workspace", summary: "Manage separate states of one configuration" },
+  { name: "shards", summary: "Divide the state of a fleet into shards, or combine them" },
   { name: "history", summary: "List the recorded runs, or show one of them", defaultCommand: "list" },
   { name: "circuits", summary: "List, show or copy the ready-made circuits" },
   { name: "plugin", summary: "Create and test a custom step kind" },

@@ -52,7 +52,8 @@ const layers = parseTable({
     lang/regexp host/ssh revision compiler core engine engine/history`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
-  "sdk/api": "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers",
+  "sdk/api":
+    "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers fleet",
   "sdk/constructs": "values diagnostics platform/files platform/process lang/hcl compiler",
   "sdk/testing": "values values/schema diagnostics host/ssh revision resources core cli/demo",
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core

@@ -125,12 +125,16 @@ async function openRun(
   onPlanned?: (part: StreamedResourceChanges) => void,
 ): Promise<OpenPlan> {
   const { mode = "normal", refresh = true, signal } = options;
+  const engine =
+    configuration.fleet === undefined
+      ? embeddedEngine
+      : (await import("../../fleet/fleet-engine.ts")).fleetEngine;
   const sessions = createSessionPool();
   const project = { configuration, variables, variableOptions: [], statePath: undefined };
-  const history = { project, engine: embeddedEngine, settings: readHistorySettings(directory) };
+  const history = { project, engine, settings: readHistorySettings(directory) };
   const recorder = createApplyRecorder();
   const run = await closeOnError(sessions, () =>
-    embeddedEngine.startRun({
+    engine.startRun({
       project,
       connections: {
         sessions,

@@ -1,0 +1,12 @@
+/** @module Starts the runs of a configuration with a `fleet` block. */
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { createFailedRun, type Engine } from "../../engine/index.ts";
+
+const problem = errorDiagnostic("unsupported-feature", "Unsupported run", "Sharded runs are not available.");
+
+export const startFleetRun: Engine["startRun"] = async () => createFailedRun([problem]);
+
+export const detectFleetDrift: Engine["detectDrift"] = async () => ({
+  plan: undefined,
+  diagnostics: [problem],
+});
