@@ -69,7 +69,7 @@ async function logInAndConfirm(
         ? undefined
         : new Error("the login succeeded only after the host's rollback timer had expired");
     } catch (error) {
-      if (!(error instanceof HostError) || error.code === "closed") throw error;
+      if (!(error instanceof HostError) || ["closed", "fenced"].includes(error.code)) throw error;
       refusal = error;
     }
   }

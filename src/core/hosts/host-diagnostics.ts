@@ -32,6 +32,8 @@ const titles: Readonly<Record<HostErrorCode, DiagnosticCodeAndSummary>> = {
     code: "login-program-not-allowed",
     summary: "Login is not allowed to run a local program",
   },
+  fenced: { code: "host-fenced", summary: "Lost the lease for changing the host" },
+  fence_failed: { code: "host-fence-failed", summary: "Failed to lock the host" },
   closed: { code: "connection-closed", summary: "Connection was closed" },
 };
 

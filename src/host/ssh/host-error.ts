@@ -32,6 +32,10 @@ export type HostErrorCode =
   | "login_settings"
   /** Connecting requires a local program, such as a `ProxyCommand`, but `-no-exec` forbids running programs. */
   | "program_refused"
+  /** The lease under which the host is changed has been lost (see `fence/host-fence.ts`). */
+  | "fenced"
+  /** The host could not record the lease, or an operation of an earlier lease did not end in time. */
+  | "fence_failed"
   /** Conn3x itself closed the SSH session. */
   | "closed";
 

@@ -6,6 +6,7 @@
 import { createKnownHashExchange } from "../shell/large-file-hashes.ts";
 import { collectCreatedDirectories } from "../shell/walk/created-directory-reports.ts";
 import { deferred, toTimerDelay } from "./concurrency.ts";
+import { type Fence, HostFence } from "./fence/host-fence.ts";
 import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files/put-file.ts";
 import { HostError, TerminalRequiredError, UnresponsiveHostError, withStarted } from "./host-error.ts";
 import { createReadBudget } from "./host-query-time-budget.ts";
@@ -68,6 +69,7 @@ export interface HostSession extends Session {
  * @param run the ID of the current Conn3x run, used to recognise commands that earlier runs left running on the host
  * @param reading the total time in seconds allowed for read-only queries between two changes to the host (default: 300)
  * @param server the state that is shared with other sessions to the same SSH server
+ * @param lease the lease under which the host is changed, if the state is sharded
  */
 export function createHostSession(
   login: SshLoginSettings,
@@ -75,7 +77,9 @@ export function createHostSession(
   run: string = createRunId(),
   reading?: number,
   server: SharedSshdState = createServerState(),
+  lease?: Fence,
 ): HostSession {
+  const fence = lease && new HostFence(lease, login.host);
   const counters = { flushes: 0, requests: 0, channels: 0 };
   /** One abort callback for each command that is currently running on the host. */
   const running = new Set<RequestAborter>();
@@ -102,6 +106,7 @@ export function createHostSession(
   const link = createRenewableLink(login, transport, time, server, {
     whenIdle: (then) => (pendingRequests === 0 ? then() : awaitingIdle.push(then)),
     channel: () => counters.channels++,
+    wrapShell: (shell) => fence?.guardShell(shell) ?? shell,
     unstarted(requests) {
       const late = requests.filter(({ reads }) => reads && time.isExhausted());
       for (const request of late) request.reject(readTimeoutError(login));
@@ -130,7 +135,8 @@ export function createHostSession(
     new HostError("closed", login.host, `The session with ${login.host} was closed`);
   const assertOpen = (): void => {
     if (closed) throw closedError();
-    if (fatalError) throw withStarted(fatalError, false);
+    const error = fatalError ?? fence?.findLoss();
+    if (error) throw withStarted(error, false);
   };
   const assertReadTimeLeft = (): void => {
     if (time.isExhausted()) throw readTimeoutError(login);
@@ -163,6 +169,7 @@ export function createHostSession(
         terminal,
         mark,
         prelude,
+        fence,
         onClose: began,
       });
     } catch (error) {

@@ -4,6 +4,7 @@ import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import { createPassphraseProvider, type SecretPrompt } from "./auth/passphrase-provider.ts";
 import { withRefusalAdvice } from "./auth-failure-advice.ts";
+import type { Fence } from "./fence/host-fence.ts";
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
 import type { SshLoginSettings } from "./login/login.ts";
@@ -45,6 +46,11 @@ export interface SessionPoolOptions {
   warn?(warning: LoginSettingsWarning): void;
   /** Receives connection and request events with secrets masked. If it is unset, no events are collected. */
   readonly tracing?: HostTracingOptions;
+  /**
+   * The lease under which hosts are changed. Once it is lost, requests fail with code `fenced`. Each change also records
+   * the token on its host, which then refuses changes with a lower token.
+   */
+  readonly fence?: Fence | undefined;
 }
 
 /**
@@ -54,7 +60,7 @@ export interface SessionPoolOptions {
 export function createSessionPool(
   options: SessionPoolOptions = {},
 ): SessionPool & Required<Pick<SessionPool, "attribution">> {
-  const { tracing, reading } = options;
+  const { tracing, reading, fence } = options;
   const trace = tracing && createRedactingTracer(tracing);
   const sessions = new Map<string, HostSession>();
   const loginMask = createRedactor("(sensitive value)");
@@ -102,11 +108,19 @@ export function createSessionPool(
     return servers.get(key)!;
   };
   const createTraced = (login: SshLoginSettings): HostSession => {
-    if (trace === undefined) return createHostSession(login, transport, run, reading, getServerState(login));
+    if (trace === undefined)
+      return createHostSession(login, transport, run, reading, getServerState(login), fence);
     for (const secret of [...loginSecrets(login), ...sensitiveStrings(login)]) trace.add(secret);
     // A host without a name is labelled with its address, which may be sensitive.
     const logName = trace.nameOf(login) ?? trace.conceal(login.host);
-    const session = createHostSession({ ...login, logName }, transport, run, reading, getServerState(login));
+    const session = createHostSession(
+      { ...login, logName },
+      transport,
+      run,
+      reading,
+      getServerState(login),
+      fence,
+    );
     return tracedSession(session, trace);
   };
   limiter.holders = () => sessions.values();

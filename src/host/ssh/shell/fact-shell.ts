@@ -26,6 +26,8 @@ export interface PersistentShellRequest extends ShellRequest {
   readonly reads: boolean;
   /** The size limit of the response in bytes (default: 16 MiB). */
   readonly maxBytes?: number | undefined;
+  /** The seconds to add to the timeout, because the script may wait before it starts its work. */
+  readonly extraSeconds?: number;
   /** Set for a slow script in a reserved shell (see `shell-reservations.ts`). */
   readonly slow?: SlowScriptHooks;
   resolve(result: CommandResult): void;
@@ -86,8 +88,11 @@ export async function openFactShell(
   /** The requests that have been sent but not completed, in order. The host is running the first one. */
   const waiting = new Map<number, PersistentShellRequest>();
   const begun = new Set<number>();
-  const timeoutSeconds = ({ reads, slow }: PersistentShellRequest): number =>
-    slow?.timeout ?? Math.max(login.commandTimeout, reads ? queryTimeoutSeconds : changeTimeoutSeconds);
+  const timeoutSeconds = ({ reads, slow, extraSeconds = 0 }: PersistentShellRequest): number => {
+    const seconds =
+      slow?.timeout ?? Math.max(login.commandTimeout, reads ? queryTimeoutSeconds : changeTimeoutSeconds);
+    return seconds === 0 ? 0 : seconds + extraSeconds;
+  };
   /** Whether the running script has signalled a slow operation, which exempts it from the normal query timeout. */
   let isSlow = false;
   /** The number of bytes that had been received when the current timeout started. */

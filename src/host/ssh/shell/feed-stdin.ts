@@ -18,6 +18,8 @@ const stallTimeoutSeconds = 120;
 /**
  * Writes a request's input to the shell, followed by end of file.
  * @param fail called if the input cannot be read on the controller, or if the host does not consume it in time
+ * @param extraSeconds the time to add to the timeouts, because the script may wait before it reads its input
+ * @param check called before each chunk. It stops the upload by throwing an error.
  * @returns a function that stops writing, to be called when the command has finished
  */
 export function feedStdin(
@@ -25,6 +27,8 @@ export function feedStdin(
   login: SshLoginSettings,
   request: Pick<RunCommandRequest, "stdin" | "stdinSize" | "afterInput" | "onUpload">,
   fail: (error: unknown) => void,
+  extraSeconds = 0,
+  check?: () => void,
 ): () => void {
   const { stdin, afterInput, onUpload } = request;
   let isOver = false;
@@ -34,7 +38,7 @@ export function feedStdin(
   const watch = (seconds: number, error: (seconds: number) => HostError): void => {
     clearTimeout(timer);
     if (afterInput === undefined || isOver) return;
-    const limit = Math.max(seconds, login.commandTimeout);
+    const limit = Math.max(seconds, login.commandTimeout) + extraSeconds;
     timer = setTimeout(() => fail(error(limit)), toTimerDelay(limit));
   };
   const write = async (): Promise<void> => {
@@ -43,6 +47,7 @@ export function feedStdin(
     if (stdin !== undefined) onUpload?.({ sentBytes, totalBytes });
     for await (const chunk of Buffer.isBuffer(stdin) ? splitIntoChunks(stdin) : (stdin ?? [])) {
       if (isOver) return;
+      check?.();
       watch(stallTimeoutSeconds, (limit) => uploadStalledError(login, limit));
       shell.write(chunk);
       await new Promise<void>((resolve, reject) => {

@@ -7,6 +7,7 @@
 
 import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
+import type { HostFence } from "../fence/host-fence.ts";
 import { excessOutputError, HostError, UnresponsiveHostError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { type CommandResult, maxResponseBytes, type RunCommandRequest } from "../session.ts";
@@ -47,6 +48,7 @@ export interface RunCommandOptions {
   readonly mark?: string | undefined;
   /** Shell code that runs before the command and ends with `; `. It must not read input or print output. */
   readonly prelude?: string;
+  readonly fence?: HostFence | undefined;
   /** Called once with a function that stops waiting for the command and fails it with the given error. */
   onClose?(close: (error: HostError) => void): void;
 }
@@ -63,7 +65,13 @@ export async function runCommand(
   options: RunCommandOptions,
 ): Promise<CommandResult> {
   const input = request.stdin ? "channel" : "nothing";
-  const { terminal, mark, prelude = "" } = options;
+  const { terminal, mark, fence, prelude = "" } = options;
+  const changeFence = request.reads ? undefined : fence;
+  const extraSeconds = changeFence?.extraSeconds ?? 0;
+  const assertLease = (): void => {
+    const loss = fence?.findLoss();
+    if (loss !== undefined) throw loss;
+  };
   const limit = getTimeLimit(login, request);
   const outcome = deferred<CommandResult>();
   let beganAt: number | undefined;
@@ -78,11 +86,13 @@ export async function runCommand(
       clearTimeout(timer);
       beganAt = performance.now();
       // The shell has read the whole request, so any further input goes to the command.
-      stopFeeding = feedStdin(shell, login, request, (error) => outcome.reject(error));
+      // Built-in scripts discard a partial upload, whereas a user's command could act on truncated input.
+      const check = options.environment === "facts" ? assertLease : undefined;
+      stopFeeding = feedStdin(shell, login, request, (error) => outcome.reject(error), extraSeconds, check);
       if (limit > 0)
         timer = setTimeout(
           () => outcome.reject(noResultError(login, limit)),
-          toTimerDelay(limit + graceSeconds),
+          toTimerDelay(limit + graceSeconds + extraSeconds),
         );
     },
     completed(_id, result) {
@@ -133,14 +143,20 @@ export async function runCommand(
 
   const script = buildCommandLine(request.script, input, { limit, mark, environment: options.environment });
   const body = terminal && request.stdin ? withInputLength(getInputSize(request), script) : script;
-  const text = requestLine(shell.token, 1, prelude + body, "; exit");
+  const line = changeFence?.guardCommandLine(prelude + body) ?? prelude + body;
+  const text = requestLine(shell.token, 1, line, "; exit");
   timer = setTimeout(
     () => outcome.reject(notStartedError(login)),
     toTimerDelay(login.connectTimeout) + transferMsPerByte * text.length,
   );
-  shell.write(text);
+  const loss = fence?.findLoss();
+  if (loss === undefined) shell.write(text);
+  else outcome.reject(loss);
   try {
-    return await outcome.promise;
+    const result = await outcome.promise;
+    const refusal = changeFence?.findRefusal(result);
+    if (refusal !== undefined) throw refusal;
+    return result;
   } finally {
     isOver = true;
     clearTimeout(timer);

@@ -62,6 +62,8 @@ export interface ConnectionLifecycleEvents {
   unstarted(requests: readonly PersistentShellRequest[]): void;
   /** Called when the host has sent too much data. No further requests may be sent to it. */
   flooded(error: HostError): void;
+  /** Called with each new persistent shell. It returns the shell that receives the requests instead. */
+  wrapShell?(shell: FactShell): FactShell;
 }
 
 /**
@@ -110,6 +112,7 @@ export function createHostLink(
           if (unstarted.length > 0) events.unstarted(unstarted);
         },
       });
+      shell = events.wrapShell?.(shell) ?? shell;
       active.shared = shell;
       return shell;
     } catch (error) {
