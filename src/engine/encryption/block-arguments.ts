@@ -9,10 +9,13 @@ import type { Declaration } from "./encryption-settings.ts";
 /** Each method returns undefined for an absent or null argument, and throws an `EncryptionError` for an invalid one. */
 export class BlockArguments {
   readonly declaration: Declaration;
+  /** The absolute working directory of the moment at which the settings were read. Key programs start there. */
+  readonly directory: string | undefined;
   readonly #values: ReadonlyMap<string, Value>;
 
-  constructor(declaration: Declaration, values: ReadonlyMap<string, Value>) {
+  constructor(declaration: Declaration, values: ReadonlyMap<string, Value>, directory?: string) {
     this.declaration = declaration;
+    this.directory = directory;
     this.#values = values;
   }
 

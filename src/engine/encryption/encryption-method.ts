@@ -38,6 +38,8 @@ const keyProviders: Readonly<Record<string, () => Promise<KeyProvider>>> = {
 interface MethodContext {
   readonly declarations: EncryptionSettings["declarations"];
   readonly scope: Scope;
+  /** See `BlockArguments.directory`. */
+  readonly directory?: string;
 }
 
 export function createEncryptionMethod(method: Declaration, context: MethodContext): EncryptionMethod {
@@ -114,7 +116,7 @@ const readAad = (settings: BlockArguments): Buffer => settings.bytes("aad") ?? B
 /** Evaluates the arguments of a method. `provide` is called once for each key provider that they depend on. */
 function evaluateMethod(
   method: Declaration,
-  { declarations, scope }: MethodContext,
+  { declarations, scope, directory }: MethodContext,
   provide: (provider: KeyProvider, settings: BlockArguments) => Promise<Buffer | undefined>,
 ): Promise<BlockArguments> {
   const outputs = new Map<string, Value | "pending">();
@@ -123,7 +125,7 @@ function evaluateMethod(
     checkSupported(block);
     const values = new Map<string, Value>();
     for (const [name, attribute] of block.attributes) values.set(name, await evaluateArgument(attribute));
-    return new BlockArguments(block, values);
+    return new BlockArguments(block, values, directory);
   }
 
   async function evaluateArgument(attribute: Attribute): Promise<Value> {

@@ -50,7 +50,7 @@ async function requestKeys(settings: BlockArguments, input: object | null) {
   checkPermission(settings);
   const fail = (problem: string) =>
     keyUnavailableError(settings.declaration.address, `The program ${maskIfSecret(program)} ${problem}`);
-  const output = await runProgram(program, args, JSON.stringify(input), fail);
+  const output = await runProgram([program, ...args], settings.directory, JSON.stringify(input), fail);
   // Standard output may contain a key, so it is never shown.
   const [first = "", ...rest] = output.split("\n");
   const header = asObject(parseJsonOrUndefined(first));
@@ -80,11 +80,16 @@ function checkPermission({ declaration: { address, attributes } }: BlockArgument
 }
 
 /** Runs the program and returns its standard output. `fail` creates an error from the end of a sentence. */
-function runProgram(program: string, args: string[], input: string, fail: (problem: string) => Error) {
+function runProgram(
+  [program = "", ...args]: readonly string[],
+  cwd: string | undefined,
+  input: string,
+  fail: (problem: string) => Error,
+) {
   return new Promise<string>((resolve, reject) => {
     if ([program, ...args].some((word) => word.includes("\0")))
       throw fail("has an argument with a NUL byte.");
-    const child = startPermittedProgram(program, args);
+    const child = startPermittedProgram(program, args, { cwd });
     const output = { stdout: "", stderr: "" };
     const abort = (problem: string): void => {
       clearTimeout(timer);

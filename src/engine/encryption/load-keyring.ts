@@ -35,7 +35,7 @@ export function loadKeyring(
   checkProviderCalls(settings, trusted.locals);
   const collect =
     typeof variables === "function" ? variables : () => ({ inputs: variables, diagnostics: [] });
-  const context = { ...settings, scope: createStaticScope(trusted, collect) };
+  const context = { ...settings, scope: createStaticScope(trusted, collect), directory: process.cwd() };
   const methods = listMethods(settings, target).map((method) =>
     method.type === "unencrypted" ? "unencrypted" : createEncryptionMethod(method, context),
   );

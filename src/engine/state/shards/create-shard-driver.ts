@@ -1,4 +1,5 @@
 /** @module Resolves the backend and the encryption of a sharded configuration. */
+import { resolve } from "node:path";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { createEncryptedBackend } from "../../encryption/encrypted-backend.ts";
 import { openKeyring } from "../../encryption/with-encryption.ts";
@@ -6,7 +7,7 @@ import type { Project } from "../../engine.ts";
 import { readInitializedBackend } from "../backend/configured-backend.ts";
 import { parsePgSettings, pgSpec } from "../backend/pg-settings.ts";
 import { checkDynamoDbTable } from "../backend/s3/s3-backend.ts";
-import { parseS3Settings } from "../backend/s3/s3-settings.ts";
+import { parseS3Settings, type S3Settings } from "../backend/s3/s3-settings.ts";
 import { s3Spec } from "../backend/s3/s3-spec.ts";
 import { type BackendSettingsSchema, withEnvironment } from "../backend/settings.ts";
 import { checkStateRestrictions, hasCloudBlock } from "../backend/state-restrictions.ts";
@@ -81,7 +82,32 @@ async function createServer(
     return createPgShardServer(parsePgSettings(readSettings(pgSpec), process.env, throwProblem)!, layout);
   const settings = parseS3Settings(readSettings(s3Spec), process.env, throwProblem)!;
   const refusal = checkDynamoDbTable(settings);
-  return refusal === undefined ? createS3ShardServer(settings, layout) : throwProblem(refusal);
+  return refusal === undefined
+    ? createS3ShardServer(withAbsolutePaths(settings), layout)
+    : throwProblem(refusal);
+}
+
+/** Resolves the paths of the files that the AWS SDK reads later, when the process may be in another directory. */
+function withAbsolutePaths({ connection, credentials, ...settings }: S3Settings): S3Settings {
+  const { source, variables } = credentials;
+  const [configFile, credentialsFile] = [
+    resolve(credentials.configFile),
+    resolve(credentials.credentialsFile),
+  ];
+  return {
+    ...settings,
+    connection: { ...connection, caBundle: connection.caBundle && resolve(connection.caBundle) },
+    credentials: {
+      ...credentials,
+      source:
+        source.kind === "web-identity"
+          ? { ...source, tokenFile: source.tokenFile && resolve(source.tokenFile) }
+          : source,
+      configFile,
+      credentialsFile,
+      variables: { ...variables, AWS_CONFIG_FILE: configFile, AWS_SHARED_CREDENTIALS_FILE: credentialsFile },
+    },
+  };
 }
 
 function checkBackendType(type: string): void {
