@@ -61,6 +61,28 @@ async function record(backend: StateBackend, ...keys: readonly string[]) {
   return store!;
 }
 
+const overwrite = (backend: StateBackend) => backend.write(backend.encode(["{}"]));
+
+const staleWrites: readonly {
+  title: string;
+  stored?: string[];
+  write(backend: StateBackend): Promise<void>;
+}[] = [
+  { title: "a write of the state", write: overwrite },
+  { title: "the creation of the state", stored: [], write: overwrite },
+  { title: "a write after a new read", write: (backend) => backend.read().then(() => overwrite(backend)) },
+  { title: "the deletion of the state", write: ({ workspaces }) => workspaces!.deleteCurrent() },
+  {
+    title: "a new journal entry",
+    write({ journal }) {
+      journal.append("forged");
+      return journal.flush();
+    },
+  },
+  { title: "a new journal", write: ({ journal }) => journal.replace(["forged"]) },
+  { title: "the removal of the journal", write: ({ journal }) => journal.replace([]) },
+];
+
 describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start }) => {
   let server: FleetServer;
   let settings: BackendSettingValues;
@@ -90,7 +112,11 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
   /** Takes a short lease whose holder neither renews it nor notices its end, like a paused process. */
   async function acquirePaused(shard: string, run: string) {
     const starting = vi.spyOn(LeaseTimer.prototype, "start").mockReturnValue();
-    return acquire(await open(100), shard, run).finally(() => starting.mockRestore());
+    try {
+      return { ...(await acquire(await open(100), shard, run)), renew: starting.mock.calls[0]![1] };
+    } finally {
+      starting.mockRestore();
+    }
   }
 
   test("reads, lists, replaces and removes objects, separately for each workspace", async () => {
@@ -201,12 +227,10 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     expect(await storeInstances(lease.backend, "x")).toEqual([]);
   });
 
-  test.each([
-    { title: "an existing state", stored: ["old"] },
-    { title: "a missing state", stored: [] },
-  ])(
-    "rejects the writes of a paused holder to $title and its journal after a takeover",
-    async ({ stored }) => {
+  // Each write has its own takeover, because a holder sends nothing more once it has noticed one.
+  test.for(staleWrites)(
+    "rejects $title by a paused holder after a takeover",
+    async ({ write, stored = ["old"] }) => {
       const stale = await acquirePaused("a-1", "run1");
       await storeInstances(stale.backend, ...stored);
       const store = await record(stale.backend, "first", "second");
@@ -214,19 +238,9 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
       const lease = await acquire(storage, "a-1", "run1", { resume: true });
       expect(lease.token).toBeGreaterThan(stale.token);
 
-      const lost = withCode("shard-lease-lost");
-      const overwrite = () => stale.backend.write(stale.backend.encode(["{}"]));
-      await expect(overwrite()).rejects.toMatchObject(lost);
+      await expect(write(stale.backend)).rejects.toMatchObject(withCode("shard-lease-lost"));
       expect(stale.lost.aborted).toBe(true);
-      store.put("conn3x_file", "a", storedInstance("stale"));
-      await expect(stale.backend.journal.flush()).rejects.toMatchObject(lost);
       expect(await store.close()).toMatchObject([{ code: "state-write-failed" }]);
-      // Reading again must not give the stale holder the versions that it needs for a write.
-      await Promise.all([stale.backend.read(), stale.backend.journal.read()]);
-      await expect(overwrite()).rejects.toMatchObject(lost);
-      await expect(stale.backend.journal.replace(["forged"])).rejects.toMatchObject(lost);
-      await expect(stale.backend.journal.replace([])).rejects.toMatchObject(lost);
-      await expect(stale.backend.workspaces!.deleteCurrent()).rejects.toMatchObject(lost);
       await stale.release("end");
       expect(readdirSync(".", { recursive: true }).sort()).toEqual([
         ".conn3x",
@@ -241,6 +255,18 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
       await expect(acquire(storage, "a-1", "run2")).rejects.toMatchObject(withCode("state-locked"));
     },
   );
+
+  test("renews a lease only until it is taken over, and ignores its late release", async () => {
+    const stale = await acquirePaused("root", "run1");
+    expect([await stale.renew(), await stale.renew()]).toEqual([true, true]);
+    const lease = await acquire(await open(), "root", "run1");
+    await stale.release("end");
+    expect(await stale.renew()).toBe(false);
+    expect(await (await openOrdinary()).lock(lockOptions)).toMatchObject({
+      problem: { code: "state-locked" },
+    });
+    expect(await storeInstances(lease.backend, "x")).toEqual([]);
+  });
 
   test("releases the reservations of one run, and fences its holders", async () => {
     const storage = await open();

@@ -1,5 +1,6 @@
 /** @module Starts a temporary PostgreSQL server on the loopback interface for tests, if PostgreSQL is installed. */
 import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import {
   chownSync,
   existsSync,
@@ -20,6 +21,8 @@ export interface PostgresServer {
   /** The password that the connection string contains. */
   readonly password: string;
   readonly port: number;
+  /** Stops the server as `pg_ctl restart` does, which ends all sessions, and starts it again on the same port. */
+  restart(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -64,19 +67,23 @@ export async function startPostgres(programs: string): Promise<PostgresServer> {
   if (account !== undefined) chownSync(sockets, account.uid, account.gid);
   const settings = { port, listen_addresses: "127.0.0.1", unix_socket_directories: sockets, fsync: "off" };
   const settingArguments = Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]);
-  const server = spawn(join(programs, "postgres"), ["-D", data, ...settingArguments], {
-    ...account,
-    cwd: directory,
-    stdio: ["ignore", "ignore", "pipe"],
-  });
-  let log = "";
-  await new Promise<void>((resolve, reject) => {
-    server.stderr.setEncoding("utf8").on("data", (text: string) => {
-      log += text;
-      if (log.includes("ready to accept connections")) resolve();
+  const start = async () => {
+    const server = spawn(join(programs, "postgres"), ["-D", data, ...settingArguments], {
+      ...account,
+      cwd: directory,
+      stdio: ["ignore", "ignore", "pipe"],
     });
-    server.on("exit", () => reject(new Error(log)));
-  });
+    let log = "";
+    await new Promise<void>((resolve, reject) => {
+      server.stderr.setEncoding("utf8").on("data", (text: string) => {
+        log += text;
+        if (log.includes("ready to accept connections")) resolve();
+      });
+      server.on("exit", () => reject(new Error(log)));
+    });
+    return server;
+  };
+  let server = await start();
   const login = `keeper:${encodeURIComponent(password)}@127.0.0.1:${port}`;
   run(join(programs, "createdb"), ["-h", "127.0.0.1", "-p", String(port), "-U", "keeper", "state"], account, {
     PGPASSWORD: password,
@@ -85,6 +92,12 @@ export async function startPostgres(programs: string): Promise<PostgresServer> {
     connection: `postgres://${login}/state?sslmode=disable`,
     password,
     port,
+    async restart() {
+      const exited = once(server.removeAllListeners("exit"), "exit");
+      server.kill("SIGINT");
+      await exited;
+      server = await start();
+    },
     close: () =>
       new Promise((resolve) => {
         server.removeAllListeners("exit").once("exit", () => {

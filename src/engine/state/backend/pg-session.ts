@@ -60,9 +60,14 @@ export function createPgSession(
   /** The last statement. The journal and the state are written concurrently, but a session runs one statement at a time. */
   let last: Promise<unknown> = Promise.resolve();
 
+  /** The number of calls of `close`. */
+  let closings = 0;
+
   const session: PgSession = {
     query(statement, values, title) {
-      const result = last.then(() => query(statement, values, title));
+      const earlier = closings;
+      const isCancelled = () => repeatsStatements && closings > earlier;
+      const result = last.then(() => query(statement, values, title, isCancelled));
       last = result.catch(() => undefined);
       return result;
     },
@@ -75,7 +80,11 @@ export function createPgSession(
     statement: string,
     values: readonly PgValue[],
     title: DiagnosticCodeAndSummary,
+    isCancelled: () => boolean,
   ): Promise<readonly QueryResultRow[]> {
+    // A background statement must not open a connection after `close`, because that would keep the process alive.
+    if (isCancelled())
+      throw new BackendError(title.code, title.summary, `The connection to ${name} was closed.`);
     if (isLost && session.isLocked)
       throw new BackendError(
         title.code,
@@ -86,12 +95,13 @@ export function createPgSession(
     try {
       before = socket?.bytesRead ?? 0;
       client ??= await connect();
+      if (isCancelled()) throw new Error("the connection was closed");
       return (await client.query(statement, [...values])).rows;
     } catch (error) {
       if (repeatsStatements && !isStatementError(error)) {
         client = undefined;
         socket?.destroy();
-        if (wasConnected && isDisconnection(error)) return query(statement, values, title);
+        if (wasConnected && isDisconnection(error)) return query(statement, values, title, isCancelled);
       }
       const failure = new BackendError(title.code, title.summary, `${name}: ${describePgError(error)}.`);
       failure.cause = error;
@@ -141,6 +151,7 @@ export function createPgSession(
   }
 
   async function close(): Promise<void> {
+    closings++;
     const closing = client;
     client = undefined;
     session.isLocked = false;
