@@ -59,6 +59,10 @@ describe("evaluate", () => {
     ["[for k, v in hosts : [for x in [k] : { k = v, (k) = x }]][0][0].web1", '"web1"'],
     ["[for var in [1] : var]", "[\n  1,\n]"],
     ["try(var.nope, var.name)", '"x"'],
+    [
+      '[for host in [{ port = 1 }, {}, "a", tomap({ port = 2 })] : try(host.port, true)]',
+      "[1, true, true, 2]",
+    ],
     ["can(var.nope)", "false"],
   ])("evaluates %s to %s", (text, shown) => {
     expect(showValue(value(text.startsWith("$") ? JSON.stringify(text) : text))).toBe(shown);

@@ -34,6 +34,7 @@ interface EvaluatedArgument {
  * is invalid or the call fails.
  */
 export function evaluateCall(call: FunctionCall, evaluator: Evaluator): Value {
+  if (isCertainFallback(call, evaluator)) return evaluator.evaluate(call.args[1]!);
   const definition = evaluator.scope.functions.get(call.name.replace(/^core::/, ""));
   if (definition === undefined) {
     call.args.forEach(evaluator.evaluate);
@@ -47,6 +48,19 @@ export function evaluateCall(call: FunctionCall, evaluator: Evaluator): Value {
   return convertedArgs === undefined
     ? dynamicUnknown
     : callAndPropagateMarks(definition, convertedArgs, expanded.args, call, evaluator);
+}
+
+/**
+ * Recognises `try(host.port, null)` for an element of a `for` that lacks the attribute. Computed hosts are normalised with
+ * one such call for each setting, and building the discarded errors would take most of the time.
+ */
+function isCertainFallback({ name, args, expandFinal }: FunctionCall, { scope }: Evaluator): boolean {
+  if (name !== "try" || args.length !== 2 || expandFinal) return false;
+  const [access, fallback] = args as readonly [Expression, Expression];
+  if (access.kind !== "attributeAccess" || access.object.kind !== "variable" || fallback.kind !== "keyword")
+    return false;
+  const type = scope.functions.has(name) ? scope.lookupBound?.(access.object.name)?.type : undefined;
+  return type?.kind === "string" || (type?.kind === "object" && !Object.hasOwn(type.attributes, access.name));
 }
 
 function reportUnknownFunction(call: FunctionCall, evaluator: Evaluator): Value {

@@ -16,6 +16,8 @@ export interface Scope {
    * up to the first unknown or sensitive key.
    */
   readonly resolve?: (root: string, steps: readonly PathStep[]) => ReferenceResolution | undefined;
+  /** Returns the value of a name that the innermost `for` binds. Unlike {@link lookup}, it never evaluates anything. */
+  readonly lookupBound?: (name: string) => Value | undefined;
   /** Returns all top-level names, such as `var` and `local`, for "Did you mean" suggestions in error messages. */
   readonly names: () => Iterable<string>;
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
@@ -45,6 +47,7 @@ export function createScope(
 export function createInnerScope(outer: Scope, locals: ReadonlyMap<string, Value>): Scope {
   return {
     lookup: (name) => locals.get(name) ?? outer.lookup(name),
+    lookupBound: (name) => locals.get(name),
     resolve: (root, steps) => (locals.has(root) ? undefined : outer.resolve?.(root, steps)),
     names: () => [...locals.keys(), ...outer.names()],
     functions: outer.functions,
