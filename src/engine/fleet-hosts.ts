@@ -10,7 +10,7 @@ import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import { isHostSelected } from "./evaluate/hosts/host-pattern.ts";
 import type { HostRename } from "./evaluate/hosts/host-renames.ts";
 import { getHostPlacements, type HostPlacement } from "./evaluate/hosts/host-zones.ts";
-import { getInventory } from "./evaluate/hosts/inventory.ts";
+import { Inventory } from "./evaluate/hosts/inventory.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
@@ -68,12 +68,14 @@ function load({ configuration, variables }: HostInputs, isComplete: boolean) {
 
 function isUsable({ loaded, problems }: ReturnType<typeof load>, needsGroups: boolean): boolean {
   if (problems.failed || [...loaded.evalContext.variables.values()].some(isUnknown)) return false;
-  if (getHostPlacements(loaded).unresolved.length > 0) return false;
-  return !needsGroups || getInventory(loaded).incomplete.length === 0;
+  const { unresolved, groups } = getHostPlacements(loaded);
+  const hasUnknownGroups = () =>
+    [...groups.values()].some((hosts) => [...hosts.values()].includes(undefined));
+  return unresolved.length === 0 && !(needsGroups && hasUnknownGroups());
 }
 
 function describeHosts(loaded: LoadedConfiguration): FleetHostsResult {
-  const { hosts: placements, renames, problems } = getHostPlacements(loaded);
+  const { hosts: placements, groups, renames, problems } = getHostPlacements(loaded);
   if (problems.length > 0) return { problems };
   const hosts: FleetHosts = {
     placements,
@@ -84,7 +86,7 @@ function describeHosts(loaded: LoadedConfiguration): FleetHostsResult {
     },
     applyLimit(patterns, names) {
       if (patterns.length === 0) return { selected: names, problems: [] };
-      const inventory = getInventory(loaded);
+      const inventory = new Inventory(groups);
       return {
         selected: names.filter((name) => isHostSelected(patterns, name, inventory.groupsOf(name))),
         problems: checkLimitPatterns(patterns, names, inventory),

@@ -12,6 +12,7 @@ import { memoize } from "../../../values/memoize.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import { getEarlyScopes } from "../names/early-scopes.ts";
+import { readHostGroups } from "./host-groups.ts";
 import { findHostRenames, type HostRename } from "./host-renames.ts";
 import { createHostRanges } from "./host-source-ranges.ts";
 
@@ -33,6 +34,8 @@ export interface HostPlacement {
 export interface HostPlacements {
   /** The hosts by name. Hosts whose name or zone is unknown are omitted. */
   readonly hosts: ReadonlyMap<string, HostPlacement>;
+  /** The groups of the hosts in each circuit, as the `Inventory` takes them, but without the cost of normalising the hosts. */
+  readonly groups: ReadonlyMap<string, ReadonlyMap<string, readonly string[] | undefined>>;
   readonly renames: readonly HostRename[];
   /** The errors that prevent sharding: sensitive zones, hosts with two zones, and names and zones that depend on resources. */
   readonly problems: readonly Diagnostic[];
@@ -45,6 +48,7 @@ export const getHostPlacements = memoize((loaded: LoadedConfiguration): HostPlac
   const { evalContext, circuits, references } = loaded;
   const scopes = getEarlyScopes(evalContext);
   const hosts = new Map<string, HostPlacement & { readonly circuit: string }>();
+  const groups = new Map<string, ReadonlyMap<string, readonly string[] | undefined>>();
   const problems: Diagnostic[] = [];
   const unresolved: Diagnostic[] = [];
   for (const [name, { circuit, module }] of circuits) {
@@ -54,6 +58,10 @@ export const getHostPlacements = memoize((loaded: LoadedConfiguration): HostPlac
     else if (diagnostics.length > 0 || !isEntries(value.data) || value.marks !== undefined)
       unresolved.push(unknownHostsError(name, circuit.hosts));
     if (!isEntries(value.data) || value.marks !== undefined) continue;
+    groups.set(
+      name,
+      new Map([...value.data].map(([host, definition]) => [host, readHostGroups(definition)])),
+    );
     const ranges = createHostRanges(circuit.hosts, module.configuration.locals);
     for (const [host, definition] of value.data) {
       const locate = () => ranges.setting(host, "zone");
@@ -69,7 +77,7 @@ export const getHostPlacements = memoize((loaded: LoadedConfiguration): HostPlac
     }
   }
   const moves = findHostRenames(loaded.configuration, (host) => hosts.get(host)?.zone);
-  return { hosts, renames: moves.renames, problems: [...problems, ...moves.problems], unresolved };
+  return { hosts, groups, renames: moves.renames, problems: [...problems, ...moves.problems], unresolved };
 });
 
 const unknownZone = Symbol("unknown zone");

@@ -6,12 +6,10 @@
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
-import { containsAnyMark } from "../../../values/marks.ts";
-import { isElements, isWhollyKnown } from "../../../values/nested-values.ts";
-import type { Value } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import { getEarlyScopes } from "../names/early-scopes.ts";
 import { circuitNames } from "../resources/instance-identity.ts";
+import { readHostGroups } from "./host-groups.ts";
 import { defaultZone, getHostPlacements } from "./host-zones.ts";
 
 /**
@@ -91,17 +89,4 @@ function evaluateInventory(loaded: LoadedConfiguration): Inventory {
     ];
   });
   return new Inventory(new Map(all), (host) => getHostPlacements(loaded).hosts.get(host)?.zone);
-}
-
-/**
- * Returns the group names of a host, or undefined if they are unknown. Sensitive groups are treated as unknown because
- * error messages list group names.
- */
-function readHostGroups({ data }: Value): readonly string[] | undefined {
-  if (!isEntries(data)) return undefined;
-  const groups = data.get("groups");
-  if (groups === undefined) return [];
-  if (!isWhollyKnown(groups) || containsAnyMark(groups)) return undefined;
-  const names = isElements(groups.data) ? groups.data.map((group) => group.data) : [];
-  return names.filter((name) => typeof name === "string");
 }

@@ -11,7 +11,7 @@ import { parseS3Settings, type S3Settings } from "../backend/s3/s3-settings.ts";
 import { s3Spec } from "../backend/s3/s3-spec.ts";
 import { type BackendSettingsSchema, withEnvironment } from "../backend/settings.ts";
 import { checkStateRestrictions, hasCloudBlock } from "../backend/state-restrictions.ts";
-import { isValidWorkspaceName, workspaceNameRule } from "../backend/workspace.ts";
+import { checkNotShardWorkspace, isValidWorkspaceName, workspaceNameRule } from "../backend/workspace.ts";
 import { createLockInfo, stateLockedError } from "../lock-info.ts";
 import { BackendError, type StateBackend } from "../state-backend.ts";
 import { adoptSharedSalt, createEncodedObjects } from "./encoded-objects.ts";
@@ -64,7 +64,7 @@ async function createServer(
   { configuration }: Pick<Project, "configuration">,
   layout: ShardLayout,
 ): Promise<ShardServer> {
-  const restriction = checkStateRestrictions(configuration);
+  const restriction = checkStateRestrictions(configuration) ?? checkNotShardWorkspace(layout.workspace);
   if (restriction !== undefined) throwProblem(restriction);
   if (!isValidWorkspaceName(layout.workspace))
     throw new BackendError(
