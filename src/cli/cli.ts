@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { type Engine, embeddedEngine, routeByFleet, selectEngine } from "../engine/index.ts";
+import { type Engine, embeddedEngine, selectEngine } from "../engine/index.ts";
 import { delayOptimization, tuneGarbageCollector } from "../platform/v8/flags.ts";
 import { settingsFile } from "../plugins/settings-file.ts";
 import type { ExitCode } from "./command.ts";
@@ -14,6 +14,7 @@ import { checkEnvironmentArguments } from "./command-line/tf-cli-args-check.ts";
 import { commandSet } from "./commands.ts";
 import { checkDirectoryChange, confineCommand } from "./file-access-restrictions.ts";
 import { limitPrograms } from "./local-process-policy.ts";
+import { routeByFleet } from "./route-by-fleet.ts";
 import { processTerminal, type Terminal } from "./terminal/terminal.ts";
 
 /** Runs a `conn3x` command line and returns its exit code. `argv` excludes the program name. */
@@ -56,7 +57,7 @@ async function dispatchCommand(parsed: ParsedCommandLine, terminal: Terminal): P
     terminal.report([errorDiagnostic("directory-not-found", "Failed to change directory", detail)]);
     return 1;
   }
-  const engine = routeByFleet(selectCommandEngine(command.name, options), loadFleetEngine);
+  const engine = routeByFleet(selectCommandEngine(command.name, options));
   const refused =
     limitPrograms(command, options, engine) ??
     confineCommand(command, options, args) ??
@@ -85,8 +86,6 @@ function selectCommandEngine(command: string, options: ParsedOptions<OptionSpec>
   if (engineOption === undefined || (isLint && options.value("plan") === undefined)) return embeddedEngine;
   return selectEngine(engineOption.value("engine"), process.env, isLint ? "tofu" : undefined);
 }
-
-const loadFleetEngine = async (): Promise<Engine> => (await import("../fleet/fleet-engine.ts")).fleetEngine;
 
 function tryChangeDirectory(directory: string): boolean {
   try {

@@ -68,27 +68,3 @@ export { BackendError } from "./state/state-backend.ts";
 // The storage of sharded configurations.
 export { openShardDriver } from "./state/shards/load-shard-driver.ts";
 export type { ShardDriver } from "./state/shards/shard-driver.ts";
-
-// The building blocks of the engine for sharded states.
-export { runConsole } from "./embedded-engine.ts";
-export type {
-  ImportRequest,
-  StateEditRequest,
-  StateEditResult,
-  StateLocationOptions,
-  UnlockRequest,
-  UnlockResult,
-} from "./engine.ts";
-export { type FleetHosts, loadFleetHosts } from "./fleet-hosts.ts";
-export { importInstance } from "./import-instance.ts";
-export { routeByFleet } from "./route-by-fleet.ts";
-export { createFailedRun } from "./run.ts";
-export { checkPushAllowed, editState, pushState } from "./state/edit.ts";
-export { type PendingStateEdit, prepareMoves, prepareRemoval } from "./state/instance-edits.ts";
-export { discardJournal } from "./state/journal/discard-journal.ts";
-export { readState } from "./state/read-state.ts";
-export { peekState } from "./state/read-without-lock.ts";
-export { hasShardedMarker, withShardedMarker } from "./state/sharded-marker.ts";
-export { MutableState } from "./state/state.ts";
-export { listStateEntries, putStateEntry, removeStateEntry, type StateEntry } from "./state/state-entries.ts";
-export type { StateStore } from "./state/store.ts";

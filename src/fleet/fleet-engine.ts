@@ -1,12 +1,10 @@
 /** @module The engine for configurations with a `fleet` block. It extends the embedded engine to sharded states. */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
+import { type Engine, embeddedEngine, type Project } from "../engine/index.ts";
 import {
   createFailedRun,
-  type Engine,
-  embeddedEngine,
   type ImportRequest,
   importInstance,
-  type Project,
   prepareMoves,
   prepareRemoval,
   runConsole,
@@ -15,7 +13,7 @@ import {
   type StateLocationOptions,
   type UnlockRequest,
   type UnlockResult,
-} from "../engine/index.ts";
+} from "../engine/sharded-state/index.ts";
 import { formatAddress, parseAddress } from "../values/address.ts";
 import { detectFleetDrift, startFleetRun } from "./run/start-fleet-run.ts";
 import { rootShardId } from "./shard.ts";

@@ -44,12 +44,13 @@ const layers = parseTable({
     "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",
   "engine/history":
     "values diagnostics platform/files platform/process lang/hcl host/ssh revision compiler core engine engine/json",
+  "engine/sharded-state": "values diagnostics host/ssh host/login core engine",
   "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc
     lang/eval host/ssh revision compiler core provider engine engine/json`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
   fleet: `values values/schema diagnostics platform/files platform/process platform/http lang/hcl lang/eval lang/decryption
-    lang/regexp host/ssh revision compiler core engine engine/history`,
+    lang/regexp host/ssh revision compiler core engine engine/sharded-state engine/history`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
   "sdk/api":
@@ -69,6 +70,7 @@ const layersWithIndex = [
   "core",
   "engine",
   "engine/json",
+  "engine/sharded-state",
   "engine/history",
   "host/login",
   "host/ssh",
@@ -255,12 +257,21 @@ describe("public interfaces", () => {
 });
 
 describe("src/engine", () => {
-  const indexes = ["src/engine/index.ts", "src/engine/json/index.ts", "src/engine/history/index.ts"];
+  const indexes = [
+    "src/engine/index.ts",
+    "src/engine/json/index.ts",
+    "src/engine/history/index.ts",
+    "src/engine/sharded-state/index.ts",
+  ];
 
   test("exports at most 50 names, and at most 30 more for the JSON formats and 20 for the history", () => {
     expect(listExports("src/engine/index.ts").length).toBeLessThanOrEqual(50);
     expect(listExports("src/engine/json/index.ts").length).toBeLessThanOrEqual(30);
     expect(listExports("src/engine/history/index.ts").length).toBeLessThanOrEqual(20);
+  });
+
+  test("exports at most 30 names for sharded states", () => {
+    expect(listExports("src/engine/sharded-state/index.ts").length).toBeLessThanOrEqual(30);
   });
 
   test("has no exports that the count would miss", () => {

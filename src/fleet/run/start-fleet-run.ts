@@ -1,6 +1,7 @@
 /** @module Starts the runs of a configuration with a `fleet` block. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { createFailedRun, type Engine } from "../../engine/index.ts";
+import type { Engine } from "../../engine/index.ts";
+import { createFailedRun } from "../../engine/sharded-state/index.ts";
 
 const problem = errorDiagnostic("unsupported-feature", "Unsupported run", "Sharded runs are not available.");
 

@@ -1,6 +1,6 @@
 /** @module Decides which shard stores each host. It performs no I/O. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { FleetHosts } from "../../engine/index.ts";
+import type { FleetHosts } from "../../engine/sharded-state/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { Shard } from "../shard.ts";
 import { createRootShard, indexByHost } from "./shard-map.ts";

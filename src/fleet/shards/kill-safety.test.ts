@@ -1,6 +1,12 @@
 /** Kills each command that writes to several shards before every one of its writes, and then repeats it. */
 import { describe, expect, test } from "vitest";
-import { editState, formatState, prepareMoves, prepareRemoval, type StateStore } from "../../engine/index.ts";
+import { formatState } from "../../engine/index.ts";
+import {
+  editState,
+  prepareMoves,
+  prepareRemoval,
+  type StateStore,
+} from "../../engine/sharded-state/index.ts";
 import { storedInstance } from "../../engine/testing/store-instances.ts";
 import { editFleetState } from "../state/edit-fleet-state.ts";
 import { pushFleetState } from "../state/push-fleet-state.ts";

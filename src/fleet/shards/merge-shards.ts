@@ -1,5 +1,5 @@
 /** @module Implements `conn3x shards merge`. */
-import { hasShardedMarker, listStateEntries, putStateEntry } from "../../engine/index.ts";
+import { hasShardedMarker, listStateEntries, putStateEntry } from "../../engine/sharded-state/index.ts";
 import { rootShardId } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { listStoredShards } from "./relocate-instances.ts";

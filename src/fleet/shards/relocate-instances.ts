@@ -6,7 +6,7 @@ import {
   removeStateEntry,
   type StateEntry,
   type StateStore,
-} from "../../engine/index.ts";
+} from "../../engine/sharded-state/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getShardWorkspace, rootShardId, type Shard } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { loadProcedure } from "../../compiler/index.ts";
-import type { RunFilterOptions } from "../../engine/index.ts";
+import { embeddedEngine, type RunFilterOptions } from "../../engine/index.ts";
 import { storedInstance } from "../../engine/testing/store-instances.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Shard } from "../shard.ts";
@@ -220,6 +220,19 @@ describe("a run is refused", () => {
     expect(await refuse(text)).toMatchObject([{ code, source }]);
     expect(data.writes).toBe(0);
   });
+});
+
+test("validation reports conflicting zones, but accepts hosts from a variable without a value", async () => {
+  const validate = (text: string) =>
+    embeddedEngine.validate({
+      configuration: compileFleetProject(text).configuration,
+      variables: { inputs: [], diagnostics: [], incomplete: false },
+      connect: () => Promise.reject(new Error("Validation needs no connection")),
+    });
+  expect(await validate(web("a@dmz") + formatCircuit("db", '{ a = "a" }'))).toMatchObject([
+    { code: "host-zone-conflict" },
+  ]);
+  expect(await validate(`variable "all" {}\n${formatCircuit("web", "var.all")}`)).toEqual([]);
 });
 
 describe("a move", () => {

@@ -1,14 +1,13 @@
 /** @module Finds the shards that a run opens. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Project, RunFilterOptions } from "../../engine/index.ts";
 import {
   type FleetHosts,
   hasShardedMarker,
   listStateEntries,
   loadFleetHosts,
-  type Project,
-  type RunFilterOptions,
   type StateEntry,
-} from "../../engine/index.ts";
+} from "../../engine/sharded-state/index.ts";
 import { rootShardId, type Shard } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import {

@@ -1,13 +1,7 @@
 /** @module Gives a command exclusive access to the states of a sharded workspace. */
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import {
-  BackendError,
-  editState,
-  peekState,
-  type StateBackend,
-  type StateFile,
-  type StateStore,
-} from "../../engine/index.ts";
+import type { StateBackend, StateFile } from "../../engine/index.ts";
+import { BackendError, editState, peekState, type StateStore } from "../../engine/sharded-state/index.ts";
 import { rootShardId } from "../shard.ts";
 import type { FleetStorage, ObjectStore, ShardLease } from "../storage/fleet-storage.ts";
 

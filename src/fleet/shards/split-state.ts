@@ -1,12 +1,12 @@
 /** @module Implements `conn3x shards split`. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { StateFile } from "../../engine/index.ts";
 import {
   hasShardedMarker,
   listStateEntries,
-  type StateFile,
   type StateStore,
   withShardedMarker,
-} from "../../engine/index.ts";
+} from "../../engine/sharded-state/index.ts";
 import { rootShardId, type Shard } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { assignHosts } from "./host-assignment.ts";

@@ -1,6 +1,6 @@
 /** @module Implements `state discard-journal` across shards. */
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { discardJournal } from "../../engine/index.ts";
+import { discardJournal } from "../../engine/sharded-state/index.ts";
 import { rootShardId } from "../shard.ts";
 import { readShardMap } from "../shards/shard-map.ts";
 import { withShardSession } from "../shards/shard-session.ts";

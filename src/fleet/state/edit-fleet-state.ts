@@ -1,12 +1,7 @@
 /** @module Implements `state rm` and `state mv` across shards. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import {
-  listStoredInstances,
-  type PendingStateEdit,
-  type StateEditRequest,
-  type StateFile,
-  type StoredInstance,
-} from "../../engine/index.ts";
+import { listStoredInstances, type StateFile, type StoredInstance } from "../../engine/index.ts";
+import type { PendingStateEdit, StateEditRequest } from "../../engine/sharded-state/index.ts";
 import { formatAddress, parseAddress } from "../../values/address.ts";
 import { assignHosts } from "../shards/host-assignment.ts";
 import { createShardLookup, pendingSplit, relocateInstances } from "../shards/relocate-instances.ts";

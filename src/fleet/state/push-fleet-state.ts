@@ -1,5 +1,6 @@
 /** @module Implements `state push` across shards. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { StateFile } from "../../engine/index.ts";
 import {
   checkPushAllowed,
   hasShardedMarker,
@@ -8,9 +9,8 @@ import {
   putStateEntry,
   readState,
   type StateEntry,
-  type StateFile,
   type StateStore,
-} from "../../engine/index.ts";
+} from "../../engine/sharded-state/index.ts";
 import { instanceAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { rootShardId } from "../shard.ts";

@@ -1,5 +1,6 @@
 /** @module Reads the states of all shards as one state. */
-import { hasShardedMarker, MutableState, type StateFile, withShardedMarker } from "../../engine/index.ts";
+import type { StateFile } from "../../engine/index.ts";
+import { hasShardedMarker, MutableState, withShardedMarker } from "../../engine/sharded-state/index.ts";
 import { rootShardId } from "../shard.ts";
 import { missingShardMapError } from "../shards/select-shards.ts";
 import { readShardMap, unfinishedOperationError } from "../shards/shard-map.ts";

@@ -61,7 +61,7 @@ describe("evaluate", () => {
     ["try(var.nope, var.name)", '"x"'],
     [
       '[for host in [{ port = 1 }, {}, "a", tomap({ port = 2 })] : try(host.port, true)]',
-      "[1, true, true, 2]",
+      "[\n  1,\n  true,\n  true,\n  2,\n]",
     ],
     ["can(var.nope)", "false"],
   ])("evaluates %s to %s", (text, shown) => {

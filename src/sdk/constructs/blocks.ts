@@ -18,7 +18,7 @@ export interface BlockProps extends ConfigBlockConstructProps {
   readonly body: object;
 }
 
-const unlabelled = ["terraform", "locals", "moved", "removed", "import"];
+const unlabelled = ["terraform", "locals", "moved", "removed", "import", "fleet"];
 
 /**
  * An arbitrary top-level block whose body is not type-checked.

@@ -62,6 +62,7 @@ test.each([
     "ansible_become=yes ansible_become_user=app ansible_become_method=community.general.doas",
     { become: true, become_user: "app", become_method: "doas" },
   ],
+  ["conn3x_zone=dmz", { zone: "dmz" }],
   ["ansible_connection=local", { transport: "local" }],
   ["ansible_connection=ssh ansible_user=None", {}],
   [

@@ -1,21 +1,21 @@
 /** @module Evaluates the hosts of a configuration for their assignment to shards, without reading a state or a host. */
-import { createProvider, providerSchema } from "../core/index.ts";
-import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { isHostName } from "../host/login/index.ts";
-import { createSessionPool } from "../host/ssh/index.ts";
-import type { InstanceKey } from "../values/address.ts";
-import { isUnknown } from "../values/value.ts";
-import type { Project } from "./engine.ts";
-import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { isHostSelected } from "./evaluate/hosts/host-pattern.ts";
-import type { HostRename } from "./evaluate/hosts/host-renames.ts";
-import { getHostPlacements, type HostPlacement } from "./evaluate/hosts/host-zones.ts";
-import { Inventory } from "./evaluate/hosts/inventory.ts";
-import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
-import { createFunctions } from "./evaluate/names/functions.ts";
-import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
-import { checkLimitPatterns } from "./select/unmatched-filters.ts";
-import { validateConfiguration } from "./validate.ts";
+import { createProvider, providerSchema } from "../../core/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isHostName } from "../../host/login/index.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
+import type { InstanceKey } from "../../values/address.ts";
+import { isUnknown } from "../../values/value.ts";
+import type { Project } from "../engine.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
+import type { HostRename } from "../evaluate/hosts/host-renames.ts";
+import { getHostPlacements, type HostPlacement } from "../evaluate/hosts/host-zones.ts";
+import { Inventory } from "../evaluate/hosts/inventory.ts";
+import { type LoadedConfiguration, loadForEvaluation } from "../evaluate/load-configuration.ts";
+import { createFunctions } from "../evaluate/names/functions.ts";
+import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
+import { checkLimitPatterns } from "../select/unmatched-filters.ts";
+import { validateConfiguration } from "../validate.ts";
 
 /** The hosts of a configuration with a `fleet` block. */
 export interface FleetHosts {

@@ -1,10 +1,10 @@
 /** @module Sends each operation of a configuration with a `fleet` block to the engine for sharded states. */
-import type { Configuration } from "../compiler/index.ts";
+import type { Configuration, FleetBlock } from "../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import type { Engine, RunAwaitingApply } from "../engine/index.ts";
 import { once } from "../values/memoize.ts";
-import type { Engine, StateLocationOptions } from "./engine.ts";
-import { createFailedRun } from "./run.ts";
 
+type StateLocationOptions = Parameters<Engine["readState"]>[0];
 type Refusal<Result> = (problem: Diagnostic) => Result;
 
 const asDiagnostics = (problem: Diagnostic) => ({ diagnostics: [problem] });
@@ -13,10 +13,8 @@ const asProblem = (problem: Diagnostic) => ({ problem });
 /**
  * Wraps an engine for callers that select it before they load the configuration. Without a `fleet` block, every operation
  * reaches `engine`. With one, the operations of an external engine are refused.
- *
- * @param loadFleetEngine loads the engine for sharded states. It is called only if an operation needs it.
  */
-export function routeByFleet(engine: Engine, loadFleetEngine: () => Promise<Engine>): Engine {
+export function routeByFleet(engine: Engine): Engine {
   const route = async <Result>(
     { fleet }: Configuration,
     run: (selected: Engine) => Promise<Result>,
@@ -72,9 +70,16 @@ export function routeByFleet(engine: Engine, loadFleetEngine: () => Promise<Engi
   };
 }
 
-const refuseRun = (problem: Diagnostic) => createFailedRun([problem]);
+const refuseRun = (problem: Diagnostic): RunAwaitingApply => ({
+  plan: undefined,
+  diagnostics: [problem],
+  apply: () => Promise.reject(new Error("Cannot apply a run that was refused")),
+  close: async () => [],
+});
 
-const externalEngineError = (name: string, { range }: NonNullable<Configuration["fleet"]>): Diagnostic =>
+const loadFleetEngine = async (): Promise<Engine> => (await import("../fleet/fleet-engine.ts")).fleetEngine;
+
+const externalEngineError = (name: string, { range }: FleetBlock): Diagnostic =>
   errorDiagnostic(
     "fleet-requires-embedded-engine",
     "A fleet requires the embedded engine",
