@@ -1,6 +1,6 @@
 /** @module Opens the {@link FleetStorage} of a configuration in its `pg` or `s3` backend. */
 import { setTimeout as delay } from "node:timers/promises";
-import { BackendError, openShardDriver, type Project, type ShardDriver } from "../../engine/index.ts";
+import { BackendError, openShardDriver, type ShardDriver } from "../../engine/index.ts";
 import { getShardWorkspace } from "../shard.ts";
 import type { FleetStorage, LeaseRequest, ObjectStore, ShardLease } from "./fleet-storage.ts";
 import { LeaseTimer } from "./lease-timer.ts";
@@ -19,7 +19,7 @@ const maxRetryInterval = 500;
  * @throws BackendError if the backend is not `pg` or `s3`, is not initialised, has invalid settings, or is not allowed
  */
 export async function openFleetStorage(
-  project: Pick<Project, "configuration" | "variables">,
+  project: Parameters<typeof openShardDriver>[0],
   workspace: string,
   leaseDuration = Number(process.env.CONN3X_TEST_LEASE_MS) || defaultLeaseDuration,
 ): Promise<FleetStorage> {

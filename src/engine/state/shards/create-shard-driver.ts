@@ -27,7 +27,7 @@ import type { ShardDriver, ShardLayout, ShardServer } from "./shard-driver.ts";
  * @throws BackendError if the backend is not `pg` or `s3`, is not initialised, has invalid settings, or is not allowed
  */
 export async function createShardDriver(
-  project: Pick<Project, "configuration" | "variables">,
+  project: Pick<Project, "configuration"> & Parameters<typeof openKeyring>[0],
   layout: ShardLayout,
 ): Promise<ShardDriver> {
   const server = await createServer(project, layout);
