@@ -66,5 +66,5 @@ export type { StateBackend } from "./state/state-backend.ts";
 export { BackendError } from "./state/state-backend.ts";
 
 // The storage of sharded configurations.
-export { openShardDriver } from "./state/shards/load-shard-driver.ts";
-export type { ShardDriver } from "./state/shards/shard-driver.ts";
+export { openShardDriver } from "./storage/load-shard-driver.ts";
+export type { ShardDriver } from "./storage/shard-driver.ts";

@@ -89,6 +89,7 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
   state: [],
   evaluate: ["graph", "state"],
   encryption: ["state", "evaluate"],
+  storage: ["state", "encryption"],
   select: ["state", "evaluate"],
   maintenance: [],
   plan: ["graph", "state", "evaluate", "select", "maintenance"],

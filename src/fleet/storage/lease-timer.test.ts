@@ -11,13 +11,13 @@ function start(result: () => Promise<boolean>) {
   const timer = new LeaseTimer("dmz-1", 15_000);
   const [renew, onLost] = [vi.fn(result), vi.fn()];
   timer.lost.addEventListener("abort", onLost);
-  timer.start(performance.now(), renew);
+  // The fake clock starts at 0.
+  timer.start(0, renew);
   return { timer, renew, onLost };
 }
 
-/** Advances the clock without running timers, as a pause of the process does. */
-const pause = (milliseconds: number) =>
-  vi.spyOn(performance, "now").mockReturnValue(performance.now() + milliseconds);
+/** Sets the clock without running timers, as a pause of the process does. */
+const pauseUntil = (milliseconds: number) => vi.spyOn(performance, "now").mockReturnValue(milliseconds);
 
 test("renews a lease five times per duration until it is stopped", async () => {
   const { timer, renew } = start(async () => true);
@@ -56,9 +56,9 @@ test("counts the duration from the request of a renewal, not from its response",
 
 test("notices the expiry after a pause, before any timer has run", () => {
   const { timer, onLost } = start(async () => true);
-  pause(14_999);
+  pauseUntil(14_999);
   expect(timer.lost.aborted).toBe(false);
-  pause(1);
+  pauseUntil(15_000);
   expect(() => timer.lost.throwIfAborted()).toThrow("paused");
   expect(timer.lost.aborted).toBe(true);
   expect(onLost).toHaveBeenCalledOnce();

@@ -1,8 +1,8 @@
 /** @module A fleet storage in memory, for tests that kill a client at one of its writes. */
 
 import { createLockInfo } from "../../engine/state/lock-info.ts";
-import { createShardBackend } from "../../engine/state/shards/shard-backend.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
+import { createShardBackend } from "../../engine/storage/shard-backend.ts";
 import { getShardWorkspace, rootShardId } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 

@@ -11,17 +11,17 @@ import {
   errorDiagnostic,
 } from "../../../diagnostics/diagnostic.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
-import { leaseTable, readReservation } from "../shards/pg-lease-table.ts";
-import { describeReservation } from "../shards/reservation.ts";
 import { requestFailures, type StateBackend } from "../state-backend.ts";
 import { listConnectionWarnings } from "./connection-problem.ts";
 import { formatCompanionName } from "./pg-companion-table.ts";
 import { createCreationNotice } from "./pg-creation-notice.ts";
 import { createPgSegmentStore, listJournalWorkspaces } from "./pg-journal.ts";
+import { leaseTable, readReservation } from "./pg-lease-table.ts";
 import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
 import { createPgSession, isMissingTableError, type PgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
 import { formatTableName, prepareTable } from "./pg-table.ts";
+import { describeReservation } from "./reservation.ts";
 import { createRemoteBackend, type RemoteLockResult, type StateServer } from "./state-server.ts";
 
 export function createPgBackend(settings: PgSettings, workspace = defaultWorkspace): StateBackend {

@@ -2,8 +2,9 @@
  * @module An S3 object that only the holder of a lease can write. Each write requires the entity tag that the holder has
  * last seen. A new holder rewrites the object, which makes the entity tags of all earlier holders invalid.
  */
-import { requestFailures } from "../state-backend.ts";
-import { createFencedError, createModifiedError } from "./reservation.ts";
+
+import { createFencedError, createModifiedError } from "../state/backend/reservation.ts";
+import { requestFailures } from "../state/state-backend.ts";
 import type { S3Lease } from "./s3-lease-record.ts";
 import { readVersion, type S3Access, writeVersion } from "./s3-versions.ts";
 

@@ -4,11 +4,11 @@
  * the renewal of leases. Every asynchronous method except `close` throws a `BackendError` on failure.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { LockConflict } from "../backend/state-server.ts";
-import type { SegmentStore } from "../journal/segment-store.ts";
-import type { LockInfo } from "../lock-info.ts";
-import type { StateBackend } from "../state-backend.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { LockConflict } from "../state/backend/state-server.ts";
+import type { SegmentStore } from "../state/journal/segment-store.ts";
+import type { LockInfo } from "../state/lock-info.ts";
+import type { StateBackend } from "../state/state-backend.ts";
 
 /** The workspaces of a sharded configuration. */
 export interface ShardLayout {

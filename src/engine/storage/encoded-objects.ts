@@ -8,12 +8,12 @@
 import { randomUUID } from "node:crypto";
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
-import { isJsonObject } from "../../../values/json/json-tree.ts";
-import { encryptAesGcm } from "../../encryption/aes-gcm.ts";
-import { decodeBase64, type KeyMetadata, parseJsonOrUndefined } from "../../encryption/envelope.ts";
-import type { Keyring } from "../../encryption/keyring.ts";
-import { BackendError } from "../state-backend.ts";
-import { objectFailures } from "./reservation.ts";
+import { isJsonObject } from "../../values/json/json-tree.ts";
+import { encryptAesGcm } from "../encryption/aes-gcm.ts";
+import { decodeBase64, type KeyMetadata, parseJsonOrUndefined } from "../encryption/envelope.ts";
+import type { Keyring } from "../encryption/keyring.ts";
+import { objectFailures } from "../state/backend/reservation.ts";
+import { BackendError } from "../state/state-backend.ts";
 import type { ShardServer, VersionedStore } from "./shard-driver.ts";
 
 /** The size limit of an object's text in bytes. It stops a forged object from exhausting the memory. */

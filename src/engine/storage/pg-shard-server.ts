@@ -3,19 +3,19 @@
  * They have a connection of their own, so that a renewal never waits for the upload of another shard's state.
  */
 import { randomUUID } from "node:crypto";
-import { describePgState, listPgWorkspaces } from "../backend/pg-backend.ts";
-import { formatCompanionName } from "../backend/pg-companion-table.ts";
-import { journalTable } from "../backend/pg-journal.ts";
-import { describeLockHolder, findLockHolder } from "../backend/pg-lock-holder.ts";
-import { createPgSession } from "../backend/pg-session.ts";
-import type { PgSettings } from "../backend/pg-settings.ts";
-import { requestFailures } from "../state-backend.ts";
-import { leaseTable, readReservation } from "./pg-lease-table.ts";
+import { describePgState, listPgWorkspaces } from "../state/backend/pg-backend.ts";
+import { formatCompanionName } from "../state/backend/pg-companion-table.ts";
+import { journalTable } from "../state/backend/pg-journal.ts";
+import { leaseTable, readReservation } from "../state/backend/pg-lease-table.ts";
+import { describeLockHolder, findLockHolder } from "../state/backend/pg-lock-holder.ts";
+import { createPgSession } from "../state/backend/pg-session.ts";
+import type { PgSettings } from "../state/backend/pg-settings.ts";
+import { describeReservation } from "../state/backend/reservation.ts";
+import { requestFailures } from "../state/state-backend.ts";
 import { createPgObjects, objectTable } from "./pg-objects.ts";
 import { createMissingTables, createPgPool, ignoreMissingTables } from "./pg-pool.ts";
 import { createPgShardState } from "./pg-shard-state.ts";
 import { createStateGuard, type GuardRow, type StateGuard } from "./pg-state-guard.ts";
-import { describeReservation } from "./reservation.ts";
 import type { LeaseClaim, ShardLayout, ShardServer } from "./shard-driver.ts";
 
 const tables = [journalTable, leaseTable, objectTable];

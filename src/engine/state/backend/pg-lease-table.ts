@@ -1,9 +1,10 @@
 /** @module The table of leases. Ordinary runs read it too, because they must respect reservations. */
-import { type CompanionTable, formatCompanionName } from "../backend/pg-companion-table.ts";
-import type { PgSession } from "../backend/pg-session.ts";
-import type { PgSettings } from "../backend/pg-settings.ts";
+
 import { parseLockInfo } from "../lock-info.ts";
 import { requestFailures } from "../state-backend.ts";
+import { type CompanionTable, formatCompanionName } from "./pg-companion-table.ts";
+import type { PgSession } from "./pg-session.ts";
+import type { PgSettings } from "./pg-settings.ts";
 import type { Reservation } from "./reservation.ts";
 
 /**

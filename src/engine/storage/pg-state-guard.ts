@@ -3,10 +3,10 @@
  * the state, and a lease takes the same lock in shared mode. The session of a paused worker therefore keeps ordinary
  * runs out, but does not block the next lease.
  */
-import { computeCreationLockId, fnv1 } from "../backend/pg-backend.ts";
-import { getNoticeKeys } from "../backend/pg-creation-notice.ts";
-import type { PgSettings } from "../backend/pg-settings.ts";
-import { formatTableName } from "../backend/pg-table.ts";
+import { computeCreationLockId, fnv1 } from "../state/backend/pg-backend.ts";
+import { getNoticeKeys } from "../state/backend/pg-creation-notice.ts";
+import type { PgSettings } from "../state/backend/pg-settings.ts";
+import { formatTableName } from "../state/backend/pg-table.ts";
 
 /** The result of {@link StateGuard.acquisition}. The lock is held if `free` is set and `key` is not null. */
 export interface GuardRow {

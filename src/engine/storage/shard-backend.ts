@@ -1,12 +1,12 @@
 /** @module Presents the stored state and journal of a shard as a `StateBackend` that uses no local files. */
 import { createHash } from "node:crypto";
-import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { once } from "../../../values/memoize.ts";
-import { contentHash, foldInterval } from "../backend/state-server.ts";
-import { joinTextParts } from "../encode-text.ts";
-import { RemoteJournalStorage } from "../journal/remote-journal-storage.ts";
-import type { LockInfo } from "../lock-info.ts";
-import { requestFailures, type StateBackend } from "../state-backend.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { once } from "../../values/memoize.ts";
+import { contentHash, foldInterval } from "../state/backend/state-server.ts";
+import { joinTextParts } from "../state/encode-text.ts";
+import { RemoteJournalStorage } from "../state/journal/remote-journal-storage.ts";
+import type { LockInfo } from "../state/lock-info.ts";
+import { requestFailures, type StateBackend } from "../state/state-backend.ts";
 import type { ShardState } from "./shard-driver.ts";
 
 export interface ShardBackendOptions {

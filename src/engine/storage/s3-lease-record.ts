@@ -1,10 +1,10 @@
 /** @module The object that records the lease and the reservation of a shard in S3. Every write is conditional. */
 import { randomUUID } from "node:crypto";
-import { asObject } from "../../../values/json/json-tree.ts";
-import { parseJsonOrUndefined } from "../../encryption/envelope.ts";
-import type { LockInfo } from "../lock-info.ts";
-import { BackendError, requestFailures } from "../state-backend.ts";
-import { createFencedError } from "./reservation.ts";
+import { asObject } from "../../values/json/json-tree.ts";
+import { parseJsonOrUndefined } from "../encryption/envelope.ts";
+import { createFencedError } from "../state/backend/reservation.ts";
+import type { LockInfo } from "../state/lock-info.ts";
+import { BackendError, requestFailures } from "../state/state-backend.ts";
 import { readVersion, type S3Access, writeVersion } from "./s3-versions.ts";
 
 export interface LeaseRecord {

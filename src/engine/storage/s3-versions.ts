@@ -1,10 +1,10 @@
 /** @module Writes S3 objects on the condition that they still have a known entity tag. */
-import type { DiagnosticCodeAndSummary } from "../../../diagnostics/diagnostic.ts";
-import type { Bucket } from "../backend/s3/bucket.ts";
-import { mapConcurrently } from "../backend/s3/s3-journal.ts";
-import type { S3Settings } from "../backend/s3/s3-settings.ts";
-import { BackendError } from "../state-backend.ts";
-import { objectFailures } from "./reservation.ts";
+import type { DiagnosticCodeAndSummary } from "../../diagnostics/diagnostic.ts";
+import { objectFailures } from "../state/backend/reservation.ts";
+import type { Bucket } from "../state/backend/s3/bucket.ts";
+import { mapConcurrently } from "../state/backend/s3/s3-journal.ts";
+import type { S3Settings } from "../state/backend/s3/s3-settings.ts";
+import { BackendError } from "../state/state-backend.ts";
 import type { VersionedStore } from "./shard-driver.ts";
 
 /** A bucket, and the settings of the backend that uses it. */

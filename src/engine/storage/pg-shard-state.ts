@@ -2,16 +2,16 @@
  * @module Reads and writes the state and the journal of a shard in PostgreSQL. Each write checks the fencing token in
  * the same statement, and locks the lease's row until it commits. A takeover therefore waits for a write in progress.
  */
-import { describePgState } from "../backend/pg-backend.ts";
-import { formatCompanionName } from "../backend/pg-companion-table.ts";
-import { createPgSegmentStore, formatArray, journalTable } from "../backend/pg-journal.ts";
-import type { PgValue } from "../backend/pg-session.ts";
-import type { PgSettings } from "../backend/pg-settings.ts";
-import { formatTableName } from "../backend/pg-table.ts";
-import { requestFailures } from "../state-backend.ts";
-import { leaseTable } from "./pg-lease-table.ts";
+import { describePgState } from "../state/backend/pg-backend.ts";
+import { formatCompanionName } from "../state/backend/pg-companion-table.ts";
+import { createPgSegmentStore, formatArray, journalTable } from "../state/backend/pg-journal.ts";
+import { leaseTable } from "../state/backend/pg-lease-table.ts";
+import type { PgValue } from "../state/backend/pg-session.ts";
+import type { PgSettings } from "../state/backend/pg-settings.ts";
+import { formatTableName } from "../state/backend/pg-table.ts";
+import { createFencedError, createModifiedError } from "../state/backend/reservation.ts";
+import { requestFailures } from "../state/state-backend.ts";
 import type { PgAccess } from "./pg-objects.ts";
-import { createFencedError, createModifiedError } from "./reservation.ts";
 import type { ShardState } from "./shard-driver.ts";
 
 /** @param lease the lease under which the state is written. Without one, every write fails. */

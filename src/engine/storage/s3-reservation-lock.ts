@@ -3,10 +3,10 @@
  * the run. It excludes the ordinary runs of Conn3x and OpenTofu, provided that the backend sets `use_lockfile`.
  */
 import { randomUUID } from "node:crypto";
-import { describeHolder } from "../backend/s3/s3-lock.ts";
-import type { LockConflict } from "../backend/state-server.ts";
-import { type LockInfo, parseLockInfo } from "../lock-info.ts";
-import { requestFailures } from "../state-backend.ts";
+import { describeHolder } from "../state/backend/s3/s3-lock.ts";
+import type { LockConflict } from "../state/backend/state-server.ts";
+import { type LockInfo, parseLockInfo } from "../state/lock-info.ts";
+import { requestFailures } from "../state/state-backend.ts";
 import { readVersion, type S3Access } from "./s3-versions.ts";
 
 export function createReservationLock(access: S3Access, stateKey: string) {

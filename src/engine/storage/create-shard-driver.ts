@@ -1,24 +1,31 @@
 /** @module Resolves the backend and the encryption of a sharded configuration. */
 import { resolve } from "node:path";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { createEncryptedBackend } from "../../encryption/encrypted-backend.ts";
-import { openKeyring } from "../../encryption/with-encryption.ts";
-import type { Project } from "../../engine.ts";
-import { readInitializedBackend } from "../backend/configured-backend.ts";
-import { parsePgSettings, pgSpec } from "../backend/pg-settings.ts";
-import { checkDynamoDbTable } from "../backend/s3/s3-backend.ts";
-import { parseS3Settings, type S3Settings } from "../backend/s3/s3-settings.ts";
-import { s3Spec } from "../backend/s3/s3-spec.ts";
-import { type BackendSettingsSchema, withEnvironment } from "../backend/settings.ts";
-import { checkStateRestrictions, hasCloudBlock } from "../backend/state-restrictions.ts";
-import { checkNotShardWorkspace, isValidWorkspaceName, workspaceNameRule } from "../backend/workspace.ts";
-import { createLockInfo, stateLockedError } from "../lock-info.ts";
-import { BackendError, type StateBackend } from "../state-backend.ts";
+import type { Configuration } from "../../compiler/index.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { createEncryptedBackend } from "../encryption/encrypted-backend.ts";
+import type { EncryptionInputs } from "../encryption/load-keyring.ts";
+import { openKeyring } from "../encryption/with-encryption.ts";
+import { readInitializedBackend } from "../state/backend/configured-backend.ts";
+import { parsePgSettings, pgSpec } from "../state/backend/pg-settings.ts";
+import { checkDynamoDbTable } from "../state/backend/s3/s3-backend.ts";
+import { parseS3Settings, type S3Settings } from "../state/backend/s3/s3-settings.ts";
+import { s3Spec } from "../state/backend/s3/s3-spec.ts";
+import { type BackendSettingsSchema, withEnvironment } from "../state/backend/settings.ts";
+import { checkStateRestrictions, hasCloudBlock } from "../state/backend/state-restrictions.ts";
+import {
+  checkNotShardWorkspace,
+  isValidWorkspaceName,
+  workspaceNameRule,
+} from "../state/backend/workspace.ts";
+import { createLockInfo, stateLockedError } from "../state/lock-info.ts";
+import { BackendError, type StateBackend } from "../state/state-backend.ts";
 import { adoptSharedSalt, createEncodedObjects } from "./encoded-objects.ts";
 import { createPgShardServer } from "./pg-shard-server.ts";
 import { createS3ShardServer } from "./s3-shard-server.ts";
 import { createShardBackend } from "./shard-backend.ts";
 import type { ShardDriver, ShardLayout, ShardServer } from "./shard-driver.ts";
+
+type ShardedProject = EncryptionInputs & { readonly configuration: Configuration };
 
 /**
  * Opens the storage with the settings of the current directory and environment. It connects only if the state is
@@ -27,7 +34,7 @@ import type { ShardDriver, ShardLayout, ShardServer } from "./shard-driver.ts";
  * @throws BackendError if the backend is not `pg` or `s3`, is not initialised, has invalid settings, or is not allowed
  */
 export async function createShardDriver(
-  project: Pick<Project, "configuration"> & Parameters<typeof openKeyring>[0],
+  project: ShardedProject & Parameters<typeof openKeyring>[0],
   layout: ShardLayout,
 ): Promise<ShardDriver> {
   const server = await createServer(project, layout);
@@ -60,10 +67,7 @@ export async function createShardDriver(
   };
 }
 
-async function createServer(
-  { configuration }: Pick<Project, "configuration">,
-  layout: ShardLayout,
-): Promise<ShardServer> {
+async function createServer({ configuration }: ShardedProject, layout: ShardLayout): Promise<ShardServer> {
   const restriction = checkStateRestrictions(configuration) ?? checkNotShardWorkspace(layout.workspace);
   if (restriction !== undefined) throwProblem(restriction);
   if (!isValidWorkspaceName(layout.workspace))

@@ -1,6 +1,6 @@
 /** @module Reads and writes the state and the journal of a shard in S3. */
 import { randomBytes } from "node:crypto";
-import { createS3SegmentStore } from "../backend/s3/s3-journal.ts";
+import { createS3SegmentStore } from "../state/backend/s3/s3-journal.ts";
 import { FencedObject } from "./s3-fenced-object.ts";
 import { createFencedSegmentStore, fenceJournalHead } from "./s3-journal-head.ts";
 import type { S3Lease } from "./s3-lease-record.ts";

@@ -1,16 +1,16 @@
 /** @module Shares a few PostgreSQL connections between all shards of a process, and creates missing tables. */
-import type { DiagnosticCodeAndSummary } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCodeAndSummary } from "../../diagnostics/diagnostic.ts";
 import {
   type CompanionTable,
   createCompanionTable,
   formatSetupStatements,
   isConcurrentCreation,
   isDenial,
-} from "../backend/pg-companion-table.ts";
-import { createPgSession, isMissingTableError, type PgSession } from "../backend/pg-session.ts";
-import type { PgSettings } from "../backend/pg-settings.ts";
-import { prepareTable } from "../backend/pg-table.ts";
-import { BackendError } from "../state-backend.ts";
+} from "../state/backend/pg-companion-table.ts";
+import { createPgSession, isMissingTableError, type PgSession } from "../state/backend/pg-session.ts";
+import type { PgSettings } from "../state/backend/pg-settings.ts";
+import { prepareTable } from "../state/backend/pg-table.ts";
+import { BackendError } from "../state/state-backend.ts";
 
 /** The number of connections for states, journals and objects. Each is opened only when the others are busy. */
 const poolSize = 3;

@@ -3,13 +3,13 @@
  * once a waiting process has seen the same version of its record for the whole duration.
  */
 import { randomUUID } from "node:crypto";
-import { createBucket } from "../backend/s3/bucket.ts";
-import { listS3Workspaces } from "../backend/s3/s3-backend.ts";
-import { mapConcurrently } from "../backend/s3/s3-journal.ts";
-import { getCompanionPrefix, getStateKey, type S3Settings } from "../backend/s3/s3-settings.ts";
-import type { LockInfo } from "../lock-info.ts";
-import { BackendError, requestFailures } from "../state-backend.ts";
-import { describeReservation } from "./reservation.ts";
+import { describeReservation } from "../state/backend/reservation.ts";
+import { createBucket } from "../state/backend/s3/bucket.ts";
+import { listS3Workspaces } from "../state/backend/s3/s3-backend.ts";
+import { mapConcurrently } from "../state/backend/s3/s3-journal.ts";
+import { getCompanionPrefix, getStateKey, type S3Settings } from "../state/backend/s3/s3-settings.ts";
+import type { LockInfo } from "../state/lock-info.ts";
+import { BackendError, requestFailures } from "../state/state-backend.ts";
 import { readLeaseRecord, S3Lease, type StoredLeaseRecord, writeLeaseRecord } from "./s3-lease-record.ts";
 import { createReservationLock } from "./s3-reservation-lock.ts";
 import { createS3ShardState, type ShardKeys } from "./s3-shard-state.ts";

@@ -1,7 +1,8 @@
 /** @module The messages about reservations and leases. */
-import type { LockConflict } from "../backend/state-server.ts";
+
 import { formatLockInfo, type LockInfo } from "../lock-info.ts";
 import { BackendError, requestFailures } from "../state-backend.ts";
+import type { LockConflict } from "./state-server.ts";
 
 /** The claim of a run on a shard, which lasts from its first lease until the run ends. */
 export interface Reservation {

@@ -3,11 +3,11 @@
  * writes counts only once the journal's head lists it. The head is a {@link FencedObject}.
  */
 import { randomUUID } from "node:crypto";
-import { asObject } from "../../../values/json/json-tree.ts";
-import { parseJsonOrUndefined } from "../../encryption/envelope.ts";
-import { getGeneration } from "../journal/segment-log.ts";
-import type { SegmentStore } from "../journal/segment-store.ts";
-import { BackendError } from "../state-backend.ts";
+import { asObject } from "../../values/json/json-tree.ts";
+import { parseJsonOrUndefined } from "../encryption/envelope.ts";
+import { getGeneration } from "../state/journal/segment-log.ts";
+import type { SegmentStore } from "../state/journal/segment-store.ts";
+import { BackendError } from "../state/state-backend.ts";
 import type { FencedObject } from "./s3-fenced-object.ts";
 
 /** The number of valid segments of each generation. */

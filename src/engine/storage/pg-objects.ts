@@ -1,10 +1,10 @@
 /** @module Stores the objects of a sharded configuration in a PostgreSQL table. */
 import { randomUUID } from "node:crypto";
-import { type CompanionTable, formatCompanionName } from "../backend/pg-companion-table.ts";
-import { formatArray } from "../backend/pg-journal.ts";
-import type { PgSession } from "../backend/pg-session.ts";
-import type { PgSettings } from "../backend/pg-settings.ts";
-import { objectFailures } from "./reservation.ts";
+import { type CompanionTable, formatCompanionName } from "../state/backend/pg-companion-table.ts";
+import { formatArray } from "../state/backend/pg-journal.ts";
+import type { PgSession } from "../state/backend/pg-session.ts";
+import type { PgSettings } from "../state/backend/pg-settings.ts";
+import { objectFailures } from "../state/backend/reservation.ts";
 import type { VersionedStore } from "./shard-driver.ts";
 
 /** The collation makes the order of the keys independent of the locale, and lets the index find a prefix. */
