@@ -58,7 +58,7 @@ function serializeEntries(
     parts.push(label);
     // The `ssh` block is often the same for many instances. Concatenating
     // with `+` lets V8 share that string in memory, whereas `join` would copy it.
-    if (isInstance && name === "ssh" && wanted === inner.type)
+    if (isInstance && name === "ssh" && typeEquals(wanted, inner.type))
       head = parts.splice(0).join("") + serializeLogin(inner);
     else parts.push(serializeValue(inner, wanted));
   }
