@@ -30,14 +30,16 @@ export type OpenStateStoreResult =
  * Reads the state and recovers any changes from the journal of an interrupted run. The caller must hold the state lock.
  *
  * @param declaredSource the provider's source address in the configuration, if it declares one. The next write records it.
+ * @param keepsNote selects the notes of the interrupted run to keep. By default, all of them are dropped.
  */
 export async function openStore(
   location: StateLocation,
   declaredSource?: string,
+  keepsNote: (note: string) => boolean = () => false,
 ): Promise<OpenStateStoreResult> {
   const backend = toBackend(location);
   try {
-    return await open(backend, declaredSource);
+    return await open(backend, declaredSource, keepsNote);
   } catch (error) {
     return {
       problem: diagnosticFromBackendError(error, "state-read-failed", "Failed to read state", backend.name),
@@ -48,6 +50,7 @@ export async function openStore(
 async function open(
   backend: StateBackend,
   declaredSource: string | undefined,
+  keepsNote: (note: string) => boolean,
 ): Promise<OpenStateStoreResult> {
   const { text: content, needsReencryption = false, problem: emptied } = await backend.read();
   if (emptied !== undefined) return { problem: emptied };
@@ -68,6 +71,7 @@ async function open(
   applyEntries(state, read.entries);
   const begun = dropCompletedChanges(read.begun, state);
   const writer = createWriter(begun);
+  writer.notes = read.notes.filter(keepsNote);
   const problems = await writer.recoverJournal(read.base.lineage, read.entries.length > 0);
   if (problems.length > 0) return { problem: problems[0]! };
   return {

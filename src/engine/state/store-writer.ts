@@ -15,6 +15,8 @@ import {
   beginLine,
   foldedLine,
   headerLine,
+  listUnfinishedLines,
+  noteLine,
   outputsLine,
   putLine,
   removeLine,
@@ -40,8 +42,8 @@ export class StateStoreWriter implements StateStore {
   readonly begun: UnfinishedChanges;
   readonly file: StateFile;
   problem: Diagnostic | undefined;
-  /** Whether the stored state still has a previous encryption method. */
   needsReencryption = false;
+  notes: string[] = [];
   readonly #backend: StateBackend;
   #lineage: string;
   #serial: number;
@@ -137,6 +139,16 @@ export class StateStoreWriter implements StateStore {
     this.#changed = true;
   }
 
+  addNote(note: string): void {
+    this.notes.push(note);
+    this.#append(() => noteLine(note));
+  }
+
+  clearNotes(): void {
+    this.#isJournalUsed ||= this.notes.length > 0;
+    this.notes = [];
+  }
+
   reencrypt(): void {
     this.#changed ||= this.needsReencryption;
   }
@@ -177,17 +189,11 @@ export class StateStoreWriter implements StateStore {
   }
 
   /**
-   * Rewrites the journal with only the unfinished creates and updates, or deletes it if there are none. All
+   * Rewrites the journal with only the notes and the unfinished changes, or deletes it if there are none. All
    * completed changes must already be saved to the state.
    */
   async #shorten(): Promise<void> {
-    const making = [...this.begun.resources.values()].flatMap(({ instances, ...name }) =>
-      [...instances.values()].map((instance) => beginLine(name, instance)),
-    );
-    const open = [
-      ...making,
-      ...[...this.begun.updates()].map(({ resource, key }) => updateLine(resource, key)),
-    ];
+    const open = [...listUnfinishedLines(this.begun), ...this.notes.map(noteLine)];
     try {
       await this.#backend.journal.replace(open.length === 0 ? [] : [this.#header(), ...open]);
       this.#isJournalUsed = false;

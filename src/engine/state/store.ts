@@ -44,6 +44,14 @@ export interface StateStore {
   setCheckResults(text: string): void;
   /** Adds or removes the marker of a sharded workspace. It is saved with the state, and not in the journal. */
   setSharded(isSharded: boolean): void;
+  /** The notes that this store has written, or that it has kept from the journal of an interrupted run. */
+  readonly notes: readonly string[];
+  /** Appends a note to the journal. It becomes durable together with the changes that precede it. */
+  addNote(note: string): void;
+  /** Makes {@link close} remove all notes from the journal. */
+  clearNotes(): void;
+  /** Whether the stored state still has a previous encryption method. */
+  readonly needsReencryption: boolean;
   /** Makes {@link close} write the state even without changes, if it is stored with a previous encryption method. */
   reencrypt(): void;
   /** Whether the journal is stored in a remote backend, where a change survives a kill only after {@link durable}. */

@@ -12,4 +12,5 @@ export type JournalEntry =
       /** The key of the deposed object to remove. Absent if the entry refers to the current object. */
       readonly deposed?: string;
     }
+  | { readonly kind: "note"; readonly text: string }
   | { readonly kind: "outputs"; readonly outputs: ReadonlyMap<string, StateOutput> };

@@ -14,6 +14,7 @@
  * | `… {module,type,name,instance}`             | A `put` or `begin` in a module, such as `module.a["x"]`.      |
  * | `{"update":{resource,key}}`                 | An update has started.                                        |
  * | `{"settle":{resource,key}}`                 | A create or update has ended without changing the host.       |
+ * | `{"note":"…"}`                              | Progress of a sharded run. It does not change the state.      |
  * | `{"folded":"…"}`                            | The state with this hash includes all preceding lines.        |
  *
  * A create or update ends with a `put`, `remove` or `settle` line for the same instance. If that line is missing, the
@@ -71,6 +72,16 @@ export const updateLine = (resource: string, key: InstanceKey): string => line({
 export const outputsLine = (outputs: ReadonlyMap<string, StateOutput>): string =>
   `{"outputs":${toSingleLine(serializeOutputs(outputs))}}`;
 
+/** Returns the lines that record the given creates and updates as started. */
+export const listUnfinishedLines = (begun: UnfinishedChanges): readonly string[] => [
+  ...[...begun.resources.values()].flatMap(({ instances, ...name }) =>
+    [...instances.values()].map((instance) => beginLine(name, instance)),
+  ),
+  ...[...begun.updates()].map(({ resource, key }) => updateLine(resource, key)),
+];
+
+export const noteLine = (note: string): string => line({ note });
+
 export const foldedLine = (hash: string): string => line({ folded: hash });
 
 const line = (content: object): string => JSON.stringify(content);
@@ -83,6 +94,8 @@ export type ReadJournalResult =
       readonly entries: readonly JournalEntry[];
       /** The creates and updates that started but never finished. */
       readonly begun: UnfinishedChanges;
+      /** The texts of the `note` lines, in order. */
+      readonly notes: readonly string[];
     }
   /** The journal was written for a different version of the state, so it cannot be replayed. */
   | { readonly kind: "misfit"; readonly base: JournalBaseVersion }
@@ -104,23 +117,25 @@ export function readJournal(lines: readonly string[], hash: string): ReadJournal
   const begun = new UnfinishedChanges();
   // The journal has no complete header line, so the process that created it was killed before making any changes.
   if (first === undefined)
-    return { kind: "fits", base: { lineage: "", serial: 0, hash }, entries: [], begun };
+    return { kind: "fits", base: { lineage: "", serial: 0, hash }, entries: [], begun, notes: [] };
   const base = readHeader(first);
   if (base === undefined && first.includes('"encrypted_data"')) throw encryptedJournalError();
   if (base === undefined) return { kind: "damaged", why: "its first line is not a journal header", whole: 0 };
   const start = findReplayStart(hash, base, rest);
   const entries: JournalEntry[] = [];
+  const notes: string[] = [];
   for (const [i, text] of rest.entries()) {
     const entry = tryReadEntry(text);
     if (entry === undefined) return { kind: "damaged", why: `line ${i + 2} cannot be parsed`, whole: i + 1 };
     if (entry === "folded") continue;
+    if (entry.kind === "note") notes.push(entry.text);
     begun.note(entry);
     if (i >= (start ?? 0) && changesState(entry)) entries.push(entry);
   }
   // If the journal was written for another version of the state, reject it only if it has completed changes to replay.
   // Entries that only record the start of a create or update do not modify the state, so they remain valid.
   if (start === undefined && entries.length > 0) return { kind: "misfit", base };
-  return { kind: "fits", base, entries, begun };
+  return { kind: "fits", base, entries, begun, notes };
 }
 
 const encryptedJournalError = (): BackendError =>
@@ -177,6 +192,7 @@ function readEntry(text: string): JournalEntry | "folded" | undefined {
   const checked = parse(text);
   if (typeof checked !== "object" || checked === null) return undefined;
   if ("folded" in checked) return "folded";
+  if ("note" in checked) return { kind: "note", text: String(checked.note) };
   for (const kind of ["remove", "settle", "update"] as const) {
     if (!(kind in checked)) continue;
     const { resource, key, deposed } = (checked as Record<string, JournalInstanceAddress>)[kind]!;
