@@ -11,6 +11,7 @@ import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resou
 import { generateRevision } from "../revision/revision.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
+import { resumeApply, saveApplyMemory } from "./apply/apply-memory.ts";
 import { createRestartTracker } from "./apply/restart-tracker.ts";
 import { wouldChangeHost } from "./apply/would-change-host.ts";
 import { createWriteGuard } from "./apply/write-guard.ts";
@@ -273,6 +274,8 @@ export function createProvider({
         recordPlannedProvenance(context, kind, request, planned, data);
       });
     },
+    saveApplyMemory: () => saveApplyMemory(context),
+    resumeApply: (memory, applied, isOutdated) => resumeApply(context, memory, applied, isOutdated),
     findExistingObject(request) {
       return findExistingObject(context, getKind(request.type), request);
     },

@@ -16,6 +16,7 @@ import type { Path } from "../values/path.ts";
 import type { PlainObject } from "../values/plain-data.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
+import type { AppliedInstance, ApplyMemory } from "./apply/apply-memory.ts";
 import type { EphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 
 /** The progress of a running step: its uploaded bytes, or its latest output line, which is masked, shortened and safe to print. */
@@ -417,6 +418,20 @@ export interface Provider {
    * host is contacted.
    */
   recordUnplanned?(request: PlanRequest, planned: Value): void;
+  /** Returns the records of this apply that another provider needs in order to continue it. */
+  saveApplyMemory?(): ApplyMemory;
+  /**
+   * Continues an apply that other providers have begun. No host is contacted.
+   *
+   * @param memory the result of {@link saveApplyMemory} in the previous provider, if there was one
+   * @param applied the instances that have been created or updated so far, on the hosts that this provider will change
+   * @param isOutdated whether an interrupted provider has changed hosts since `memory` was saved
+   */
+  resumeApply?(
+    memory: ApplyMemory | undefined,
+    applied: readonly AppliedInstance[],
+    isOutdated: boolean,
+  ): void;
   /**
    * Reads the host again before the apply, to check whether an object that the plan creates already exists (rule P5).
    * An unreadable object counts as missing.

@@ -31,9 +31,11 @@ export interface RestartTracker {
    * since. A restart may then be skipped.
    */
   recentStart(host: string, renewal: ServiceRestart | undefined): ServiceStart | undefined;
+  /** The records by host. `apply-memory.ts` transfers them to another provider. */
+  readonly hosts: Map<string, HostRestartHistory>;
 }
 
-interface HostRestartHistory {
+export interface HostRestartHistory {
   /** The number of times that a change other than a restart or reload has started or ended. */
   changes: number;
   /** For each service, the value of the host's change counter when its last restart began. */
@@ -41,7 +43,7 @@ interface HostRestartHistory {
   /** The services that steps have started, each with the value of the host's change counter just after it started. */
   readonly started: Map<
     string,
-    { readonly start: ServiceStart; readonly changes: number; readonly verifiedAt: number }
+    { readonly start: ServiceStart; readonly changes: number; readonly verifiedAt?: number }
   >;
 }
 
@@ -64,6 +66,7 @@ export function createRestartTracker(now: () => number = () => performance.now()
     return host;
   };
   return {
+    hosts,
     async track(name, renewal, work) {
       const host = getHost(name);
       if (renewal === undefined) {
@@ -83,8 +86,8 @@ export function createRestartTracker(now: () => number = () => performance.now()
       if (renewal === undefined) return false;
       const { renewed, started, changes } = getHost(name);
       const last = started.get(renewal.serviceKey);
-      if (last?.changes === changes && last.start.isComplete && now() - last.verifiedAt < verificationValidMs)
-        return true;
+      const isVerified = last?.verifiedAt !== undefined && now() - last.verifiedAt < verificationValidMs;
+      if (isVerified && last.changes === changes && last.start.isComplete) return true;
       return !renewal.isRestart && renewed.get(renewal.serviceKey) === changes;
     },
     changeCount: (name) => getHost(name).changes,

@@ -6,7 +6,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /** The deliveries of one run on one host. */
-interface HostDeliveries {
+export interface HostDeliveries {
   /** The paths of the edited files that the run may deliver again. Their current content is then irrelevant. */
   readonly pending: Set<string>;
   /** The paths of the files from which the plan removes edits by delivering them again. */
@@ -45,6 +45,11 @@ export class DeliveryRegistry {
     if (this.isEmpty) return undefined;
     const { original } = this.on(step.session);
     return original.size === 0 ? undefined : original.get(getStepKey(step));
+  }
+
+  /** The records by host. `apply-memory.ts` transfers them to another provider. */
+  get hosts(): Map<string, HostDeliveries> {
+    return this.#hosts;
   }
 
   /** Returns the deliveries on a host, for reading or for recording. */
