@@ -32,7 +32,8 @@ export interface RecordedResponse {
   readonly answer: unknown;
 }
 
-type ProviderCall =
+/** A request of the planner with its response. */
+export type ProviderCall =
   | { readonly call: "read"; readonly request: ReadRequest; readonly answer: ReadResponse }
   | {
       readonly call: "data";
@@ -51,6 +52,8 @@ type ImportResponse = Awaited<ReturnType<Provider["importResource"]>>;
 
 export interface RecordingProvider {
   readonly provider: Provider;
+  /** Returns the calls so far, without the diffs that could quote write-only content. */
+  calls(coverage?: Plan["coverage"]): readonly ProviderCall[];
   responses(coverage?: Plan["coverage"]): readonly RecordedResponse[];
 }
 
@@ -81,6 +84,7 @@ export function createRecordingProvider(provider: Provider): RecordingProvider {
         return answer;
       },
     },
+    calls: (coverage) => withoutWriteOnlyLines(calls, coverage),
     responses: (coverage) =>
       withoutWriteOnlyLines(calls, coverage).map((one) => serializeCall(provider, one)),
   };
@@ -141,19 +145,33 @@ export function createReplayingProvider(
   const known = new Map(
     responses.map(({ call, request, answer }) => [`${call} ${request}`, withStoredCodes(answer)]),
   );
+  const find = <Stored, Response>(key: string, deserialize: (stored: Stored) => Response) =>
+    known.has(key) ? deserialize(known.get(key) as Stored) : undefined;
+  return replayResponses(provider, {
+    read: (request) => find(`read ${readKey(request)}`, deserializeReadResponse),
+    plan: (request) => find(`plan ${planKey(provider, request)}`, deserializePlanResponse),
+    data: (request) => find(`data ${dataKey(request)}`, deserializeDataResponse),
+    import: (request) => find(`import ${importKey(request)}`, deserializeImportResponse),
+  });
+}
+
+/** Returns the recorded response to each type of request, or undefined if there is none. */
+export type ResponseLookup = {
+  readonly [Call in ProviderCall as Call["call"]]: (request: Call["request"]) => Call["answer"] | undefined;
+};
+
+/** Wraps a provider so that it plans from recorded responses. A request without one fails with "Saved plan is stale". */
+export function replayResponses(provider: Provider, recorded: ResponseLookup): Provider {
+  const diagnostics = [changedInputError];
   return {
     ...provider,
     // A plan is only saved if it has no conflicts.
     listDeliveredFiles: undefined,
-    async readResource(request) {
-      const answer = known.get(`read ${readKey(request)}`);
-      if (answer !== undefined) return deserializeReadResponse(answer as SerializedReadResponse);
-      return { state: request.current, private: request.private, diagnostics: [changedInputError] };
-    },
+    readResource: async (request) =>
+      recorded.read(request) ?? { state: request.current, private: request.private, diagnostics },
     async planResource(request) {
-      const answer = known.get(`plan ${planKey(provider, request)}`);
-      if (answer !== undefined) {
-        const response = deserializePlanResponse(answer as SerializedPlanResponse);
+      const response = recorded.plan(request);
+      if (response !== undefined) {
         provider.recordUnplanned?.(request, response.planned);
         return response;
       }
@@ -161,22 +179,12 @@ export function createReplayingProvider(
         planned: request.prior,
         private: request.priorPrivate,
         requiresReplace: [],
-        diagnostics: [changedInputError],
+        diagnostics,
         decision: { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] },
       };
     },
-    async readData(request) {
-      const answer = known.get(`data ${dataKey(request)}`) as
-        | ReturnType<typeof serializeDataResponse>
-        | undefined;
-      if (answer !== undefined) return { ...answer, state: deserializeValue(answer.state) };
-      return { state: request.config, diagnostics: [changedInputError] };
-    },
-    async importResource(type, id) {
-      const answer = known.get(`import ${importKey({ type, id })}`);
-      if (answer !== undefined) return deserializeImportResponse(answer as SerializedImportResponse);
-      return { imported: [], diagnostics: [changedInputError] };
-    },
+    readData: async (request) => recorded.data(request) ?? { state: request.config, diagnostics },
+    importResource: async (type, id) => recorded.import({ type, id }) ?? { imported: [], diagnostics },
   };
 }
 
@@ -215,6 +223,13 @@ const dataKey = ({ type, config }: DataSourceReadRequest): string => digest([typ
 const serializeDataResponse = ({ state, diagnostics }: DataSourceReadResponse) => ({
   state: serializeValue(state),
   diagnostics,
+});
+
+const deserializeDataResponse = (
+  stored: ReturnType<typeof serializeDataResponse>,
+): DataSourceReadResponse => ({
+  ...stored,
+  state: deserializeValue(stored.state),
 });
 
 const importKey = ({ type, id }: ImportRequest): string => digest([type, id]);

@@ -2,8 +2,9 @@
  * @module Serializes the planned action and diff of a resource instance for a plan file. Values are encoded with their
  * types as base64 MessagePack.
  */
+
 import type { Decision, PropertyChange } from "../../revision/plan-decision.ts";
-import { markPaths, unmarkDeep } from "../../values/marks.ts";
+import { containsAnyMark, markPaths, unmarkDeep } from "../../values/marks.ts";
 import { decodeMsgpack, encodeMsgpack } from "../../values/msgpack/msgpack.ts";
 import { setPath } from "../../values/nested-values.ts";
 import { dynamicType } from "../../values/type.ts";
@@ -48,6 +49,12 @@ const deserializeExisting = ({ value, hidden }: ReturnType<typeof serializeExist
     deserializeValue(value),
     hidden.map(({ path, marks }) => ({ path, marks: new Set(marks) })),
   );
+
+/** Removes the sensitive values of an adopted object from a decision, as saving and loading it would. */
+export const withoutAdoptedSecrets = (decision: Decision): Decision =>
+  decision.existing === undefined || !containsAnyMark(decision.existing)
+    ? decision
+    : { ...decision, existing: deserializeExisting(serializeExisting(decision.existing)) };
 
 /** Converts the planned action and diff of a resource instance to JSON-serializable data. */
 export const serializeDecision = ({ existing, ...decision }: Decision) => ({
