@@ -10,8 +10,10 @@ import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
+import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
+import type { ShardPlanning } from "./plan/shard-planning.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
 import { withConfiguredDrift } from "./plan/stored/classify-drift.ts";
 import { addMissingInstances, type MissingInstancePredicate } from "./plan/stored/missing-instances.ts";
@@ -37,6 +39,8 @@ export interface DriftOptions extends RunFilterOptions {
   readonly variables: readonly VariableInput[];
   readonly statePath: StateLocation;
   readonly events: EventSink;
+  /** Restricts the check to one shard of a fleet. */
+  readonly shard?: ShardBoundary & Pick<ShardPlanning, "unmatched">;
 }
 
 /**
@@ -46,13 +50,13 @@ export interface DriftOptions extends RunFilterOptions {
 export async function detectDrift(
   options: DriftOptions,
 ): Promise<{ readonly plan: Plan | undefined; readonly diagnostics: Plan["diagnostics"] }> {
-  const { configuration, provider, variables, events } = options;
+  const { configuration, provider, variables, events, shard } = options;
   const problems = new DiagnosticCollector();
   const failure = () => ({ plan: undefined, diagnostics: problems.all });
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
   const loaded = loadForEvaluation(
-    { configuration, schema: provider.schema, variables, functions, planTime },
+    { configuration, schema: provider.schema, variables, functions, planTime, shard },
     problems,
   );
   await prepareProvider(loaded, options, problems, { listUses: () => [], checksLogins: false });
@@ -63,7 +67,7 @@ export async function detectDrift(
   const state = new MutableState(file);
   const selection = createSelection(options, loaded, state, "refresh-only");
   const chosen = selectStoredResources(state.resources, loaded, selection);
-  problems.reportAll(selection.unknownNames());
+  (shard?.unmatched ?? problems).reportAll(selection.unknownNames());
   if (problems.failed) return failure();
   const logins = createLoginLookup(loaded);
   const refreshed = await refresh(

@@ -1,10 +1,11 @@
 /**
  * @module The interface that the embedded engine and the external engines (OpenTofu and Terraform) implement.
  */
+
 import type { Configuration } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { SessionPool } from "../host/ssh/index.ts";
+import type { SessionPool, SessionPoolOptions } from "../host/ssh/index.ts";
 import type { ExpressionConsole } from "./console.ts";
 import type { VariableCollector } from "./encryption/static-scope.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
@@ -229,6 +230,20 @@ export interface DriftRequest {
    * detects unreachable hosts itself.
    */
   readonly selection: Omit<RunFilterOptions, "skipped">;
+  /** The options that apply only to a configuration with a `fleet` block. */
+  readonly fleet?: FleetRunOptions;
+}
+
+/** Determines where the shards of a run are planned and applied. */
+export interface FleetRunOptions {
+  /** Whether to run the shards in this process even if the `fleet` block names a Temporal server. */
+  readonly isLocal?: boolean;
+  /** The options for the SSH sessions of this process. Each shard has its own sessions. */
+  readonly poolOptions?: SessionPoolOptions;
+  /** The path of the SSH key that signs the run. The default is `CONN3X_SIGNING_KEY`. */
+  readonly signingKey?: string | undefined;
+  /** Is called with the ID of the run once workers can execute it. */
+  readonly onSubmitted?: (run: string) => void;
 }
 
 export interface DriftResult {

@@ -36,6 +36,7 @@ import { expandResource, listInstanceKeys } from "./evaluate/resources/instance-
 import { circuitNames, getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
+import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { createHostLimiter } from "./plan/host-limiter.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
@@ -68,6 +69,8 @@ export interface HostListOptions {
   readonly provider: Provider;
   /** The values of input variables, lowest precedence first. */
   readonly variables: readonly VariableInput[];
+  /** Restricts the hosts to those of one shard. */
+  readonly shard?: ShardBoundary | undefined;
 }
 
 /** A configuration that has been loaded to list its hosts. */
@@ -96,6 +99,7 @@ function loadHostSource(
       functions,
       planTime,
       ignoreUnsupportedBlocks,
+      shard: options.shard,
     },
     problems,
   );
@@ -310,14 +314,14 @@ const endpointKey = ({ address, port }: SshAddressAndPort): string => `${address
  * unreachable hosts listed in `skipped`.
  */
 export async function skipUnreachableHosts(
-  { configuration, variables }: Omit<HostListOptions, "provider">,
+  { configuration, variables, shard }: Omit<HostListOptions, "provider">,
   selection: RunFilterOptions,
   { provider, sessions }: { readonly provider: Provider; readonly sessions: SessionPool },
 ): Promise<RunFilterOptions> {
   const names = normalizeSelection(selection);
   return {
     ...names,
-    skipped: await findSkippedHosts({ configuration, variables, provider }, names, sessions),
+    skipped: await findSkippedHosts({ configuration, variables, shard, provider }, names, sessions),
   };
 }
 

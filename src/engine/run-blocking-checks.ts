@@ -17,7 +17,7 @@ import { subjectFromAddress } from "./step-address.ts";
  */
 export function checkForDeadlock(
   loaded: LoadedConfiguration,
-  decided: PlanningResult,
+  decided: Pick<PlanningResult, "deletes" | "others" | "reads" | "hostSchedules">,
   problems: DiagnosticCollector,
 ): void {
   if (decided.hostSchedules.size === 0) return;

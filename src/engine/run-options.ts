@@ -1,10 +1,12 @@
 /** @module The options of a run, and their conversion to and from the options in a saved plan. */
+
 import type { Configuration } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
 import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import type { ProcedureMaintenanceStore } from "./maintenance/procedure-maintenance.ts";
+import type { ShardPlanning } from "./plan/shard-planning.ts";
 import type { Plan, StreamedResourceChanges } from "./plan.ts";
 import type { CleanupOptions } from "./procedure/apply-procedure.ts";
 import { getInputsForDisplay, getInputsToSave, mergeEphemeralInputs } from "./saved/ephemeral-inputs.ts";
@@ -48,6 +50,8 @@ export interface RunOptions extends RunFilterOptions {
   readonly saves?: boolean;
   /** Whether `-limit` loads the instances of all hosts. It is slower, and tests use it as the reference. */
   readonly loadsAllHosts?: boolean;
+  /** Restricts the run to one shard of a fleet. */
+  readonly shard?: ShardPlanning | undefined;
   /** Encrypts the plan when it is saved. */
   readonly planEncryption?: PlanEncryption;
   /**

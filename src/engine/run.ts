@@ -2,30 +2,15 @@
 
 import { findDeclaredProviderSource } from "../compiler/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { resourceAddress } from "../values/address.ts";
 import { applyPlan } from "./apply/apply-plan.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
-import { createFunctions } from "./evaluate/names/functions.ts";
-import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
+import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
 import { checkMaintenance } from "./maintenance-warnings.ts";
-import { buildPlan } from "./plan/build-plan.ts";
-import { type BypassedKeys, findBypassedKeys } from "./plan/bypass/find-bypassed-keys.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
-import type { PlanningOptions } from "./plan/planning-state.ts";
 import { collectFileDiffs, restoreFileDiffs } from "./plan/sequenced-file-diffs.ts";
-import { evaluateImportTargets, importIntoState, type StateWithImports } from "./plan/stored/imports.ts";
-import {
-  applyCountMoves,
-  applyMovedBlocks,
-  applySelectedMoves,
-  collectMovedBlocks,
-  type MovedInstance,
-  type StateAfterMoves,
-} from "./plan/stored/moved-blocks.ts";
 import type { Plan } from "./plan.ts";
-import { prepareProvider } from "./prepare-provider.ts";
+import { loadForRun, planState } from "./plan-state.ts";
 import { applyProcedure } from "./procedure/apply-procedure.ts";
 import { checkUnfinishedApplies } from "./procedure/check-unfinished-applies.ts";
 import { describeProcedurePlan } from "./procedure/describe-procedure-plan.ts";
@@ -37,18 +22,14 @@ import {
   type RecordingProvider,
 } from "./saved/provider-recording.ts";
 import { checkStaleness, configurationDigest, writeSavedPlan } from "./saved/saved-plan.ts";
-import { listEvaluatedExpressions } from "./select/evaluated-expressions.ts";
 import { runOnceWarnings } from "./select/run-once.ts";
-import { createSelection, type InstanceSelection } from "./select/selection.ts";
 import { selectedWorkspace } from "./state/backend/workspace.ts";
 import { toBackend } from "./state/file-backend.ts";
 import type { StateFileLock, StateFileLockResult } from "./state/lock.ts";
 import { createMemoryStore } from "./state/memory-store.ts";
 import { openStore } from "./state/open-store.ts";
-import type { MutableState } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
 import type { StateStore } from "./state/store.ts";
-import { type InstanceFilter, validateSample } from "./validate.ts";
 
 /** A run whose planning phase has finished. It holds the state lock until {@link close} is called. */
 export interface RunAwaitingApply {
@@ -80,20 +61,7 @@ export async function startRun(requested: RunOptions): Promise<RunAwaitingApply>
   const { saved } = requested;
   const problems = new DiagnosticCollector();
   const options = saved === undefined ? requested : withSavedOptions(requested, saved, problems);
-  const { configuration, provider, variables } = options;
-  const planTime = saved?.planTime ?? new Date();
-  const functions = createFunctions(configuration.directory, { planTime });
-  const loaded = loadForEvaluation(
-    { configuration, schema: provider.schema, variables, functions, planTime },
-    problems,
-  );
-  // Displaying a saved plan needs no secrets.
-  const isDisplayed = saved !== undefined && options.operation === "OperationTypePlan";
-  const listUses = () => listEvaluatedExpressions(loaded, options, options.mode);
-  await prepareProvider(loaded, options, problems, {
-    listUses: isDisplayed ? undefined : listUses,
-    checksLogins: !isDisplayed && options.mode === "normal",
-  });
+  const loaded = await loadForRun(options, saved?.planTime ?? new Date(), problems);
   if (problems.failed) return createFailedRun(problems.all);
   const backend = toBackend(options.statePath);
   const locked = await lockState(backend, options);
@@ -127,7 +95,7 @@ async function planUnderLock(
   { lock, backend }: { readonly lock: StateFileLock; readonly backend: StateBackend },
   problems: DiagnosticCollector,
 ): Promise<RunAwaitingApply> {
-  const { saved, mode } = options;
+  const { saved } = options;
   const {
     store,
     problem,
@@ -146,27 +114,8 @@ async function planUnderLock(
   const provider =
     recorded?.provider ??
     (saved === undefined ? options.provider : createReplayingProvider(options.provider, saved.answers));
-  const start = await prepareState({ ...options, provider }, loaded, store, problems);
-  if (problems.failed) return createFailedRun(problems.all, lock);
   const drainedByProcedures = (await options.procedureMaintenance?.read()) ?? [];
-  const decided = await buildPlan(
-    {
-      loaded,
-      provider,
-      mode,
-      events: options.events,
-      // The changes of a procedure are incomplete until their conditions have been added.
-      onPlanned: options.configuration.procedure === undefined ? options.onPlanned : undefined,
-      ...start,
-      interruptedCreates: store.begun.resources,
-      isUnsettled: (resource, key) => store.begun.isUpdating(resource, key),
-      refresh: options.refresh,
-      selection: createSelection(options, loaded, start.state, mode),
-      replace: new Set(options.replace),
-      drainedByProcedures,
-    },
-    problems,
-  );
+  const decided = await planState({ ...options, provider }, loaded, store, drainedByProcedures, problems);
   if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
   if (decided === undefined || problems.failed) return createFailedRun(problems.all, lock);
   const unfinished = options.configuration.procedure
@@ -187,55 +136,6 @@ async function planUnderLock(
   return recorded === undefined
     ? run
     : { ...run, save: createPlanSaver(options, loaded, store, recorded, plan) };
-}
-
-/** Returns the state to plan from, after moves and imports have been applied. */
-async function prepareState(
-  options: RunOptions,
-  loaded: LoadedConfiguration,
-  store: StateStore,
-  problems: DiagnosticCollector,
-): Promise<StateAfterMoves & StateWithImports & Pick<PlanningOptions, "validated" | "bypassedKeys">> {
-  const { mode, provider } = options;
-  const moved = applyMoves(options, loaded, store, problems);
-  const isSelected = createInstanceFilter(options, loaded, moved.state);
-  const targets = mode === "normal" ? evaluateImportTargets(loaded, problems) : [];
-  // A move or a `-replace` can name an instance on any host.
-  const mayBypass =
-    mode === "normal" &&
-    !options.loadsAllHosts &&
-    moved.moves.size === 0 &&
-    (options.replace ?? []).length === 0;
-  const bypassedKeys: BypassedKeys = mayBypass
-    ? findBypassedKeys(options, loaded, moved.state, isSelected)
-    : new Map();
-  const isValidated: InstanceFilter = (resource, key, expansion) =>
-    !bypassedKeys.get(resource)?.has(key) && isSelected(resource, key, expansion);
-  const validated = mode === "normal" ? validateSample(loaded, provider, isValidated, problems) : new Map();
-  if (problems.failed) return { ...moved, validated, bypassedKeys, imports: new Map() };
-  const chosen = targets.filter(({ resource, key }) => isSelected(resource, key));
-  const imported = await importIntoState(moved.state, chosen, loaded, provider, problems);
-  return { ...moved, ...imported, validated, bypassedKeys };
-}
-
-/**
- * Moves instances in the state to reflect `moved` blocks and an added or removed `count`. With options such as
- * `-target`, only the selected instances are moved.
- */
-function applyMoves(
-  options: RunOptions,
-  loaded: LoadedConfiguration,
-  { state }: StateStore,
-  problems: DiagnosticCollector,
-): StateAfterMoves {
-  const everywhere = applyCountMoves(
-    applyMovedBlocks(state, collectMovedBlocks(options.configuration), problems),
-    loaded,
-  );
-  const selection = createSelection(options, loaded, everywhere.state, options.mode);
-  return selection.isPartial
-    ? applySelectedMoves(state, everywhere.moves, createMoveFilter(selection, loaded))
-    : everywhere;
 }
 
 const createPlanSaver =
@@ -260,28 +160,6 @@ const createPlanSaver =
       },
       options.planEncryption,
     );
-
-/** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */
-const createMoveFilter =
-  (selection: InstanceSelection, { resources }: LoadedConfiguration) =>
-  ({ from, to }: MovedInstance): boolean =>
-    [from, { resource: resourceAddress(to), key: to.key }].some(({ resource, key }) =>
-      selection.includes(resource, getInstanceSubject(resources.get(resource)?.resource, resource, key)),
-    );
-
-/** Returns a predicate that checks whether options such as `-target` and `-limit` include an instance in the run. */
-function createInstanceFilter(
-  options: RunOptions,
-  loaded: LoadedConfiguration,
-  state: MutableState,
-): InstanceFilter {
-  const selection = createSelection(options, loaded, state, options.mode);
-  return (resource, key, expansion) =>
-    selection.includes(
-      resource,
-      getInstanceSubject(loaded.resources.get(resource)?.resource, resource, key, expansion),
-    );
-}
 
 function createPlannedRun(
   options: RunOptions,

@@ -26,6 +26,7 @@ import type { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
 import type { ApplyTimePlan } from "./apply-time-plan.ts";
 import type { FailureTracker } from "./failure-tracker.ts";
 import type { HandlerInvalidation } from "./handler-invalidation.ts";
+import type { ShardApply } from "./shard-apply.ts";
 
 export interface ApplyOptions {
   readonly loaded: LoadedConfiguration;
@@ -41,6 +42,8 @@ export interface ApplyOptions {
   readonly afterLastTask?: (context: ApplyContext) => Promise<void>;
   /** Checks whether a step of a procedure has changed its host, which the revisions of a first apply do not show. */
   readonly hasChangedHost?: (step: PlannedInstance) => boolean;
+  /** The connection to earlier stages and other shards, if the apply covers one stage of one shard. */
+  readonly shard?: ShardApply;
 }
 
 /** The options and mutable state that all tasks of one apply share. */
@@ -186,12 +189,14 @@ interface ApplyCompletionDetails {
  * @returns a function that emits the matching `apply_complete` or `apply_errored` event
  */
 export function emitApplyStart(
-  { events }: ApplyContext,
+  { events, shard }: ApplyContext,
   instance: PlannedInstance,
   action: ApplyEventAction,
   deposed?: string,
 ) {
   const { subject, type, existing, marks, decision } = instance;
+  const phase = action !== "delete" ? "apply" : deposed === undefined ? "destroy" : "destroy_deposed";
+  shard?.track(instance, phase, "started");
   const at = now();
   const id = action === "create" ? undefined : getEventId(type, existing?.object, existing?.marks ?? []);
   const old = deposed === undefined ? {} : { deposed };
@@ -208,6 +213,7 @@ export function emitApplyStart(
   });
   return (kind: "apply_complete" | "apply_errored", details: ApplyCompletionDetails = {}): void => {
     const { kept = false, unchanged, as = action, object } = details;
+    shard?.track(instance, phase, "ended");
     const end = now();
     const eventFields = { subject, action: as, at: end, elapsed: end - at, ...old };
     if (kind === "apply_complete")

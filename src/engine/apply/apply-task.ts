@@ -60,6 +60,8 @@ export interface TaskGraphInput {
   readonly hostSchedules: ReadonlyMap<string, HostRolloutSchedule>;
   /** The provider's API for applying adjacent steps together. If it is absent, each step is applied separately. */
   readonly stepBatches?: Pick<StepBatchProviderMethods, "familyOf"> | undefined;
+  /** Selects the instances that get a task for their create, update or read. The default is all of them. */
+  readonly appliesNow?: (instance: PlannedInstance) => boolean;
 }
 
 /**

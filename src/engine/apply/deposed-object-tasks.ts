@@ -37,7 +37,12 @@ export function buildDeposedGroups(work: TaskGraphInput): readonly ApplyTaskGrou
       );
       groups.push({ name, after: [applyGroupName(address, partition), ...after], tasks });
     }
-    groups.push({ name: deposedBarrierName(address), after: [...partitions.keys()], tasks: [] });
+    groups.push({
+      name: deposedBarrierName(address),
+      after: [...partitions.keys()],
+      tasks: [],
+      isBarrier: true,
+    });
   }
   return groups;
 }

@@ -5,8 +5,16 @@
 import type { InstanceKey } from "../../values/address.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
+/** The properties of a failed or skipped instance that decide which other instances it blocks. */
+export interface TrackedInstance extends Pick<PlannedInstance, "resource" | "key" | "subject"> {
+  /** Whether the instance is an `after` action of a `maintenance` block. */
+  readonly isAfterAction: boolean;
+  /** Whether the instance is a `run_once` step that the plan was going to apply. */
+  readonly runsForAllHosts: boolean;
+}
+
 export interface InstanceFailureRecord {
-  readonly instance: PlannedInstance;
+  readonly instance: TrackedInstance;
   /** A one-line reason that is shown for instances that are skipped because of this failure. */
   readonly because: string;
 }

@@ -2,10 +2,24 @@
  * @module Isolates failures during an apply. When a step fails, the remaining steps on that host are skipped, as are
  * instances that refer to the failed one. Other hosts continue, unless they need a `run_once` step of that host.
  */
+
 import type { InstanceKey } from "../../values/address.ts";
+import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
+import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { isApplied } from "../maintenance/rollout-priority.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
+import type { TrackedInstance } from "./failed-instance-lookup.ts";
 import { FailedInstanceLookup, type InstanceFailureRecord } from "./failed-instance-lookup.ts";
+
+/** A host of a circuit. */
+export type CircuitMember = Pick<InstanceIdentity, "circuit" | "host">;
+
+/** One event that a {@link FailureTracker} has recorded, as plain data. */
+export type FailureLogEntry =
+  | (InstanceFailureRecord & { readonly kind: "failure" | "skip" | "blocked_host" })
+  | (InstanceFailureRecord & { readonly kind: "ignored" })
+  | (InstanceFailureRecord & { readonly kind: "blocked_resources"; readonly resources: readonly string[] })
+  | { readonly kind: "stop"; readonly circuit: string; readonly because: string };
 
 /** Tracks the failed and skipped instances of a run, and determines which other instances must be skipped. */
 export class FailureTracker {
@@ -30,13 +44,19 @@ export class FailureTracker {
   /** The failures of steps with `ignore_errors`, keyed by resource address and then by instance key. */
   readonly #ignored = new Map<string, Map<InstanceKey, string>>();
 
+  /** Everything that has been recorded, in order. Another tracker can {@link replay} it. */
+  readonly log: FailureLogEntry[] = [];
+
   /**
-   * @param all every resource instance in the plan, used to find the hosts that each `circuit` block targets
+   * @param members the instances in the plan, or at least one for each host of each circuit
    * @param stopAll the names of the blocks with `on_failure = "stop"`, where a failure on one host stops all hosts
    */
-  constructor(all: readonly PlannedInstance[], stopAll: ReadonlySet<string> = new Set()) {
+  constructor(
+    members: readonly { readonly subject: CircuitMember }[],
+    stopAll: ReadonlySet<string> = new Set(),
+  ) {
     this.#stopAll = stopAll;
-    for (const instance of all) addHost(this.#members, instance);
+    for (const { subject } of members) addHost(this.#members, subject);
   }
 
   /**
@@ -45,21 +65,12 @@ export class FailureTracker {
    * @param because a one-line reason that is shown for instances that are skipped as a result
    */
   recordFailure(instance: PlannedInstance, because: string): void {
-    addHost(this.#failedHosts, instance);
-    addHost(this.#unfinishedHosts, instance);
-    this.recordSkip(instance, because);
+    this.#record({ kind: "failure", instance: toTrackedInstance(instance), because });
   }
 
   /** Records that an instance was skipped. Its dependents are skipped too, but its host does not count as failed. */
   recordSkip(instance: PlannedInstance, because: string): void {
-    if (isAfterAction(instance)) addHost(this.#unfinishedHosts, instance);
-    const failure = { instance, because };
-    if (runsForAllHosts(instance)) this.#runOnceFailures.set(instance.resource, failure);
-    const host = hostKey(instance);
-    if (host !== undefined && !this.#hosts.has(host)) this.#hosts.set(host, failure);
-    const resource = this.#resources.get(instance.resource) ?? new FailedInstanceLookup();
-    this.#resources.set(instance.resource, resource);
-    resource.add(failure);
+    this.#record({ kind: "skip", instance: toTrackedInstance(instance), because });
   }
 
   /**
@@ -67,9 +78,7 @@ export class FailureTracker {
    * this also skips the other instances of the failed step on that host.
    */
   blockHost(instance: PlannedInstance, because: string): void {
-    this.recordFailure(instance, because);
-    const host = hostKey(instance);
-    if (host !== undefined) this.#closed.add(host);
+    this.#record({ kind: "blocked_host", instance: toTrackedInstance(instance), because });
   }
 
   /**
@@ -77,19 +86,71 @@ export class FailureTracker {
    * still run.
    */
   recordIgnoredFailure(instance: PlannedInstance, because: string): void {
-    const resource = this.#ignored.get(instance.resource) ?? new Map<InstanceKey, string>();
-    this.#ignored.set(instance.resource, resource.set(instance.key, because));
+    this.#record({ kind: "ignored", instance: toTrackedInstance(instance), because });
   }
 
   /** Skips the changes of all resources in other circuits that a failed instance depends on. */
   blockOtherCircuits(instance: PlannedInstance, because: string): void {
-    for (const resource of instance.loaded?.allPredecessors ?? [])
-      this.#needed.set(resource, { instance, because });
+    const resources = instance.loaded?.allPredecessors ?? [];
+    this.#record({ kind: "blocked_resources", instance: toTrackedInstance(instance), because, resources });
   }
 
   /** Aborts a `circuit` block on all of its hosts. Steps that have not started yet will be skipped. */
   stop(circuit: string, because: string): void {
-    if (!this.#stopped.has(circuit)) this.#stopped.set(circuit, because);
+    this.#record({ kind: "stop", circuit, because });
+  }
+
+  /**
+   * Checks whether a rollout may start a batch of hosts, and aborts the rollout if too many hosts have failed. The
+   * decision follows from the log, so it is not logged itself.
+   *
+   * @param batch the zero-based number of the batch
+   */
+  admitBatch(
+    { circuit, maxFailures }: Pick<HostRolloutSchedule, "circuit" | "maxFailures">,
+    batch: number,
+  ): boolean {
+    const failed = this.countFailedHosts(circuit);
+    if (failed <= maxFailures) return true;
+    const hosts = failed === 1 ? "1 host" : `${failed} hosts`;
+    this.replay({
+      kind: "stop",
+      circuit,
+      because: `the rollout stopped before batch ${batch + 1} because ${hosts} failed`,
+    });
+    return false;
+  }
+
+  #record(entry: FailureLogEntry): void {
+    this.log.push(entry);
+    this.replay(entry);
+  }
+
+  /** Takes an entry from the log of another tracker into account, without adding it to this tracker's log. */
+  replay(entry: FailureLogEntry): void {
+    const { because } = entry;
+    if (entry.kind === "stop") {
+      if (!this.#stopped.has(entry.circuit)) this.#stopped.set(entry.circuit, because);
+    } else if (entry.kind === "blocked_resources") {
+      for (const resource of entry.resources) this.#needed.set(resource, entry);
+    } else if (entry.kind === "ignored") {
+      const { resource, key } = entry.instance;
+      const failures = this.#ignored.get(resource) ?? new Map<InstanceKey, string>();
+      this.#ignored.set(resource, failures.set(key, because));
+    } else this.#addFailureOrSkip(entry);
+  }
+
+  #addFailureOrSkip(entry: InstanceFailureRecord & Pick<FailureLogEntry, "kind">): void {
+    const { instance, kind } = entry;
+    if (kind !== "skip") addHost(this.#failedHosts, instance.subject);
+    if (kind !== "skip" || instance.isAfterAction) addHost(this.#unfinishedHosts, instance.subject);
+    if (instance.runsForAllHosts) this.#runOnceFailures.set(instance.resource, entry);
+    const host = hostKey(instance);
+    if (host !== undefined && !this.#hosts.has(host)) this.#hosts.set(host, entry);
+    if (host !== undefined && kind === "blocked_host") this.#closed.add(host);
+    const resource = this.#resources.get(instance.resource) ?? new FailedInstanceLookup();
+    this.#resources.set(instance.resource, resource);
+    resource.add(entry);
   }
 
   /**
@@ -98,6 +159,11 @@ export class FailureTracker {
    */
   countFailedHosts(circuit: string): number {
     return this.#unfinishedHosts.get(circuit)?.size ?? 0;
+  }
+
+  /** Checks whether a circuit has been aborted on all of its hosts. */
+  isStopped(circuit: string): boolean {
+    return this.#stopped.has(circuit);
   }
 
   /** Checks whether a step of the given `circuit` block has failed on a host. */
@@ -166,13 +232,18 @@ export class FailureTracker {
   }
 }
 
-function addHost(
-  hostsByCircuit: Map<string, Set<string>>,
-  { subject: { circuit, host } }: PlannedInstance,
-): void {
+function addHost(hostsByCircuit: Map<string, Set<string>>, { circuit, host }: CircuitMember): void {
   if (circuit !== undefined && host !== undefined)
     hostsByCircuit.set(circuit, (hostsByCircuit.get(circuit) ?? new Set<string>()).add(host));
 }
+
+const toTrackedInstance = (instance: PlannedInstance): TrackedInstance => ({
+  resource: instance.resource,
+  key: instance.key,
+  subject: instance.subject,
+  isAfterAction: isAfterAction(instance),
+  runsForAllHosts: runsForAllHosts(instance),
+});
 
 function isAfterAction({ loaded }: PlannedInstance): boolean {
   const origin = loaded?.resource.origin;
@@ -183,7 +254,7 @@ function isAfterAction({ loaded }: PlannedInstance): boolean {
 const runsForAllHosts = ({ loaded, decision, planned }: PlannedInstance): boolean =>
   loaded?.resource.origin?.runOnce === true && isApplied({ decision, after: planned });
 
-function hostKey({ subject }: PlannedInstance): string | undefined {
+function hostKey({ subject }: Pick<PlannedInstance, "subject">): string | undefined {
   return subject.circuit === undefined || subject.host === undefined
     ? undefined
     : `${subject.circuit}/${subject.host}`;

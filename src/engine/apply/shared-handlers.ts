@@ -60,7 +60,8 @@ const getOldRevision = ({ existing }: PlannedInstance): unknown =>
   existing && getRevision(existing.object)?.data;
 
 function listOrigins({ self }: PlannedInstance): ReadonlySet<unknown> {
-  const names = getPath(self.each!.value, at("origins"))!.data;
+  // The coordinator of a sharded run has no bindings. It needs only the batches, which do not depend on the origins.
+  const names = self.each === undefined ? null : getPath(self.each.value, at("origins"))!.data;
   return new Set(isElements(names) ? names.map(({ data }) => data) : []);
 }
 
@@ -143,6 +144,8 @@ async function runWithoutRecording(context: ApplyContext, instance: PlannedInsta
     sensitivePaths: marks.map(({ path }) => path),
   };
   const emitEnd = emitApplyStart(context, instance, "create");
+  // The attempt that follows a killed worker must know that the action may have run.
+  if (context.shard !== undefined) await context.store.durable();
   const plan = await provider.planResource({ ...request, priorPrivate: new Uint8Array() });
   const { diagnostics } = hasErrors(plan.diagnostics)
     ? plan

@@ -98,7 +98,10 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
       if (inBatches && batch === 0 && draining.has(resource)) ended.get(allDeletedBarrier)!.push(name);
     }
   }
-  return [...groups, ...[...ended].map(([name, after]): Group => ({ name, after, tasks: [] }))];
+  return [
+    ...groups,
+    ...[...ended].map(([name, after]): Group => ({ name, after, tasks: [], isBarrier: true })),
+  ];
 }
 
 /**
@@ -143,10 +146,8 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
   const unread = (work.reads ?? []).flatMap(({ instance, object }) =>
     object === undefined ? [instance] : [],
   );
-  const byResource = groupByResource([
-    ...work.others.filter(({ decision }) => decision.action !== "none"),
-    ...unread,
-  ]);
+  const changing = [...work.others.filter(({ decision }) => decision.action !== "none"), ...unread];
+  const byResource = groupByResource(work.appliesNow ? changing.filter(work.appliesNow) : changing);
   const stepBatches = findStepBatches(work, byResource);
   const groups: Group[] = [];
   for (const [address, { resource, after }] of loaded.resources) {
@@ -194,7 +195,12 @@ function buildAppliedBarriers(
     batch === 0 ? [] : [appliedBarrierName(address, batch - 1)],
   );
   for (const partition of partitions) after[partition.batch]!.push(applyGroupName(address, partition));
-  return after.map((names, batch) => ({ name: appliedBarrierName(address, batch), after: names, tasks: [] }));
+  return after.map((names, batch) => ({
+    name: appliedBarrierName(address, batch),
+    after: names,
+    tasks: [],
+    isBarrier: true,
+  }));
 }
 
 /**

@@ -7,6 +7,8 @@ export interface TaskGroup<T> {
   /** The names of the groups that must finish before this group starts. Unknown names are ignored. */
   readonly after: readonly string[];
   readonly tasks: readonly T[];
+  /** Set for a group that never has tasks, and only makes its dependents wait for several other groups. */
+  readonly isBarrier?: true;
 }
 
 /**

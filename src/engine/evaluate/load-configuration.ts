@@ -40,6 +40,7 @@ import { createBodyDecoder, type FieldwiseBodyDecoder } from "./resources/body-d
 import { qualifyResource } from "./resources/instance-identity.ts";
 import { type Lifecycle, readLifecycle } from "./resources/lifecycle.ts";
 import { findResourceReferences, type ResourceReferences } from "./resources/resource-references.ts";
+import type { ResourceInShard, ShardBoundary } from "./resources/shard-boundary.ts";
 import { checkUnsupportedBlocks } from "./unsupported-blocks.ts";
 import { checkFixedInputs, checkRootVariables } from "./variables/early-validation.ts";
 import type { VariableInput } from "./variables/input-value.ts";
@@ -48,7 +49,7 @@ import { loadVariables, readVariableConstraint } from "./variables/variables.ts"
 /** A resource in one module instance, ready to be evaluated. */
 export interface LoadedResource extends ResourceReferences {
   /** The resource block. In a child module, its address is prefixed with the module path. */
-  readonly resource: Resource;
+  readonly resource: ResourceInShard;
   readonly module: ModuleInstance;
   readonly type: ResourceTypeInfo;
   readonly decoder: FieldwiseBodyDecoder;
@@ -116,6 +117,8 @@ export interface LoadForEvaluationOptions {
   readonly unset?: "error" | "unknown";
   /** Whether to ignore blocks that the embedded engine does not support. By default they are errors. */
   readonly ignoreUnsupportedBlocks?: boolean;
+  /** Restricts the instances to those of one shard. */
+  readonly shard?: ShardBoundary | undefined;
 }
 
 /**
@@ -198,6 +201,7 @@ export function loadForEvaluation(
       ),
       index,
       ofText,
+      options.shard,
     ),
     evalContext: complete,
   };
@@ -267,6 +271,7 @@ function loadResources(
   known: ReadonlyMap<Resource, SharedResourceDefinition>,
   index: ResourceDependencyLookup,
   problems: DiagnosticCollector,
+  shard: ShardBoundary | undefined,
 ): ReadonlyMap<string, LoadedResource> {
   const partial = new Map<
     string,
@@ -284,7 +289,13 @@ function loadResources(
       const waits = [...index.resolveDependsOn(module, resource.dependsOn), ...callWaits];
       const after = [...new Set([...waits, ...referred.references])];
       const named = qualifyResource(withCallSettings(resource, callers), module);
-      partial.set(named.address, { ...shared, ...referred, resource: named, module, after });
+      partial.set(named.address, {
+        ...shared,
+        ...referred,
+        resource: shard ? { ...named, shard } : named,
+        module,
+        after,
+      });
     }
   }
   const dependencies = new Map([...partial].map(([address, { after }]) => [address, after]));

@@ -35,6 +35,7 @@ import { planResources } from "./plan-resources.ts";
 import { assemblePlan, type PlanningResult } from "./planning-result.ts";
 import type { PlannerWorkingState, PlanningOptions } from "./planning-state.ts";
 import { checkSkippedReplacements } from "./requested-handlers.ts";
+import { hasGlobalValues } from "./shard-planning.ts";
 import { createLoginLookup } from "./ssh-settings-lookup.ts";
 import { withConfiguredDrift } from "./stored/classify-drift.ts";
 import { importNotConfiguredError } from "./stored/imports.ts";
@@ -64,11 +65,13 @@ export async function buildPlan(
   problems: DiagnosticCollector,
 ): Promise<PlanningResult | undefined> {
   const { loaded, mode, moves, selection } = options;
+  const unmatched = options.shard?.unmatched ?? problems;
   const found = await readHosts(options, problems);
   if (problems.failed) return undefined;
   if (mode === "refresh-only") {
     registerConfiguredInstances(selection, loaded);
-    if (!problems.reportAll(selection.unknownNames())) return undefined;
+    unmatched.reportAll(selection.unknownNames());
+    if (problems.failed) return undefined;
     const results = evaluateRefreshChecks({ ...options, refreshed: found.refreshed }, problems);
     const refreshPlan = refreshOnlyPlan(found.refreshed, loaded, problems.all);
     const plan = withChecks(
@@ -79,13 +82,13 @@ export async function buildPlan(
     const { refreshed, deposed, bypassed } = found;
     return { ...emptyPlanResult, plan, moves, refreshed, deposed, bypassed };
   }
-  const planning = createPlanningState(options, found, problems);
+  const planning = createPlanningState(options, found, problems, unmatched);
   recordUnselected(planning);
   const results = mode === "normal" ? await planConfigured(planning, problems) : destroyCheckResults(loaded);
   if (problems.failed) registerConfiguredInstances(selection, loaded);
   found.bypassed.register();
-  problems.reportAll(selection.unknownNames());
-  reportUnknownReplacements(planning, problems);
+  unmatched.reportAll(selection.unknownNames());
+  reportUnknownReplacements(planning, unmatched);
   if (problems.failed) return undefined;
   const deletes = await planDeletes(planning, problems);
   const ending = deletes.map(({ subject }) => subject);
@@ -93,11 +96,15 @@ export async function buildPlan(
   const staying = [...planning.planned.values()].flat();
   // The steps of a procedure run once and in order, so they may contradict each other.
   const listed = loaded.configuration.procedure ? [] : await withDeliveredFiles(staying, options.provider);
-  problems.reportAll([...findConflicts(listed), ...findDuplicateHosts(staying)]);
+  const neighbours = options.shard?.importNeighbours([...deletes, ...staying]) ?? [];
+  problems.reportAll([
+    ...findConflicts(neighbours.length === 0 ? listed : [...listed, ...neighbours]),
+    ...findDuplicateHosts(staying),
+  ]);
   const outputs = planOutputsForMode(planning, problems);
   const hostSchedules = buildHostSchedules(planning, [...staying, ...deletes], problems);
   if (problems.failed) return undefined;
-  const done = assemblePlan(planning, deletes, outputs, hostSchedules, problems);
+  const done = assemblePlan({ ...planning, neighbours }, deletes, outputs, hostSchedules, problems);
   problems.reportAll(checkMissedNotifications(done.plan.changes, pendingRemovals(planning)));
   if (problems.failed) return undefined;
   const diagnostics = [
@@ -204,6 +211,7 @@ function createPlanningState(
   options: PlanningOptions,
   found: RefreshResult,
   problems: DiagnosticCollector,
+  unmatched: DiagnosticCollector,
 ): PlannerWorkingState {
   const values = new ResourceValueStore();
   const scopes = createScopeFactory(options.loaded.evalContext, values, (problem) =>
@@ -212,7 +220,7 @@ function createPlanningState(
   return {
     ...options,
     ...found,
-    replace: resolveReplaceOption(options, found.refreshed, problems),
+    replace: resolveReplaceOption(options, found.refreshed, unmatched),
     values,
     scopes,
     evaluator: new SharedEvaluator(scopes),
@@ -236,8 +244,9 @@ async function planConfigured(
   await planResources(planning, problems);
   // Evaluating the values that no selected step uses would require the keys of their encrypted files.
   const skipsUnusedValues = selection.isPartial && mayDecryptFiles(loaded.configuration);
-  if (!problems.failed && !skipsUnusedValues) evaluateNamedValues(scopes, loaded);
-  const isFullRun = !problems.failed && !selection.isPartial;
+  const evaluatesAll = !problems.failed && hasGlobalValues(planning);
+  if (evaluatesAll && !skipsUnusedValues) evaluateNamedValues(scopes, loaded);
+  const isFullRun = evaluatesAll && !selection.isPartial;
   const checkResults = isFullRun
     ? [...evaluateCheckBlocks(scopes, loaded), ...evaluateOutputConditions(scopes, loaded)]
     : [];
@@ -249,10 +258,9 @@ async function planConfigured(
   return [...checkResults, ...variableCheckResults(scopes, loaded), ...instances];
 }
 
-function planOutputsForMode(
-  { mode, selection, scopes, loaded, state }: PlannerWorkingState,
-  problems: DiagnosticCollector,
-): Plan["outputs"] {
+function planOutputsForMode(planning: PlannerWorkingState, problems: DiagnosticCollector): Plan["outputs"] {
+  const { mode, selection, scopes, loaded, state } = planning;
+  if (!hasGlobalValues(planning)) return [];
   if (mode === "destroy") return selection.isPartial ? [] : planOutputs(undefined, loaded, state, problems);
   const outputs = planOutputs(scopes, loaded, state, problems);
   return selection.isPartial ? keepStoredIfUnknown(outputs) : outputs;

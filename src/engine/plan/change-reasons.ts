@@ -16,12 +16,12 @@ import type { PlannedInstance } from "./planned-instance.ts";
  */
 export function changingDependencies(
   instance: Pick<PlannedInstance, "accesses" | "subject">,
-  planned: ReadonlyMap<string, readonly PlannedInstance[]>,
+  listPlanned: (resource: string) => readonly PlannedInstance[],
 ): readonly DependencyChange[] {
   if (instance.accesses.length === 0) return [];
   const among = new Map<string, Map<InstanceKey, PlannedInstance>>();
   for (const { resource } of instance.accesses) {
-    if (!among.has(resource)) among.set(resource, indexChangingInstances(planned.get(resource) ?? []));
+    if (!among.has(resource)) among.set(resource, indexChangingInstances(listPlanned(resource)));
   }
   return findReferencedInstances(instance, among)
     .map(({ subject, decision }) => ({

@@ -17,7 +17,11 @@ import type { PlannerWorkingState } from "./planning-state.ts";
  * `rollout`, `order` and `on_failure` at their defaults are omitted.
  */
 export function buildHostSchedules(
-  { loaded, scopes, drainedByProcedures }: PlannerWorkingState,
+  {
+    loaded,
+    scopes,
+    drainedByProcedures,
+  }: Pick<PlannerWorkingState, "loaded" | "scopes" | "drainedByProcedures">,
   instances: readonly PlannedInstance[],
   problems: DiagnosticCollector,
 ): ReadonlyMap<string, HostRolloutSchedule> {

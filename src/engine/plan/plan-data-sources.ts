@@ -3,9 +3,11 @@
  * unknown or one of its dependencies has pending changes. In those cases its value is unknown until it is read during
  * apply. The results are not stored in the state.
  */
+
 import { unknownValue, type Value } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
+import { listFleetInstances } from "./foreign-instances.ts";
 import { createInstanceReporter } from "./instance-diagnostics.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
@@ -22,10 +24,12 @@ export async function planData(
   instances: readonly InstanceToPlan[],
   problems: DiagnosticCollector,
 ): Promise<boolean> {
-  const { scopes, provider, planned, values, reads } = planning;
-  const isDeferred = after.some((address) =>
-    planned.get(address)?.some(({ decision }) => decision.action !== "none"),
-  );
+  const { scopes, provider, values, reads } = planning;
+  const isDeferred =
+    instances.length > 0 &&
+    after.some((address) =>
+      listFleetInstances(planning, address, true).some(({ decision }) => decision.action !== "none"),
+    );
   const results = await Promise.all(
     instances.map(async (instance) => {
       const { subject, key } = instance;

@@ -18,6 +18,7 @@ import {
 } from "../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import { changingDependencies } from "./change-reasons.ts";
+import { listFleetInstances, listUnappliedForeignKeys } from "./foreign-instances.ts";
 import { startInGroups } from "./host-limiter.ts";
 import { createOrphanedEditFinder, type OrphanedEditFinder } from "./orphaned-edits.ts";
 import { planData } from "./plan-data-sources.ts";
@@ -124,6 +125,7 @@ async function planResource(
   for (const instance of done)
     values.set(address, instance.key, markedObject(instance.type, instance.planned, instance.marks));
   planning.planned.set(address, done);
+  planning.shard?.onResourcePlanned(done);
   planning.onPlanned?.(
     toPlanPart(
       planning,
@@ -142,9 +144,11 @@ function selectInstances(
   instances: readonly InstanceToPlan[],
   problems: DiagnosticCollector,
 ): ReadonlySet<InstanceToPlan> | undefined {
-  const { selection, unapplied, values, planned } = planning;
+  const { selection, unapplied, values } = planning;
   if (!selection.isPartial) return new Set(instances);
-  const notifying = notifiers.flatMap((address) => planned.get(address) ?? []).filter(mayBeInEffect);
+  const notifying = notifiers
+    .flatMap((address) => listFleetInstances(planning, address, resource.origin?.isShared === true))
+    .filter(mayBeInEffect);
   const notified = new Set(notifying.map(({ subject }) => subject.host));
   const selected = new Set<InstanceToPlan>();
   for (const instance of instances) {
@@ -190,11 +194,11 @@ function expandInstances(
   planning.values.declare(address, expansion, type.objectType, loaded.decoder.usesSshSettings, load);
   const stored = planning.refreshed.get(address);
   const dependencies: InstanceToPlan["dependencies"] = (referring) =>
-    changingDependencies(referring, planning.planned);
+    changingDependencies(referring, (other) => listFleetInstances(planning, other, false));
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
   const keys = planning.bypassed.omit(address, listInstanceKeys(expansion));
   adaptOptimization(keys.length * planning.loaded.resources.size);
-  return keys.map((key) => {
+  const toInstance = (key: InstanceKey): InstanceToPlan => {
     const self = getInstanceBindings(expansion, key);
     const refreshed = stored?.get(key);
     const subject = refreshed?.subject ?? getInstanceSubject(resource, address, key, expansion);
@@ -213,7 +217,10 @@ function expandInstances(
       replacing: findReplaceReason(planning, loaded, key, self, problems),
       ...(refreshed !== undefined && orphans.isOrphaned(loaded, refreshed) && { isOrphanedEdit: true }),
     };
-  });
+  };
+  for (const key of listUnappliedForeignKeys(planning, loaded, expansion))
+    planning.unapplied.add(toInstance(key), planning.scopes, planning.values);
+  return keys.map(toInstance);
 }
 
 /** Checks whether a resource depends on one that may have no instance on the same host. */

@@ -75,7 +75,10 @@ export interface PlanningResult {
 
 /** Builds the complete plan from the planned actions of the individual instances. */
 export function assemblePlan(
-  planning: PlannerWorkingState,
+  planning: PlannerWorkingState & {
+    /** The instances of other shards that may manage the same objects. */
+    readonly neighbours: readonly PlannedInstance[];
+  },
   deletions: readonly PlannedInstance[],
   outputs: Plan["outputs"],
   hostSchedules: PlanningResult["hostSchedules"],
@@ -95,14 +98,16 @@ export function assemblePlan(
     reads,
     unapplied,
   } = planning;
-  const configured = withReasons(
-    [...loaded.resources.keys()].flatMap((address) => planned.get(address) ?? []),
-  );
+  const addresses = [...loaded.resources.keys()];
+  const own = addresses.flatMap((address) => planned.get(address) ?? []);
+  const imported = addresses.flatMap((address) => planning.shard?.findImported(address) ?? []);
+  const configured = withReasons(own, imported.length === 0 ? own : [...own, ...imported]);
+  const managing = planning.neighbours.length === 0 ? configured : [...configured, ...planning.neighbours];
   const ending = [...deletions, ...configured].filter(
     (instance) => removesObject(toObjectChange(instance)) !== "no",
   );
-  const shared = findSharedObjects(ending, configured, findUnselectedObjects(planning, ending));
-  const keptParts = findSharedParts([...deletions, ...configured], configured);
+  const shared = findSharedObjects(ending, managing, findUnselectedObjects(planning, ending));
+  const keptParts = findSharedParts([...deletions, ...configured], managing);
   const getKeptParts = (instance: PlannedInstance) =>
     keptParts.size === 0 ? undefined : keptParts.get(objectName(instance));
   const adjusted = configured.map((instance) => {

@@ -18,6 +18,7 @@ import type { HostConcurrencyLimiter } from "./host-limiter.ts";
 import type { EvaluatedInstanceConfig } from "./instance-config.ts";
 import type { ValueInterner } from "./objects/value-interner.ts";
 import type { PlannedDataSourceRead, PlannedInstance } from "./planned-instance.ts";
+import type { ShardPlanning } from "./shard-planning.ts";
 import type { ImportTargetsByAddress } from "./stored/imports.ts";
 import type { MovedInstancesByAddress } from "./stored/moved-blocks.ts";
 import type { RefreshedInstance, RefreshedInstances } from "./stored/refresh.ts";
@@ -51,6 +52,8 @@ export interface PlanningOptions {
   readonly replace: ReadonlySet<string>;
   /** The hosts that procedures have left in maintenance. A rollout starts with them. */
   readonly drainedByProcedures: readonly HostInMaintenance[];
+  /** The connection to the other shards, if the plan covers only one shard of a fleet. */
+  readonly shard?: ShardPlanning | undefined;
   readonly events: EventSink;
   readonly onPlanned?: ((part: StreamedResourceChanges) => void) | undefined;
 }

@@ -17,6 +17,7 @@ import { valuesEqual } from "../../values/value-equality.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ReplaceTrigger } from "../evaluate/resources/replace-triggers.ts";
+import { listFleetInstances } from "./foreign-instances.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
 
@@ -28,20 +29,16 @@ import type { PlannerWorkingState } from "./planning-state.ts";
 export function evaluateReplaceTriggers(
   { lifecycle, module }: Pick<LoadedResource, "lifecycle" | "module">,
   self: InstanceBindings,
-  { planned, scopes }: Pick<PlannerWorkingState, "planned" | "scopes">,
+  planning: Pick<PlannerWorkingState, "planned" | "scopes" | "shard" | "expansions">,
   report: DiagnosticCallback,
 ): Reason | undefined {
   const found = lifecycle.replaceTriggeredBy.flatMap((trigger) => {
-    const named = evaluateTriggerKey(trigger, scopes.scope(self, undefined, module), report);
+    const named = evaluateTriggerKey(trigger, planning.scopes.scope(self, undefined, module), report);
     const resource = inModule(module.address, trigger.resource);
-    return named === undefined
-      ? []
-      : findTriggeringInstances(
-          trigger,
-          instanceAddress(resource, named.key),
-          planned.get(resource) ?? [],
-          report,
-        );
+    if (named === undefined) return [];
+    const isOnThisShard = planning.expansions.get(resource)?.owned?.keys.has(named.key) ?? true;
+    const instances = listFleetInstances(planning, resource, !isOnThisShard);
+    return findTriggeringInstances(trigger, instanceAddress(resource, named.key), instances, report);
   });
   if (found.length === 0) return undefined;
   const isReplaced = found.some(({ decision }) => decision.action === "replace");

@@ -15,7 +15,7 @@ import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load-configuration.ts";
 import { getEarlyScopes } from "../evaluate/names/early-scopes.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import { expandResource, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
+import { expandResource, listAllInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
 import { circuitNames, getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import type { Plan } from "../plan.ts";
 import { mayLeaveGaps, type RunFilterOptions } from "./selection-options.ts";
@@ -42,7 +42,7 @@ export function runOnceWarnings(
   return runOnceSteps.flatMap((step) => {
     const { resource, module } = step;
     const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
-    const [key] = expansion === undefined ? [] : listInstanceKeys(expansion);
+    const [key] = expansion === undefined ? [] : listAllInstanceKeys(expansion);
     const { circuit, member, host } = getInstanceSubject(resource, resource.address, key, expansion);
     if (host === undefined || !changing.has(circuit)) return [];
     const warning = (why: string, detail: string) =>

@@ -11,6 +11,7 @@ import type { SshLoginSettings } from "../../host/ssh/login/login.ts";
 import { resolveLogin } from "../../host/ssh/login/login-defaults.ts";
 import type { CommandResult, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
+import { maintenanceActionKind } from "../../resources/control/maintenance_action/maintenance-action.ts";
 import { factsKind, factsScript } from "../../resources/data/facts/facts.ts";
 import { emptyQuery } from "../../resources/framework/fact-query.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
@@ -80,11 +81,14 @@ const runnerKind: StepKind<null, null> = {
 };
 
 /**
- * The kinds available on in-memory hosts, keyed by resource type: `thing`, `runner`, the built-in `service` handler and
- * `facts`.
+ * The kinds available on in-memory hosts, keyed by resource type: `thing`, `runner`, the built-in `service` handler,
+ * the record of a `maintenance` block, and `facts`.
  */
 export const memoryKinds: ReadonlyMap<string, Kind> = new Map(
-  [thingKind, runnerKind, serviceActionKind, factsKind].map((kind) => [kind.type, kind as unknown as Kind]),
+  [thingKind, runnerKind, serviceActionKind, maintenanceActionKind, factsKind].map((kind) => [
+    kind.type,
+    kind as unknown as Kind,
+  ]),
 );
 
 /** Simulates the output of `systemctl show` for the units in a script. Every unit is running and can be reloaded. */

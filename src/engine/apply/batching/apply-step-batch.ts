@@ -146,7 +146,9 @@ function journalStart(context: ApplyContext, instance: PlannedInstance, plan: Ap
   const wasOpen = store.begun.has(resource, key) || store.begun.isUpdating(resource, key);
   (decision.action === "update" ? journalUpdate : journalCreate)(context, instance, plan);
   context.invalidation.begin(instance);
+  context.shard?.track(instance, "apply", "started");
   return () => {
+    context.shard?.track(instance, "apply", "withdrawn");
     context.invalidation.withdraw(instance);
     if (!wasOpen) store.settle(resource, key);
   };

@@ -89,8 +89,8 @@ const startStepBatch = (family: string, { resource, allPredecessors }: LoadedRes
  * Returns a resource's batching key. Adjacent steps with the same key can be sent to a host together. Returns undefined
  * if the resource cannot be batched, for example because it has retries, postconditions or unknown values.
  */
-function getStepFamily(
-  { stepBatches }: TaskGraphInput,
+export function getStepFamily(
+  { stepBatches }: Pick<TaskGraphInput, "stepBatches">,
   { resource, lifecycle }: LoadedResource,
   instances: readonly PlannedInstance[],
 ): string | undefined {

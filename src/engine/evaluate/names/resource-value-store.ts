@@ -13,7 +13,7 @@ import {
   getHostKey,
   hasKey,
   type InstanceExpansion,
-  listInstanceKeys,
+  listAllInstanceKeys,
 } from "../resources/instance-expansion.ts";
 import type { ResourceValueReader } from "../resources/resource-values.ts";
 
@@ -21,6 +21,7 @@ import type { ResourceValueReader } from "../resources/resource-values.ts";
 export type ValueLoader = (key: InstanceKey) => Value | undefined;
 
 interface ResourceValueEntry {
+  readonly address: string;
   readonly expansion: InstanceExpansion;
   /** The unknown value that is returned for instances that have not been planned or applied yet. */
   readonly pending: Value;
@@ -53,6 +54,7 @@ export class ResourceValueStore implements ResourceValueReader {
     load?: ValueLoader,
   ): void {
     this.#resources.set(address, {
+      address,
       expansion,
       pending: unknownValue(objectType),
       instances: new Map(),
@@ -110,11 +112,12 @@ export class ResourceValueStore implements ResourceValueReader {
 }
 
 function getInstanceValue(
-  { instances, pending, usesSshSettings, load, loaded }: ResourceValueEntry,
+  { address, expansion: { owned }, instances, pending, usesSshSettings, load, loaded }: ResourceValueEntry,
   key: InstanceKey,
 ): Value {
-  if (load !== undefined && !instances.has(key)) {
-    const found = loaded.get(key) ?? load(key);
+  const isForeign = owned !== undefined && !owned.keys.has(key);
+  if ((isForeign || load !== undefined) && !instances.has(key)) {
+    const found = loaded.get(key) ?? (isForeign ? owned.boundary.readForeign(address, key) : load!(key));
     if (found !== undefined) {
       if (!loaded.has(key)) loaded.set(key, usesSshSettings ? collapseSshBlock(found) : found);
       return loaded.get(key)!;
@@ -128,7 +131,7 @@ function getInstanceValue(
 
 function combineInstances(known: ResourceValueEntry): Value {
   const { expansion } = known;
-  const values = listInstanceKeys(expansion).map((key) => [key, getInstanceValue(known, key)] as const);
+  const values = listAllInstanceKeys(expansion).map((key) => [key, getInstanceValue(known, key)] as const);
   if (expansion.kind === "single") return values[0]![1];
   if (expansion.kind === "count") return tupleValue(values.map(([, value]) => value));
   return objectValue(new Map(values.map(([key, value]) => [String(key), value])));
@@ -145,7 +148,7 @@ const combineByOwnKey = (known: ResourceValueEntry, keys: readonly OwnKey[]): Va
   objectValue(new Map(keys.map(({ key, own }) => [own, getInstanceValue(known, key)])));
 
 const listOwnKeys = (expansion: InstanceExpansion): readonly OwnKey[] =>
-  listInstanceKeys(expansion).flatMap((key) => {
+  listAllInstanceKeys(expansion).flatMap((key) => {
     const { host, own } = getHostKey(expansion, key) ?? {};
     return host === undefined || own === undefined ? [] : [{ key, host, own }];
   });

@@ -1,6 +1,6 @@
 /** @module Evaluates `for_each` and `count` to determine the instances of a resource or module call. */
 
-import { isHostsLocalName, type Resource } from "../../../compiler/index.ts";
+import { isHostsLocalName } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
@@ -22,11 +22,18 @@ import {
   stringValue,
   type Value,
 } from "../../../values/value.ts";
+import { parseHostKey } from "../../step-address.ts";
 import type { InstanceBindings } from "../names/instance-bindings.ts";
 import { ephemeralValueError } from "../variables/ephemeral-values.ts";
+import type { OwnedInstances, ResourceInShard, ShardBoundary } from "./shard-boundary.ts";
 
 /** The set of instances that results from a block's `count` or `for_each`. */
-export type InstanceExpansion =
+export type InstanceExpansion = WholeExpansion & {
+  /** The instances that the current shard manages. It is absent outside sharded runs. */
+  readonly owned?: OwnedInstances;
+};
+
+type WholeExpansion =
   | { readonly kind: "single" }
   | { readonly kind: "count"; readonly count: number }
   | {
@@ -51,13 +58,34 @@ const maxInstances = 1_000_000;
 
 /** Determines the instances of a resource by evaluating its `for_each` or `count`. */
 export function expandResource(
-  { forEach, count, origin }: Pick<Resource, "forEach" | "count" | "origin">,
+  { forEach, count, origin, shard }: Pick<ResourceInShard, "forEach" | "count" | "origin" | "shard">,
   scope: Scope,
 ): InstanceExpansionResult {
   const { expansion, diagnostics } = expand(forEach, count, scope);
-  return origin === undefined || expansion?.kind !== "each"
-    ? { expansion, diagnostics }
-    : { expansion: { ...expansion, of: origin.ownKeys ? "pairs" : "hosts" }, diagnostics };
+  const whole: InstanceExpansion | undefined =
+    origin === undefined || expansion?.kind !== "each"
+      ? expansion
+      : { ...expansion, of: origin.ownKeys ? "pairs" : "hosts" };
+  if (shard === undefined || whole === undefined) return { expansion: whole, diagnostics };
+  const keys =
+    whole.kind === "each" && origin !== undefined && !origin.isShared
+      ? listKeysOnHosts(shard, whole)
+      : new Set(shard.ownsHost(undefined) ? listInstanceKeys(whole) : []);
+  return { expansion: { ...whole, owned: { keys, boundary: shard } }, diagnostics };
+}
+
+/** Holds the owned keys for each map of hosts, because all steps of a circuit expand the same map. */
+const getOwnedKeysCache = memoize((_: ShardBoundary) => new WeakMap<object, ReadonlySet<InstanceKey>>());
+
+function listKeysOnHosts(
+  shard: ShardBoundary,
+  expansion: Extract<WholeExpansion, { kind: "each" }>,
+): ReadonlySet<InstanceKey> {
+  const { entries } = expansion;
+  const cache = getOwnedKeysCache(shard);
+  const isOwned = (key: string) => shard.ownsHost((getHostKey(expansion, key) ?? parseHostKey(key))?.host);
+  if (!cache.has(entries)) cache.set(entries, new Set([...entries.keys()].filter(isOwned)));
+  return cache.get(entries)!;
 }
 
 /**
@@ -101,8 +129,12 @@ export function expand(
   return { expansion: { kind: "single" }, diagnostics: [] };
 }
 
-/** Returns the instance keys in order. */
-export function listInstanceKeys(expansion: InstanceExpansion): readonly InstanceKey[] {
+/** Returns the keys of the instances that the run manages, in order. In a sharded run, they are those of one shard. */
+export const listInstanceKeys = (expansion: InstanceExpansion): readonly InstanceKey[] =>
+  expansion.owned === undefined ? listAllInstanceKeys(expansion) : [...expansion.owned.keys];
+
+/** Returns the instance keys in order, including those that belong to other shards. */
+export function listAllInstanceKeys(expansion: InstanceExpansion): readonly InstanceKey[] {
   if (expansion.kind === "single") return [undefined];
   if (expansion.kind === "each") return [...expansion.entries.keys()];
   return Array.from({ length: expansion.count }, (_, index) => index);

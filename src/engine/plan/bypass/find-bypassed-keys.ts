@@ -75,11 +75,11 @@ function createKeyFilter(
   includes: (key: InstanceKey) => boolean,
 ): (expansion: InstanceExpansion) => ReadonlySet<InstanceKey> {
   const filterEntries = memoize(
-    (entries: ReadonlyMap<string, unknown>) => new Set([...entries.keys()].filter(includes)),
+    (entries: { keys(): Iterable<InstanceKey> }) => new Set([...entries.keys()].filter(includes)),
   );
   return (expansion) =>
     expansion.kind === "each"
-      ? filterEntries(expansion.entries)
+      ? filterEntries(expansion.owned?.keys ?? expansion.entries)
       : new Set(listInstanceKeys(expansion).filter(includes));
 }
 

@@ -2,6 +2,7 @@
  * @module Evaluates checks and conditions in a refresh-only run. Failures are only warnings, because such a run does
  * not change any hosts.
  */
+
 import { isNull } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
@@ -16,6 +17,7 @@ import { getInstanceSubject } from "../../evaluate/resources/instance-identity.t
 import type { CheckResult } from "../../state/check-results.ts";
 import { markedObject } from "../planned-instance.ts";
 import type { PlanningOptions } from "../planning-state.ts";
+import { hasGlobalValues } from "../shard-planning.ts";
 import type { RefreshedInstances } from "../stored/refresh.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "./checks.ts";
 import {
@@ -26,7 +28,7 @@ import {
 } from "./instance-conditions.ts";
 import { evaluateOutputConditions } from "./output-conditions.ts";
 
-type RefreshCheckOptions = Pick<PlanningOptions, "loaded" | "selection"> & {
+type RefreshCheckOptions = Pick<PlanningOptions, "loaded" | "selection" | "shard"> & {
   readonly refreshed: RefreshedInstances;
 };
 
@@ -45,7 +47,7 @@ export function evaluateRefreshChecks(
   );
   const found = [
     ...instances.flatMap((instance) => checkInstance(instance, scopes)),
-    ...(selection.isPartial
+    ...(selection.isPartial || !hasGlobalValues(options)
       ? []
       : [...evaluateCheckBlocks(scopes, loaded), ...evaluateOutputConditions(scopes, loaded)]),
   ];

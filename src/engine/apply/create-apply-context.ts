@@ -1,0 +1,104 @@
+/** @module Builds the state that the tasks of an apply share. */
+
+import { groupBy } from "../../values/group-by.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
+import { createFunctions } from "../evaluate/names/functions.ts";
+import type { ValueLoader } from "../evaluate/names/resource-value-store.ts";
+import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
+import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
+import type { PlanningResult } from "../plan/planning-result.ts";
+import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
+import { setUnappliedValue } from "../plan/unapplied-instances.ts";
+import { type ApplyContext, type ApplyOptions, reportAll } from "./apply-context.ts";
+import { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
+import { listEarlyDeletions } from "./apply-task.ts";
+import { FailureTracker } from "./failure-tracker.ts";
+import { HandlerInvalidation } from "./handler-invalidation.ts";
+import { getCircuitFleet } from "./instance-scheduling-groups.ts";
+import { withForeignSteps } from "./shard-apply.ts";
+
+/** Creates the context of an apply in which no task has run yet. */
+export function createApplyContext(options: ApplyOptions): ApplyContext {
+  const { loaded, decided, shard } = options;
+  const values = new ResourceValueStore();
+  for (const [address, expansion] of decided.expansions) {
+    const { type, decoder } = loaded.resources.get(address)!;
+    // An invalid stored object stays unknown, which fails the instances that refer to it.
+    const loadBypassed = decided.bypassed.createValueLoader(address, new DiagnosticCollector());
+    const load: ValueLoader | undefined = shard
+      ? (key) => shard.loadApplied(address, key) ?? loadBypassed?.(key)
+      : loadBypassed;
+    values.declare(address, expansion, type.objectType, decoder.usesSshSettings, load);
+  }
+  for (const { resource, key, type, decision, planned, marks } of decided.others) {
+    if (decision.action === "none") values.set(resource, key, markedObject(type, planned, marks));
+  }
+  for (const { instance, object } of decided.reads)
+    if (object !== undefined) values.set(instance.resource, instance.key, object);
+  for (const [step, value] of decided.skippedRunOnceSteps)
+    values.set(step.loaded.resource.address, step.key, value);
+  for (const instance of decided.unappliedNotifiers) setUnappliedValue(values, instance);
+  const counter = new ApplyOutcomeCollector();
+  const problems = new DiagnosticCollector();
+  const functions = createFunctions(loaded.configuration.directory, {
+    planTime: loaded.planTime,
+    now: shard?.applyTime ?? new Date(),
+  });
+  const scopes = createScopeFactory(
+    { ...loaded.evalContext, functions, fixed: new Map() },
+    values,
+    (problem) => {
+      if (problems.report(problem)) reportAll(context, [problem]);
+    },
+  );
+  const context: ApplyContext = {
+    ...options,
+    values,
+    scopes,
+    counter,
+    invalidation: new HandlerInvalidation(withForeignSteps(options), options.store),
+    failureTracker: new FailureTracker(
+      shard?.members.map((subject) => ({ subject })) ?? [...decided.deletes, ...decided.others],
+      listStopOnFailureCircuits(decided),
+    ),
+    expansions: new Map(),
+    deleteDependencies: destroyDependencies(
+      groupByResource(listEarlyDeletions({ ...decided, loaded })),
+      loaded,
+    ),
+    deposedKeys: new Map(),
+    idleRevisions: new Set(),
+    batches: groupByHostBatch([...decided.deletes, ...decided.others], decided.hostSchedules),
+  };
+  return context;
+}
+
+/**
+ * Returns the names of the `circuit` blocks with `on_failure = "stop"`, where a failure on one host stops all hosts.
+ */
+const listStopOnFailureCircuits = ({ hostSchedules }: PlanningResult): ReadonlySet<string> =>
+  new Set(
+    [...hostSchedules.values()].filter(({ onFailure }) => onFailure === "stop").map(({ circuit }) => circuit),
+  );
+
+/**
+ * Groups resource instances by the rollout batch of their host. The keys come from {@link hostBatchKey}.
+ *
+ * @param hostSchedules the rollout settings of each `circuit` block, keyed by block name
+ */
+const groupByHostBatch = (
+  instances: readonly PlannedInstance[],
+  hostSchedules: ReadonlyMap<string, HostRolloutSchedule>,
+): ReadonlyMap<string, readonly PlannedInstance[]> =>
+  groupBy(instances, ({ subject: { circuit, host = "" } }) =>
+    hostBatchKey(circuit, getCircuitFleet({ hostSchedules }, circuit)?.batchOf.get(host) ?? 0),
+  );
+
+/**
+ * Returns the map key for a batch of hosts in a rollout. The first batches of all rollouts share the key "first", which
+ * is also used for resources that are not part of a rollout.
+ */
+export const hostBatchKey = (circuit: string | undefined, batch: number): string =>
+  batch === 0 ? "first" : `${batch} ${circuit}`;

@@ -1,0 +1,110 @@
+/** @module Runs the tasks of an apply. */
+
+import { setTimeout as delay } from "node:timers/promises";
+import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
+import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { readData } from "../plan/read-data-source.ts";
+import {
+  type ApplyContext,
+  failInstance,
+  getStopReason,
+  locateDiagnostics,
+  reportAll,
+  skipIfBlocked,
+} from "./apply-context.ts";
+import { applyInstance, resolveCurrentSelf } from "./apply-instance.ts";
+import type { ApplyTask, ApplyTaskGroup } from "./apply-task.ts";
+import { applyStepBatch } from "./batching/apply-step-batch.ts";
+import { createServiceWatches } from "./batching/service-monitors.ts";
+import { hostBatchKey } from "./create-apply-context.ts";
+import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
+import { runPreflightCheck } from "./preflight.ts";
+import { applySharedHandler } from "./shared-handlers.ts";
+import { runGroups } from "./task-scheduler.ts";
+
+/** Runs task groups in dependency order, and resolves when all tasks have finished. */
+export async function runTasks(context: ApplyContext, groups: readonly ApplyTaskGroup[]): Promise<void> {
+  const watches = createServiceWatches(context.decided);
+  await runGroups(groups, context.parallelism, (task) =>
+    watches.runAfterWatches(task, (onWatching) => runTask(context, task, onWatching)),
+  );
+  await watches.waitForAll();
+}
+
+const instanceTaskRunners = {
+  destroy: destroyInstance,
+  apply: applyInstance,
+  read: readInstance,
+  destroy_deposed: destroyDeposed,
+};
+
+/**
+ * Runs one task. An unexpected exception fails only that instance, so that the results of other tasks are still saved.
+ */
+async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () => void): Promise<void> {
+  if (work.taskType === "start_host_batch") {
+    if (!(await startHostBatch(context, work.fleet, work.batch))) return;
+    return blockChangedHosts(context, hostBatchKey(work.fleet.circuit, work.batch));
+  }
+  if (work.taskType === "step_batch")
+    return applyStepBatch(context, work, (instance) => runTask(context, { taskType: "apply", instance }));
+  const { instance, taskType } = work;
+  try {
+    if (taskType === "shared_handler") return await applySharedHandler(context, work);
+    const run = (taskType === "apply" && context.applyInstance) || instanceTaskRunners[taskType];
+    await run(context, instance, onWatching);
+  } catch (error) {
+    failInstance(context, instance, [internalErrorDiagnostic(error)]);
+  }
+}
+
+/**
+ * Refreshes a batch of hosts just before changing them. Any host that has drifted since the plan was created is
+ * reported as failed and left unchanged (rule P5).
+ */
+export async function blockChangedHosts(context: ApplyContext, batch: string): Promise<void> {
+  const instances = context.batches.get(batch) ?? [];
+  if (getStopReason(context) !== undefined) return;
+  const failures = await runPreflightCheck(instances, context.provider);
+  // If the run was interrupted during the drift check, do not report the resulting connection errors as failures.
+  if (getStopReason(context) !== undefined) return;
+  for (const { instance, diagnostics } of failures) {
+    failInstance(context, instance, diagnostics);
+    context.failureTracker.blockHost(
+      instance,
+      `${instance.subject.address} changed on the host after the plan was created`,
+    );
+  }
+}
+
+/**
+ * Reads a data source that was deferred until apply. Its value stays unknown if a targeted run excludes one of its
+ * dependencies.
+ */
+async function readInstance(context: ApplyContext, instance: PlannedInstance): Promise<void> {
+  const loaded = instance.loaded!;
+  if (skipIfBlocked(context, instance, loaded.allPredecessors)) return;
+  const self = resolveCurrentSelf(context, instance);
+  const { object, diagnostics } = await readData({ loaded, self }, context.scopes, context.provider);
+  if (hasErrors(diagnostics)) return failInstance(context, instance, diagnostics);
+  reportAll(context, locateDiagnostics(instance, diagnostics));
+  if (object !== undefined) context.values.set(instance.resource, instance.key, object);
+}
+
+/**
+ * Waits for the configured `pause` before the next batch of hosts starts. If too many hosts have failed, aborts the
+ * rollout instead.
+ *
+ * @returns whether the batch may start
+ */
+async function startHostBatch(
+  { failureTracker, signal }: ApplyContext,
+  schedule: HostRolloutSchedule,
+  batch: number,
+): Promise<boolean> {
+  if (!failureTracker.admitBatch(schedule, batch)) return false;
+  if (schedule.pause > 0) await delay(schedule.pause, undefined, { signal }).catch(() => undefined);
+  return true;
+}

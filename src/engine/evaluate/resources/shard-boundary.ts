@@ -1,0 +1,25 @@
+/** @module Restricts the instances of a configuration to those that one shard of a fleet manages. */
+import type { Resource } from "../../../compiler/index.ts";
+import type { InstanceKey } from "../../../values/address.ts";
+import type { Value } from "../../../values/value.ts";
+
+/**
+ * Separates the instances of a shard from those of other shards. Expressions see the instances of the whole fleet, but
+ * only the shard's own instances are validated, planned and applied.
+ */
+export interface ShardBoundary {
+  /** Checks whether the shard manages the instances of a host, or those without a host if `host` is undefined. */
+  ownsHost(host: string | undefined): boolean;
+  /** Returns the marked value of an instance in another shard, or undefined if it is not known yet. */
+  readForeign(resource: string, key: InstanceKey): Value | undefined;
+}
+
+/** A resource in a run that may be restricted to one shard. */
+export type ResourceInShard = Resource & { readonly shard?: ShardBoundary };
+
+/** The part of a resource's instances that belongs to the current shard. */
+export interface OwnedInstances {
+  /** The keys in order. */
+  readonly keys: ReadonlySet<InstanceKey>;
+  readonly boundary: ShardBoundary;
+}

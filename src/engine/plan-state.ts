@@ -1,0 +1,179 @@
+/** @module Loads a configuration and plans it against a state that the caller has opened. */
+
+import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import { type InstanceKey, instanceAddress, resourceAddress } from "../values/address.ts";
+import type { HostInMaintenance } from "./apply-outcome.ts";
+import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
+import { createFunctions } from "./evaluate/names/functions.ts";
+import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
+import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
+import { buildPlan } from "./plan/build-plan.ts";
+import { type BypassedKeys, findBypassedKeys } from "./plan/bypass/find-bypassed-keys.ts";
+import type { PlanningResult } from "./plan/planning-result.ts";
+import type { PlanningOptions } from "./plan/planning-state.ts";
+import { evaluateImportTargets, importIntoState, type StateWithImports } from "./plan/stored/imports.ts";
+import {
+  applyCountMoves,
+  applyMovedBlocks,
+  applySelectedMoves,
+  collectMovedBlocks,
+  type MovedInstance,
+  type StateAfterMoves,
+} from "./plan/stored/moved-blocks.ts";
+import { prepareProvider } from "./prepare-provider.ts";
+import type { RunOptions } from "./run-options.ts";
+import { listEvaluatedExpressions } from "./select/evaluated-expressions.ts";
+import { createSelection, type InstanceSelection } from "./select/selection.ts";
+import type { MutableState } from "./state/state.ts";
+import type { StateStore } from "./state/store.ts";
+import { type InstanceFilter, validateSample } from "./validate.ts";
+
+/** The options of a run that concern planning. */
+export type PlanStateOptions = Omit<RunOptions, "statePath" | "lockTimeout" | "parallelism">;
+
+/** The state that a plan starts from, with the unfinished changes of earlier runs. */
+export type PriorState = Pick<StateStore, "state" | "begun">;
+
+/** Loads the configuration and configures the provider. The result must not be used if errors were reported. */
+export async function loadForRun(
+  options: Omit<PlanStateOptions, "shard"> & { readonly shard?: ShardBoundary | undefined },
+  planTime: Date,
+  problems: DiagnosticCollector,
+): Promise<LoadedConfiguration> {
+  const { configuration, provider, variables, saved, shard } = options;
+  const functions = createFunctions(configuration.directory, { planTime });
+  const loaded = loadForEvaluation(
+    { configuration, schema: provider.schema, variables, functions, planTime, shard },
+    problems,
+  );
+  // Displaying a saved plan needs no secrets.
+  const isDisplayed = saved !== undefined && options.operation === "OperationTypePlan";
+  const listUses = () => listEvaluatedExpressions(loaded, options, options.mode);
+  await prepareProvider(loaded, options, problems, {
+    listUses: isDisplayed ? undefined : listUses,
+    checksLogins: !isDisplayed && options.mode === "normal",
+  });
+  return loaded;
+}
+
+/**
+ * Applies moves and imports, reads the hosts and plans the selected instances.
+ *
+ * @returns undefined if errors were reported
+ */
+export async function planState(
+  options: PlanStateOptions,
+  loaded: LoadedConfiguration,
+  store: PriorState,
+  drainedByProcedures: readonly HostInMaintenance[],
+  problems: DiagnosticCollector,
+): Promise<PlanningResult | undefined> {
+  const { provider, mode } = options;
+  const start = await prepareState(options, loaded, store, problems);
+  if (problems.failed) return undefined;
+  return buildPlan(
+    {
+      loaded,
+      provider,
+      mode,
+      events: options.events,
+      // The changes of a procedure are incomplete until their conditions have been added.
+      onPlanned: options.configuration.procedure === undefined ? options.onPlanned : undefined,
+      ...start,
+      interruptedCreates: store.begun.resources,
+      isUnsettled: (resource, key) => store.begun.isUpdating(resource, key),
+      refresh: options.refresh,
+      selection: createSelection(options, loaded, start.state, mode),
+      replace: new Set(options.replace),
+      drainedByProcedures,
+      shard: options.shard,
+    },
+    problems,
+  );
+}
+
+/** Returns the state to plan from, after moves and imports have been applied. */
+async function prepareState(
+  options: PlanStateOptions,
+  loaded: LoadedConfiguration,
+  store: PriorState,
+  problems: DiagnosticCollector,
+): Promise<StateAfterMoves & StateWithImports & Pick<PlanningOptions, "validated" | "bypassedKeys">> {
+  const { mode, provider } = options;
+  const moved = applyMoves(options, loaded, store, problems);
+  const isInShard = (resource: string, key: InstanceKey): boolean => {
+    const { host, isShared } = getInstanceSubject(loaded.resources.get(resource)?.resource, resource, key);
+    return options.shard?.ownsHost(isShared ? undefined : host) ?? true;
+  };
+  for (const [address, { from, to }] of moved.moves)
+    if (!isInShard(resourceAddress(to), to.key))
+      problems.report(crossShardMoveError(instanceAddress(from.resource, from.key), address));
+  const isSelected = createInstanceFilter(options, loaded, moved.state);
+  const targets = mode === "normal" ? evaluateImportTargets(loaded, problems) : [];
+  // A move or a `-replace` can name an instance on any host.
+  const mayBypass =
+    mode === "normal" &&
+    !options.loadsAllHosts &&
+    moved.moves.size === 0 &&
+    (options.replace ?? []).length === 0;
+  const bypassedKeys: BypassedKeys = mayBypass
+    ? findBypassedKeys(options, loaded, moved.state, isSelected)
+    : new Map();
+  const isValidated: InstanceFilter = (resource, key, expansion) =>
+    !bypassedKeys.get(resource)?.has(key) && isSelected(resource, key, expansion);
+  const validated = mode === "normal" ? validateSample(loaded, provider, isValidated, problems) : new Map();
+  if (problems.failed) return { ...moved, validated, bypassedKeys, imports: new Map() };
+  const chosen = targets.filter(({ resource, key }) => isSelected(resource, key) && isInShard(resource, key));
+  const imported = await importIntoState(moved.state, chosen, loaded, provider, problems);
+  return { ...moved, ...imported, validated, bypassedKeys };
+}
+
+/**
+ * Moves instances in the state to reflect `moved` blocks and an added or removed `count`. With options such as
+ * `-target`, only the selected instances are moved.
+ */
+function applyMoves(
+  options: PlanStateOptions,
+  loaded: LoadedConfiguration,
+  { state }: PriorState,
+  problems: DiagnosticCollector,
+): StateAfterMoves {
+  const everywhere = applyCountMoves(
+    applyMovedBlocks(state, collectMovedBlocks(options.configuration), problems),
+    loaded,
+  );
+  const selection = createSelection(options, loaded, everywhere.state, options.mode);
+  return selection.isPartial
+    ? applySelectedMoves(state, everywhere.moves, createMoveFilter(selection, loaded))
+    : everywhere;
+}
+
+/** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */
+const createMoveFilter =
+  (selection: InstanceSelection, { resources }: LoadedConfiguration) =>
+  ({ from, to }: MovedInstance): boolean =>
+    [from, { resource: resourceAddress(to), key: to.key }].some(({ resource, key }) =>
+      selection.includes(resource, getInstanceSubject(resources.get(resource)?.resource, resource, key)),
+    );
+
+/** Returns a predicate that checks whether options such as `-target` and `-limit` include an instance in the run. */
+function createInstanceFilter(
+  options: PlanStateOptions,
+  loaded: LoadedConfiguration,
+  state: MutableState,
+): InstanceFilter {
+  const selection = createSelection(options, loaded, state, options.mode);
+  return (resource, key, expansion) =>
+    selection.includes(
+      resource,
+      getInstanceSubject(loaded.resources.get(resource)?.resource, resource, key, expansion),
+    );
+}
+
+const crossShardMoveError = (from: string, to: string): Diagnostic =>
+  errorDiagnostic(
+    "cross-shard-move",
+    "Cannot move an instance to another shard",
+    `A moved block renames ${from} to ${to}, which belongs to another shard. Put both hosts into one shard with "conn3x shards move", and plan again.`,
+  );
