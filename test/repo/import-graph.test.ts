@@ -45,12 +45,13 @@ const layers = parseTable({
   "engine/history":
     "values diagnostics platform/files platform/process lang/hcl host/ssh revision compiler core engine engine/json",
   "engine/sharded-state": "values diagnostics host/ssh host/login core engine",
+  "engine/sharded-run": "values values/schema diagnostics host/ssh revision compiler core engine",
   "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc
     lang/eval host/ssh revision compiler core provider engine engine/json`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
   fleet: `values values/schema diagnostics platform/files platform/process platform/http lang/hcl lang/eval lang/decryption
-    lang/regexp host/ssh revision compiler core engine engine/sharded-state engine/history`,
+    lang/regexp host/ssh revision compiler core engine engine/sharded-state engine/sharded-run engine/history`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
   "sdk/api":
@@ -61,7 +62,7 @@ const layers = parseTable({
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/ssh
     lang/decryption host/login host/inventory revision resources compiler core plugins provider engine engine/json
-    engine/history analyzers fleet cli/demo sdk/conformance`,
+    engine/sharded-run engine/history analyzers fleet cli/demo sdk/conformance`,
 });
 
 /** Other layers import these only through their `index.ts`. */
@@ -72,6 +73,7 @@ const layersWithIndex = [
   "engine/json",
   "engine/sharded-state",
   "engine/history",
+  "engine/sharded-run",
   "host/login",
   "host/ssh",
   "lang/decryption",
@@ -263,6 +265,7 @@ describe("src/engine", () => {
     "src/engine/json/index.ts",
     "src/engine/history/index.ts",
     "src/engine/sharded-state/index.ts",
+    "src/engine/sharded-run/index.ts",
   ];
 
   test("exports at most 50 names, and at most 30 more for the JSON formats and 20 for the history", () => {
@@ -271,7 +274,8 @@ describe("src/engine", () => {
     expect(listExports("src/engine/history/index.ts").length).toBeLessThanOrEqual(20);
   });
 
-  test("exports at most 30 names for sharded states", () => {
+  test("exports at most 30 names each for sharded states and sharded runs", () => {
+    expect(listExports("src/engine/sharded-run/index.ts").length).toBeLessThanOrEqual(30);
     expect(listExports("src/engine/sharded-state/index.ts").length).toBeLessThanOrEqual(30);
   });
 

@@ -1,0 +1,135 @@
+/**
+ * @module Divides the task graph of a whole fleet into as few stages as possible.
+ *
+ * A task group normally starts a new stage, because it has to wait for earlier groups in other shards. It can join the
+ * stage of those groups if they all run in its own shard, or if a single process would not make hosts wait for each
+ * other either: within a step batch, and in a circuit with `order = "host"`.
+ */
+import type { TaskGraphInput } from "../apply/apply-task.ts";
+import { getCircuitFleet } from "../apply/instance-scheduling-groups.ts";
+import { buildTaskGroups } from "../apply/task-groups.ts";
+import { sortTopologically } from "../graph/topological-sort.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { listInstanceMachines } from "./foreign-instance.ts";
+import { type BatchStart, getTaskStageKey, type InstanceTask, type StageSchedule } from "./stage-schedule.ts";
+
+export interface StageAssignment extends Pick<StageSchedule, "stageOf" | "batchStarts"> {
+  readonly stages: readonly StageWork[];
+}
+
+/** The shards that have tasks in a stage. */
+export interface StageWork {
+  readonly shards: Set<string>;
+  /** The first shard that changes each machine. */
+  readonly machines: Map<string, string>;
+  /** Whether two of the shards may change the same machine. */
+  mayShareMachine: boolean;
+}
+
+export interface StageInput extends Omit<TaskGraphInput, "stepBatches"> {
+  readonly getShard: (instance: PlannedInstance) => string;
+  /** Returns the family of a resource if its changes can be part of a step batch in every shard. */
+  readonly getFamily: (resource: string) => string | undefined;
+}
+
+/** Describes the latest stage that a task group waits for or runs in, and the preceding tasks in that stage. */
+interface StagePosition {
+  readonly stage: number;
+  /** Absent if no task precedes the group in that stage. */
+  readonly tasks?: {
+    /** The shard that runs all of the tasks, if there is only one. */
+    readonly shard: string | undefined;
+    /** The sequence of steps that contains all of the tasks, if each host may run it at its own pace. */
+    readonly sequence: string | undefined;
+  };
+}
+
+/** Assigns each task group to a stage. The groups must not form a cycle. */
+export function assignStages(input: StageInput): StageAssignment {
+  const groups = new Map(buildTaskGroups(withStepOrder(input)).map((group) => [group.name, group]));
+  const { names } = sortTopologically(new Map([...groups].map(([name, { after }]) => [name, after])));
+  const positions = new Map<string, StagePosition>();
+  const stageOf = new Map<string, number>();
+  const batchStarts: BatchStart[] = [];
+  const stages: StageWork[] = [];
+  for (const group of names.flatMap((name) => groups.get(name) ?? [])) {
+    const before = group.after.flatMap((name) => positions.get(name) ?? []).reduce(selectLater, { stage: 0 });
+    const [task] = group.tasks;
+    if (task === undefined) {
+      positions.set(group.name, group.isBarrier ? withoutSequence(before) : before);
+    } else if (task.taskType === "start_host_batch") {
+      const stage = before.stage + 1;
+      batchStarts.push({ circuit: task.fleet.circuit, batch: task.batch, stage });
+      positions.set(group.name, { stage });
+    } else {
+      const instances = (group.tasks as readonly InstanceTask[]).map(({ instance }) => instance);
+      const position = placeAfter(before, instances, getSequence(input, task), input);
+      positions.set(group.name, position);
+      stageOf.set(getTaskStageKey(input, task), position.stage);
+      while (stages.length <= position.stage) stages.push(createStageWork());
+      for (const instance of instances) addWork(stages[position.stage]!, instance, input.getShard(instance));
+    }
+  }
+  return { stages, stageOf, batchStarts: batchStarts.sort((a, b) => a.stage - b.stage) };
+}
+
+export const createStageWork = (): StageWork => ({
+  shards: new Set(),
+  machines: new Map(),
+  mayShareMachine: false,
+});
+
+/** Avoids one task group for each host. {@link getSequence} restores the independence of the hosts. */
+export const withStepOrder = <T extends Pick<TaskGraphInput, "hostSchedules">>(input: T): T => ({
+  ...input,
+  hostSchedules: new Map(
+    [...input.hostSchedules].map(([name, schedule]) => [name, { ...schedule, order: "step" }]),
+  ),
+});
+
+/** A barrier makes all hosts wait for each other, unlike the empty group of an unchanged step. */
+const withoutSequence = ({ stage, tasks }: StagePosition): StagePosition =>
+  tasks === undefined ? { stage } : { stage, tasks: { ...tasks, sequence: undefined } };
+
+function selectLater(a: StagePosition, b: StagePosition): StagePosition {
+  if (a.stage !== b.stage) return a.stage > b.stage ? a : b;
+  if (a.tasks === undefined || b.tasks === undefined) return a.tasks === undefined ? b : a;
+  const shard = a.tasks.shard === b.tasks.shard ? a.tasks.shard : undefined;
+  const sequence = a.tasks.sequence === b.tasks.sequence ? a.tasks.sequence : undefined;
+  return { stage: a.stage, tasks: { shard, sequence } };
+}
+
+function placeAfter(
+  before: StagePosition,
+  instances: readonly PlannedInstance[],
+  sequence: string | undefined,
+  { getShard }: StageInput,
+): StagePosition {
+  const [first, second] = new Set(instances.map(getShard));
+  const shard = second === undefined ? first : undefined;
+  const { stage, tasks } = before;
+  const joins =
+    tasks === undefined ||
+    (shard !== undefined && tasks.shard === shard) ||
+    (sequence !== undefined && tasks.sequence === sequence);
+  return selectLater(before, { stage: joins ? stage : stage + 1, tasks: { shard, sequence } });
+}
+
+/** Names the sequence of steps that a task belongs to, or returns undefined if hosts wait for each other before it. */
+function getSequence(input: StageInput, { taskType, instance }: InstanceTask): string | undefined {
+  const { circuit, host = "" } = instance.subject;
+  const schedule = getCircuitFleet(input, circuit);
+  if (taskType !== "apply" || circuit === undefined || schedule?.onFailure === "stop") return undefined;
+  const family = schedule?.order === "host" ? "all steps" : input.getFamily(instance.resource);
+  return family && JSON.stringify([circuit, schedule?.batchOf.get(host) ?? 0, family]);
+}
+
+function addWork(work: StageWork, instance: PlannedInstance, shard: string): void {
+  work.shards.add(shard);
+  // The target of `run_on` may have a name that no other instance uses for the same machine.
+  work.mayShareMachine ||= instance.loaded?.resource.origin?.runOn !== undefined;
+  for (const machine of listInstanceMachines(instance)) {
+    if (!work.machines.has(machine)) work.machines.set(machine, shard);
+    work.mayShareMachine ||= work.machines.get(machine) !== shard;
+  }
+}

@@ -1,0 +1,45 @@
+/** @module Counts the selected steps and hosts of a fleet from the plans of some of its shards. */
+import { getInventory } from "../evaluate/hosts/inventory.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import type { Plan, PlannedChange, SelectedStepAndHostCounts } from "../plan.ts";
+import { getResourceAddress } from "../step-address.ts";
+
+const createNameSets = () => ({ steps: new Set<string>(), hosts: new Set<string>() });
+
+export class CoverageCounter {
+  readonly #chosen = createNameSets();
+  readonly #all = createNameSets();
+  readonly #skipped: string[] = [];
+  #isPartial = false;
+  #omitsInstances = false;
+
+  add({ changes, leftOut = [], coverage }: Plan): void {
+    this.#isPartial ||= coverage !== undefined;
+    this.#omitsInstances ||= coverage?.omitsInstances === true;
+    this.#skipped.push(...(coverage?.skipped ?? []));
+    for (const change of changes) for (const names of [this.#chosen, this.#all]) addNames(names, change);
+    for (const change of leftOut) addNames(this.#all, change);
+  }
+
+  /** Returns the counts, or undefined if no shard has excluded anything. The configuration supplies the other shards. */
+  count(loaded: LoadedConfiguration): SelectedStepAndHostCounts | undefined {
+    if (!this.#isPartial) return undefined;
+    const inventory = getInventory(loaded);
+    const configured = [...loaded.resources.values()].flatMap(({ resource: { address, origin } }) =>
+      origin?.role === "step" && origin.kind !== "facts" && inventory.circuits.get(origin.circuit)?.size
+        ? address
+        : [],
+    );
+    return {
+      ...(this.#omitsInstances && { omitsInstances: true }),
+      steps: { chosen: this.#chosen.steps.size, all: new Set([...this.#all.steps, ...configured]).size },
+      hosts: { chosen: this.#chosen.hosts.size, all: new Set([...this.#all.hosts, ...inventory.hosts]).size },
+      ...(this.#skipped.length > 0 && { skipped: this.#skipped }),
+    };
+  }
+}
+
+function addNames({ steps, hosts }: ReturnType<typeof createNameSets>, change: PlannedChange): void {
+  if (change.role === "step" && change.type !== "conn3x_facts") steps.add(getResourceAddress(change));
+  if (change.host !== undefined) hosts.add(change.host);
+}

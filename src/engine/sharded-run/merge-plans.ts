@@ -1,0 +1,67 @@
+/** @module Merges the plans of all shards into the plan that a single process would have shown. */
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import type { Plan, PlannedChange } from "../plan.ts";
+import { type AggregateCheckResult, combineStatuses } from "../state/check-results.ts";
+import { compareKeys } from "../state/write-state.ts";
+import { getResourceAddress } from "../step-address.ts";
+
+/** The resource addresses in the order in which a plan lists their deletions, and their other changes. */
+export type ChangeOrder = Readonly<Record<"deletes" | "others", readonly string[]>>;
+
+/** Sorts changes by resource and key, with the deletions first. Resources without a position come last. */
+export function sortChanges(changes: readonly PlannedChange[], order: ChangeOrder): readonly PlannedChange[] {
+  const sort = (isDelete: boolean, resources: readonly string[]) => {
+    const selected = changes.filter(({ decision }) => (decision.action === "delete") === isDelete);
+    const groups = groupBy(selected, getResourceAddress);
+    return [...new Set([...resources, ...groups.keys()])].flatMap(
+      (resource) => groups.get(resource)?.toSorted((a, b) => compareKeys(a.key, b.key)) ?? [],
+    );
+  };
+  return [...sort(true, order.deletes), ...sort(false, order.others)];
+}
+
+/** Removes the repetitions of diagnostics that several shards have reported. */
+export function mergeDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+  const merged = new DiagnosticCollector();
+  merged.reportAll(diagnostics);
+  return merged.all;
+}
+
+/**
+ * Merges the plans of the shards.
+ *
+ * @param plans the plans, starting with that of the root shard, which has the outputs and the data sources
+ * @param diagnostics the warnings about the fleet as a whole
+ */
+export function mergePlans(
+  plans: readonly Plan[],
+  { order, rollouts, coverage }: Pick<Plan, "rollouts" | "coverage"> & { readonly order: ChangeOrder },
+  diagnostics: readonly Diagnostic[],
+): Plan {
+  const { rollouts: _, coverage: __, ...root } = plans[0]!;
+  const checks = mergeChecks(plans.flatMap((plan) => plan.checks ?? []));
+  const merge = (select: (plan: Plan) => readonly PlannedChange[]) =>
+    sortChanges(plans.flatMap(select), order);
+  return {
+    ...root,
+    changes: merge(({ changes }) => changes),
+    diagnostics: mergeDiagnostics([...plans.flatMap((plan) => plan.diagnostics), ...diagnostics]),
+    stateChanged: plans.some(({ stateChanged }) => stateChanged),
+    ...(rollouts && { rollouts }),
+    ...(coverage && { coverage, isPartial: true, leftOut: merge(({ leftOut = [] }) => leftOut) }),
+    ...(checks.length > 0 && { checks }),
+  };
+}
+
+/** Every shard lists every checkable object, but has results only for its own instances and for the variables. */
+function mergeChecks(checks: readonly AggregateCheckResult[]): readonly AggregateCheckResult[] {
+  return [...groupBy(checks, ({ address }) => address).values()].map((parts) => {
+    const results = new Map(parts.flatMap(({ instances }) => instances).map((one) => [one.address, one]));
+    const instances = [...results.values()].sort((a, b) => compareKeys(a.address, b.address));
+    return instances.length === 0
+      ? parts[0]!
+      : { ...parts[0]!, instances, status: combineStatuses(instances) };
+  });
+}

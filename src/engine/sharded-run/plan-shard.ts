@@ -1,0 +1,217 @@
+/** @module Plans one shard of a fleet. */
+
+import { findDeclaredProviderSource } from "../../compiler/index.ts";
+import type { Provider } from "../../core/index.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { unknownValue } from "../../values/value.ts";
+import { getStepFamily } from "../apply/batching/find-step-batches.ts";
+import { isSameJson } from "../apply/store-results.ts";
+import { detectDrift } from "../detect-drift.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { skipUnreachableHosts } from "../hosts.ts";
+import { type PlannedInstance, toPlannedChange } from "../plan/planned-instance.ts";
+import type { PlanningResult } from "../plan/planning-result.ts";
+import type { Plan, PlannedChange } from "../plan.ts";
+import { loadForRun, planState } from "../plan-state.ts";
+import { checkForDeadlock, checkForForeignResources } from "../run-blocking-checks.ts";
+import { createRecordingProvider } from "../saved/provider-recording.ts";
+import { withoutAdoptedSecrets } from "../saved/serialize-planned-action.ts";
+import { serializeCheckResults } from "../state/check-results.ts";
+import { openStore } from "../state/open-store.ts";
+import { BackendError, type StateBackend } from "../state/state-backend.ts";
+import type { StateStore } from "../state/store.ts";
+import { checkZones } from "./check-zones.ts";
+import { createResponseLookup, indexResponses, type RecordedResponses } from "./recorded-responses.ts";
+import { recordPriorState } from "./replay-shard-plan.ts";
+import { ShardImports } from "./shard-imports.ts";
+import type { ShardNeeds, ShardPlan, ShardRecording } from "./shard-plan.ts";
+import { type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
+
+export interface PlanShardOptions extends ShardRunOptions {
+  /** The shard's state. The caller must hold its lease, except for a drift check. */
+  readonly backend: StateBackend;
+  /** Whether to compare the hosts with the last applied values, as `conn3x drift` does, instead of planning. */
+  readonly isDriftCheck: boolean;
+  /** The data sources that an earlier round has read. They are not read again, so that the rounds converge. */
+  readonly dataReads: RecordedResponses;
+}
+
+export interface PlanShardResult {
+  readonly plan: ShardPlan;
+  readonly needs: ShardNeeds;
+  readonly dataReads: RecordedResponses;
+  /** Returns the inputs for applying the plan. It is absent if there is no plan to apply. */
+  readonly record?: () => ShardRecording;
+}
+
+/**
+ * Reads the hosts of a shard and plans its instances. Problems with the configuration or a host are returned as
+ * diagnostics.
+ *
+ * @throws BackendError if the state cannot be read or recovered, so that another attempt may succeed
+ */
+export async function planShard(options: PlanShardOptions): Promise<PlanShardResult> {
+  const imports = new ShardImports(options.hosts, options.imports);
+  const problems = new DiagnosticCollector();
+  const finish = (parts: Partial<ShardPlan>, more: Partial<PlanShardResult> = {}): PlanShardResult => ({
+    plan: { ...emptyShardPlan, diagnostics: problems.all, unmatched: imports.unmatched.all, ...parts },
+    needs: imports.needs,
+    dataReads: new Map(),
+    ...more,
+  });
+  const { project, connections, selection, refresh, zones, isDriftCheck } = options;
+  const loaded = await loadForRun(
+    { ...toPlanStateOptions(options, []), shard: imports, ...(isDriftCheck && { mode: "refresh-only" }) },
+    options.planTime,
+    problems,
+  );
+  if (zones !== undefined && !problems.failed) problems.reportAll(checkZones(loaded, options.hosts, zones));
+  if (problems.failed) return finish({});
+  const { skipped = [] } = refresh
+    ? await skipUnreachableHosts({ ...project, shard: imports }, selection, connections)
+    : {};
+  const planning = toPlanStateOptions(options, skipped);
+  if (isDriftCheck) {
+    const { plan, diagnostics } = await detectDrift({
+      ...planning,
+      statePath: options.backend,
+      shard: imports,
+    });
+    return finish({ plan: plan && toStoredPlan(plan), diagnostics });
+  }
+  const store = await openShardStore(options, problems);
+  if (store === undefined) return finish({});
+  const data = createRecordingProvider(withKnownData(connections.provider, options.dataReads));
+  const recording = createRecordingProvider({ ...connections.provider, readData: data.provider.readData });
+  imports.registerNeighbours(connections.provider, loaded);
+  const planned: (readonly PlannedInstance[])[] = [];
+  const shard = imports.connect(loaded, (instances) => planned.push(instances));
+  const decided = await planState(
+    { ...planning, provider: recording.provider, shard },
+    loaded,
+    store,
+    [],
+    problems,
+  );
+  if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
+  const claims = listClaims(decided?.others ?? planned.flat());
+  const dataReads = indexResponses(connections.provider, data.calls());
+  if (decided === undefined || problems.failed)
+    return finish({ partial: planned.flat().map(toPartialChange), claims }, { dataReads });
+  imports.importNotifiers(decided.others, loaded);
+  const record = () => ({
+    ...recordPriorState(store),
+    skipped,
+    responses: indexResponses(connections.provider, recording.calls(decided.plan.coverage)),
+  });
+  const families = listFamilies(decided, loaded, connections.provider);
+  const savesState = needsSaving(decided, store);
+  const plan = toStoredPlan(decided.plan);
+  return finish({ plan, reads: listReads(decided), claims, families, savesState }, { dataReads, record });
+}
+
+const emptyShardPlan: ShardPlan = {
+  plan: undefined,
+  partial: [],
+  reads: [],
+  claims: new Map(),
+  families: new Map(),
+  diagnostics: [],
+  unmatched: [],
+  savesState: false,
+};
+
+/** Returns the result for a shard that could not be opened. */
+export const createFailedShardPlan = (diagnostics: readonly Diagnostic[]): PlanShardResult => ({
+  plan: { ...emptyShardPlan, diagnostics },
+  needs: { imports: [], machines: [] },
+  dataReads: new Map(),
+});
+
+/** The codes of the errors that show an unavailable backend, as opposed to an invalid state. */
+const outageCodes = new Set(["state-read-failed", "state-write-failed"]);
+
+/** Opens the state of a shard, or returns undefined after reporting why it is unusable. */
+export async function openShardStore(
+  { backend, project }: Pick<PlanShardOptions, "backend" | "project">,
+  problems: DiagnosticCollector,
+  keepsNote?: (note: string) => boolean,
+): Promise<StateStore | undefined> {
+  const source = findDeclaredProviderSource(project.configuration);
+  const { store, problem, warnings } = await openStore(backend, source, keepsNote);
+  if (problem !== undefined && outageCodes.has(problem.code))
+    throw new BackendError(problem.code, problem.summary, problem.detail);
+  problems.reportAll(problem === undefined ? warnings : [problem]);
+  if (store !== undefined) checkForForeignResources(store.file, problems, project.configuration);
+  return problems.failed ? undefined : store;
+}
+
+function withKnownData(provider: Provider, known: RecordedResponses): Provider {
+  const { data } = createResponseLookup(provider, known);
+  return { ...provider, readData: async (request) => data(request) ?? provider.readData(request) };
+}
+
+/** Omits the parts of a plan that cannot be stored, or that a plan file would not contain either. */
+const toStoredPlan = ({ listBypassed: _, ...plan }: Plan): Plan => ({
+  ...plan,
+  changes: plan.changes.map((change) =>
+    change.decision.existing === undefined
+      ? change
+      : { ...change, decision: withoutAdoptedSecrets(change.decision) },
+  ),
+});
+
+/** Omits the diffs, because only a complete plan shows which of them could quote a secret. */
+function toPartialChange(instance: PlannedInstance): PlannedChange {
+  const { action, reasons, requiresReplace } = instance.decision;
+  return {
+    ...toPlannedChange(instance),
+    decision: { action, reasons, requiresReplace, edits: [], drift: [] },
+  };
+}
+
+const listReads = ({ reads }: PlanningResult): ShardPlan["reads"] =>
+  reads.map(({ instance, object }) => ({
+    ...toPlannedChange(instance),
+    after: object ?? unknownValue(instance.type.objectType),
+  }));
+
+const listClaims = (instances: readonly PlannedInstance[]): ShardPlan["claims"] =>
+  new Map(
+    instances.map(({ subject, wanted, realNames, priorPrivate }) => [
+      subject.address,
+      { priorPrivate, ...(wanted && { wanted }), ...(realNames && { realNames }) },
+    ]),
+  );
+
+/** Finds the resources that need not wait for the previous step on other hosts. See `find-step-batches.ts`. */
+function listFamilies(
+  { others, expansions }: PlanningResult,
+  loaded: LoadedConfiguration,
+  provider: Provider,
+): ShardPlan["families"] {
+  const changing = others.filter(
+    ({ decision, subject }) => decision.action !== "none" && subject.role === "step",
+  );
+  const staysInShard = ({ accesses }: PlannedInstance) =>
+    accesses.every(({ resource, of, key, host }) =>
+      of === "all" ? host !== undefined : expansions.get(resource)?.owned?.keys.has(key),
+    );
+  return new Map(
+    [...groupBy(changing, ({ resource }) => resource)].flatMap(([address, instances]) => {
+      const family = getStepFamily(provider, loaded.resources.get(address)!, instances);
+      return family !== undefined && instances.every(staysInShard) ? [[address, family] as const] : [];
+    }),
+  );
+}
+
+function needsSaving(decided: PlanningResult, store: StateStore): boolean {
+  const { moves, interruptedCreates, deposed, refreshed, bypassed, plan } = decided;
+  if (moves.size + interruptedCreates.size + deposed.length > 0 || store.needsReencryption) return true;
+  for (const instances of refreshed.values())
+    for (const { changed } of instances.values()) if (changed) return true;
+  for (const _ of bypassed.loadOutdated(new DiagnosticCollector())) return true;
+  return !isSameJson(serializeCheckResults(plan.checks ?? []), store.state.checkResults);
+}

@@ -1,0 +1,127 @@
+/** @module Builds the context of a stage from the results of earlier stages, earlier attempts and other shards. */
+import { isUnknown } from "../../values/value.ts";
+import type { ApplyContext, ApplyOptions } from "../apply/apply-context.ts";
+import { createApplyContext } from "../apply/create-apply-context.ts";
+import type { ShardApply } from "../apply/shard-apply.ts";
+import { indexByResource } from "../plan/change-reasons.ts";
+import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
+import type { StateStore } from "../state/store.ts";
+import { decodeStored, toAppliedInstance } from "./foreign-instance.ts";
+import type { ShardImports } from "./shard-imports.ts";
+import type { StageCheckpoint, StageEffects } from "./stage-checkpoint.ts";
+import type { StageJournal } from "./stage-journal.ts";
+import { getStageKey, type StageSchedule } from "./stage-schedule.ts";
+
+/** The position of a stage in its run, with the results of the earlier stages. */
+export interface StagePosition {
+  readonly stage: number;
+  readonly schedule: StageSchedule;
+  readonly checkpoint: StageCheckpoint;
+  /** The effects of the other shards. Their failures and values count only from the next stage on. */
+  readonly foreignEffects: readonly StageEffects[];
+  /** The value of `timestamp()`. */
+  readonly applyTime: Date;
+}
+
+/** Creates the context in which a stage continues the apply of a shard. No host is contacted. */
+export function resumeApply(
+  options: Omit<ApplyOptions, "shard">,
+  position: StagePosition,
+  imports: ShardImports,
+  journal: StageJournal,
+): ApplyContext {
+  const { stage, schedule, checkpoint, applyTime } = position;
+  const { decided, loaded, store } = options;
+  const foreignEffects = position.foreignEffects.filter((effects) => effects.stage < stage);
+  const foreignValues = new Map(
+    foreignEffects.flatMap(({ values }) => values).map((one) => [one.address, one.value]),
+  );
+  imports.readValue = ({ address, decision, after }) =>
+    decision.action === "none" && !isUnknown(after) ? after : foreignValues.get(address);
+  const changing = decided.others.filter(({ decision }) => decision.action !== "none");
+  const getStage = (instance: PlannedInstance) =>
+    schedule.stageOf.get(getStageKey(schedule, instance, "apply")) ?? stage;
+  const loadApplied = (instance: PlannedInstance | undefined) => {
+    if (instance === undefined || context.failureTracker.isFailedOrSkipped(instance)) return undefined;
+    const isApplied = getStage(instance) < stage || journal.getProgress(instance, "apply") === "ended";
+    const stored = isApplied ? store.state.get(instance.resource, instance.key) : undefined;
+    return stored && decodeStored(options, instance.resource, instance.type.name, stored);
+  };
+  const byResource = indexByResource(changing);
+  const shard: ShardApply = {
+    ownsHost: (host) => imports.ownsHost(host),
+    readForeign: (resource, key) => imports.readForeign(resource, key),
+    applyTime,
+    members: schedule.members,
+    foreignSteps: imports.importNotifiers(decided.others, loaded),
+    loadApplied(resource, key) {
+      const applied = loadApplied(byResource.get(resource)?.get(key));
+      return applied && markedObject(applied.type, applied.object, applied.marks);
+    },
+    track: (instance, phase, progress) => journal.track(instance, phase, progress),
+  };
+  const context = createApplyContext({ ...options, store: withJournal(store, journal), shard });
+  restoreResults(context, position, foreignEffects, journal);
+  const hosts = new Set(changing.filter((one) => getStage(one) >= stage).map(({ subject }) => subject.host));
+  for (const { subject } of decided.deletes) hosts.add(subject.host);
+  const applied = changing
+    .flatMap((instance) => (hosts.has(instance.subject.host) && loadApplied(instance)) || [])
+    .map(toAppliedInstance);
+  // Shards that change the same machine take turns, so the current stage of the others is complete or has not started.
+  const visiting = position.foreignEffects.flatMap((effects) => effects.applied);
+  options.provider.resumeApply?.(
+    checkpoint.memory,
+    [...visiting, ...applied],
+    journal.list("operations").length > 0,
+  );
+  return context;
+}
+
+/** Makes the tasks wait for the notes whenever they wait for the state, and stop when the lease is lost. */
+const withJournal = (store: StateStore, journal: StageJournal): StateStore =>
+  new Proxy(store, {
+    get(target, name: keyof StateStore) {
+      if (name === "durable") return () => journal.durable();
+      if (name === "problem") return journal.problem;
+      const member = target[name];
+      return typeof member === "function" ? member.bind(target) : member;
+    },
+  });
+
+function restoreResults(
+  context: ApplyContext,
+  { stage, schedule, checkpoint }: StagePosition,
+  foreignEffects: readonly StageEffects[],
+  journal: StageJournal,
+): void {
+  const { failureTracker, values, idleRevisions, deposedKeys, decided } = context;
+  const attempted = {
+    stage,
+    failures: journal.list("failures"),
+    idleRevisions: journal.list("idleRevisions"),
+  };
+  // Each shard decides whether a rollout goes on. They agree because they count the failures of the same stages.
+  const timeline = [
+    ...schedule.batchStarts.filter((start) => start.stage <= stage),
+    ...checkpoint.effects,
+    ...foreignEffects,
+    attempted,
+  ];
+  for (const entry of timeline.sort((a, b) => a.stage - b.stage)) {
+    if ("batch" in entry) failureTracker.admitBatch(schedule.hostSchedules.get(entry.circuit)!, entry.batch);
+    else {
+      for (const failure of entry.failures) failureTracker.replay(failure);
+      for (const revision of entry.idleRevisions) idleRevisions.add(revision);
+    }
+  }
+  for (const { resource, key, value } of [
+    ...checkpoint.effects.flatMap((one) => one.values),
+    ...journal.list("values"),
+  ])
+    values.set(resource, key, value);
+  const deposed = new Map([...checkpoint.deposedKeys, ...journal.list("deposedKeys")]);
+  if (deposed.size === 0) return;
+  for (const instance of decided.others)
+    if (deposed.has(instance.subject.address))
+      deposedKeys.set(instance, deposed.get(instance.subject.address)!);
+}

@@ -1,0 +1,45 @@
+/** @module The options that planning and applying one shard have in common. */
+import type { HostConnections, Project } from "../engine.ts";
+import type { EventSink } from "../event.ts";
+import type { Plan } from "../plan.ts";
+import type { PlanStateOptions } from "../plan-state.ts";
+import { normalizeSelection, type RunFilterOptions } from "../select/selection-options.ts";
+import type { ShardHosts } from "./shard-imports.ts";
+import type { ShardImportLists } from "./shard-plan.ts";
+
+/** The settings of a sharded run that are the same for all shards. */
+export interface FleetRunSettings {
+  readonly project: Pick<Project, "configuration" | "variables">;
+  readonly mode: Plan["mode"];
+  readonly refresh: boolean;
+  readonly replace: readonly string[];
+  readonly selection: RunFilterOptions;
+  readonly planTime: Date;
+}
+
+export interface ShardRunOptions extends FleetRunSettings {
+  readonly hosts: ShardHosts;
+  readonly imports: ShardImportLists;
+  /** The zones whose hosts may be contacted. The default is all zones. */
+  readonly zones?: readonly string[] | undefined;
+  readonly connections: Pick<HostConnections, "provider" | "sessions">;
+  readonly events: EventSink;
+}
+
+/**
+ * Converts the options of a shard to those of the planner.
+ * @param skipped the unreachable hosts to exclude
+ */
+export const toPlanStateOptions = (
+  { project, mode, refresh, replace, selection, connections, events }: ShardRunOptions,
+  skipped: readonly string[],
+): Omit<PlanStateOptions, "shard"> => ({
+  ...normalizeSelection({ ...selection, skipped }),
+  configuration: project.configuration,
+  variables: project.variables,
+  provider: connections.provider,
+  mode,
+  refresh,
+  replace,
+  events,
+});

@@ -1,0 +1,69 @@
+/** @module The progress that a shard carries from one stage to the next. */
+
+import type { AppliedInstance, ApplyMemory } from "../../core/index.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { InstanceKey } from "../../values/address.ts";
+import type { Value } from "../../values/value.ts";
+import type { OutcomeLogEntry } from "../apply/apply-outcome-collector.ts";
+import type { FailureLogEntry } from "../apply/failure-tracker.ts";
+import type { ApplyOutcome } from "../apply-outcome.ts";
+
+/** The results of one stage of one shard that affect other shards, or the shard's own later stages. */
+export interface StageEffects {
+  readonly stage: number;
+  readonly failures: readonly FailureLogEntry[];
+  /** The marked values that other shards need, or that are not in the state, such as those of data sources. */
+  readonly values: readonly InstanceValue[];
+  /** See `ApplyContext.idleRevisions`. */
+  readonly idleRevisions: readonly unknown[];
+  /** The addresses of the started steps that may notify a shared handler. */
+  readonly notifiers: readonly string[];
+  /** The instances that have been applied on machines that several shards may change. */
+  readonly applied: readonly AppliedInstance[];
+}
+
+export interface InstanceValue {
+  readonly resource: string;
+  readonly key: InstanceKey;
+  readonly address: string;
+  readonly value: Value;
+}
+
+/** The progress of a shard after a stage. It includes the results of all earlier stages. */
+export interface StageCheckpoint extends Pick<ApplyOutcome, "unrecordedHandlers" | "confirmed"> {
+  /** The last stage that the shard has finished. */
+  readonly stage: number;
+  /** Whether that stage could not start, so that the run must stop. The outcome contains the error. */
+  readonly isFatal: boolean;
+  /** The effects of the stages that had any, in order. */
+  readonly effects: readonly StageEffects[];
+  readonly outcome: readonly OutcomeLogEntry[];
+  /** The deposed keys of the completed create-before-destroy replacements, by address. */
+  readonly deposedKeys: ReadonlyMap<string, string>;
+  readonly memory: ApplyMemory | undefined;
+  readonly outputs: ApplyOutcome["outputs"];
+}
+
+/** The checkpoint of a shard that has not started. */
+export const initialCheckpoint: StageCheckpoint = {
+  stage: -1,
+  isFatal: false,
+  effects: [],
+  outcome: [],
+  deposedKeys: new Map(),
+  memory: undefined,
+  outputs: new Map(),
+};
+
+/** Returns the checkpoint of a shard whose next stage cannot start. */
+export const withFatalErrors = (
+  checkpoint: StageCheckpoint,
+  errors: readonly Diagnostic[],
+): StageCheckpoint => ({
+  ...checkpoint,
+  isFatal: true,
+  outcome: [
+    ...checkpoint.outcome,
+    ...errors.map((diagnostic) => ({ kind: "diagnostic", diagnostic }) as const),
+  ],
+});

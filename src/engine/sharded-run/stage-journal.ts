@@ -1,0 +1,159 @@
+/**
+ * @module Records the progress within a stage as notes in the shard's state journal. A note becomes durable together with
+ * the state changes that it describes, so the attempt that follows a killed worker knows which operations have ended,
+ * which have not started, and which were interrupted.
+ */
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { SourceFile } from "../../diagnostics/source.ts";
+import { isUnknown } from "../../values/value.ts";
+import type { ApplyContext } from "../apply/apply-context.ts";
+import type { OutcomeLogEntry } from "../apply/apply-outcome-collector.ts";
+import type { ChangePhase, ShardApply } from "../apply/shard-apply.ts";
+import { objectName, type PlannedInstance } from "../plan/planned-instance.ts";
+import type { StateStore } from "../state/store.ts";
+import { decodeGraph, encodeGraph } from "./graph-codec.ts";
+import type { InstanceValue, StageEffects } from "./stage-checkpoint.ts";
+
+type Progress = Parameters<ShardApply["track"]>[2];
+
+/** The work that a stage does before its tasks: opening the state, saving the refresh, and checking the hosts. */
+export type Milestone = "opened" | "prepared" | "checked";
+
+/** Everything that has happened since the previous note. */
+interface Note extends Pick<StageEffects, "failures" | "values" | "idleRevisions"> {
+  readonly milestones: readonly Milestone[];
+  readonly operations: readonly (readonly [name: string, Progress])[];
+  readonly outcome: readonly OutcomeLogEntry[];
+  readonly deposedKeys: readonly (readonly [address: string, key: string])[];
+}
+
+const nameOperation = (instance: PlannedInstance, phase: ChangePhase): string =>
+  `${phase} ${objectName(instance)}`;
+
+const leaseLostError = errorDiagnostic(
+  "shard-lease-lost",
+  "Lost the lease on a shard",
+  "The lease could not be renewed in time, so no further changes were started. Check the connection to the backend, and apply again.",
+);
+
+/** Returns the beginning of all notes of one stage of one run. */
+export const getNotePrefix = (run: string, stage: number): string => `${run} ${stage} `;
+
+/** The progress of one stage, including that of its earlier attempts. */
+export class StageJournal {
+  readonly #store: StateStore;
+  readonly #lost: AbortSignal;
+  readonly #prefix: string;
+  readonly #notes: Note[];
+  readonly #progress = new Map<string, Progress>();
+  #context: ApplyContext | undefined;
+  #keepsValue: (instance: PlannedInstance) => boolean = () => false;
+  #milestones: Milestone[] = [];
+  #operations: (readonly [PlannedInstance, ChangePhase, Progress])[] = [];
+  /** The number of entries in each log of the context that have been written. */
+  #written = { failures: 0, outcome: 0 };
+  #knownRevisions = new Set<unknown>();
+  #isScheduled = false;
+
+  /**
+   * @param store a store that has kept only the notes with the given prefix
+   * @param lost is aborted when the lease on the shard has expired
+   */
+  constructor(store: StateStore, lost: AbortSignal, prefix: string, files: ReadonlyMap<string, SourceFile>) {
+    this.#store = store;
+    this.#lost = lost;
+    this.#prefix = prefix;
+    this.#notes = store.notes.map((note) => decodeGraph<Note>(note.slice(prefix.length), files));
+    for (const { operations } of this.#notes)
+      for (const [name, progress] of operations) this.#progress.set(name, progress);
+  }
+
+  /** The reason why this attempt must not start any further change. */
+  get problem(): Diagnostic | undefined {
+    return this.#store.problem ?? (this.#lost.aborted ? leaseLostError : undefined);
+  }
+
+  /** Returns the entries of one field in all notes so far. */
+  list<K extends keyof Note>(field: K): readonly Note[K][number][] {
+    return this.#notes.flatMap((note): readonly Note[K][number][] => note[field]);
+  }
+
+  getProgress(instance: PlannedInstance, phase: ChangePhase): Progress | undefined {
+    return this.#progress.get(nameOperation(instance, phase));
+  }
+
+  /**
+   * Starts to record an apply, whose context must already contain the earlier results.
+   * @param keepsValue selects the instances whose new values are recorded
+   */
+  observe(context: ApplyContext, keepsValue: (instance: PlannedInstance) => boolean): void {
+    this.#context = context;
+    this.#keepsValue = keepsValue;
+    this.#knownRevisions = new Set(context.idleRevisions);
+  }
+
+  reach(milestone: Milestone): void {
+    this.#milestones.push(milestone);
+    this.write();
+  }
+
+  track(instance: PlannedInstance, phase: ChangePhase, progress: Progress): void {
+    this.#operations.push([instance, phase, progress]);
+    this.#progress.set(nameOperation(instance, phase), progress);
+    if (this.#isScheduled) return;
+    // The results of an operation are recorded by the code that follows its end, so the note has to wait for that code.
+    this.#isScheduled = true;
+    queueMicrotask(() => this.write());
+  }
+
+  /** Like `StateStore.durable`, but includes a note about the operations that have just started or ended. */
+  async durable(): Promise<void> {
+    await Promise.resolve();
+    if (this.#isScheduled) this.write();
+    await this.#store.durable();
+  }
+
+  /** Appends a note about everything that has happened since the previous one. */
+  write(values: readonly InstanceValue[] = []): void {
+    this.#isScheduled = false;
+    const { failureTracker, counter, idleRevisions, deposedKeys } = this.#context!;
+    const applied = this.#operations.flatMap(([one, phase, progress]) =>
+      phase === "apply" && progress === "ended" ? one : [],
+    );
+    const hasNewRevisions = idleRevisions.size > this.#knownRevisions.size;
+    const note: Note = {
+      milestones: this.#milestones,
+      operations: this.#operations.map(([instance, phase, progress]) => [
+        nameOperation(instance, phase),
+        progress,
+      ]),
+      failures: failureTracker.log.slice(this.#written.failures),
+      outcome: counter.log.slice(this.#written.outcome),
+      values: [
+        ...values,
+        ...applied.filter(this.#keepsValue).flatMap((one) => readValue(this.#context!, one)),
+      ],
+      idleRevisions: hasNewRevisions ? [...idleRevisions].slice(this.#knownRevisions.size) : [],
+      deposedKeys: applied.flatMap((one) =>
+        deposedKeys.has(one) ? [[one.subject.address, deposedKeys.get(one)!] as const] : [],
+      ),
+    };
+    if (Object.values(note).every((entries) => entries.length === 0)) return;
+    for (const revision of note.idleRevisions) this.#knownRevisions.add(revision);
+    this.#written = { failures: failureTracker.log.length, outcome: counter.log.length };
+    [this.#milestones, this.#operations] = [[], []];
+    // After a failed write, the apply skips its remaining tasks. The next attempt must run them instead.
+    if (this.problem !== undefined) return;
+    this.#notes.push(note);
+    this.#store.addNote(this.#prefix + encodeGraph(note));
+  }
+}
+
+/** Returns the value that the apply has given an instance, unless it is still unknown. */
+export function readValue(
+  { values }: ApplyContext,
+  { resource, key, subject }: PlannedInstance,
+): readonly InstanceValue[] {
+  const value = values.instance(resource, key);
+  return value === undefined || isUnknown(value) ? [] : [{ resource, key, address: subject.address, value }];
+}
