@@ -1,4 +1,5 @@
 /** @module Converts command-line options into requests for the engine, which runs plans, applies and state commands. */
+
 import { hasErrors } from "../diagnostics/diagnostic.ts";
 import {
   type HostConnectionOpener,
@@ -7,9 +8,10 @@ import {
   type StateCommandResult,
   splitPatterns,
 } from "../engine/index.ts";
+import type { FleetRunOptions } from "../engine/sharded-run/index.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import { type ParsedOptions, parseDuration } from "./command-line/option.ts";
-import type { LockOption, StateOption, TargetingOption } from "./command-line/shared-options.ts";
+import type { FleetOption, LockOption, StateOption, TargetingOption } from "./command-line/shared-options.ts";
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
 import { collectVariables } from "./configuration/variables.ts";
 import { withSessions } from "./ssh-sessions.ts";
@@ -71,6 +73,21 @@ export function getSelectionNames(options: ParsedOptions<never>): RunFilterOptio
     limit: splitPatterns(names("limit")),
   };
 }
+
+/** Collects the options that decide where a configuration with a `fleet` block runs. */
+export const getFleetOptions = (
+  options: ParsedOptions<FleetOption>,
+  terminal: Terminal,
+  poolOptions: NonNullable<FleetRunOptions["poolOptions"]>,
+): FleetRunOptions => ({
+  isLocal: options.flag("local"),
+  signingKey: options.value("signing-key"),
+  poolOptions,
+  onSubmitted: (run) =>
+    terminal.err(
+      `Started run ${run} on the workers. To follow it from another machine, run: conn3x runs attach ${run}\n`,
+    ),
+});
 
 /**
  * Returns a function that the engine calls when it needs SSH connections to the hosts.

@@ -24,10 +24,10 @@ import type { BooleanOptionSpec } from "./command-line/option.ts";
 import type { RunOption, RunSessionOption } from "./command-line/shared-options.ts";
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
 import { selectProcedure } from "./configuration/procedures.ts";
-import { getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
+import { getFleetOptions, getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
 import { describeRun, locateHistory } from "./history/describe-run.ts";
 import { openMaintenanceStore } from "./history/open-maintenance-store.ts";
-import { preparePoolOptions, withSessions } from "./ssh-sessions.ts";
+import { createWarningHandler, preparePoolOptions, withSessions } from "./ssh-sessions.ts";
 import { concealVariables } from "./terminal/host-log.ts";
 import type { InterruptController } from "./terminal/interrupts.ts";
 import { withDocument } from "./terminal/report-output.ts";
@@ -143,6 +143,7 @@ async function planWithSessions(
       connections,
       procedureMaintenance: await openMaintenanceStore(context, project, root.configuration),
       selection: getSelectionNames(options),
+      fleet: getFleetOptions(options, terminal, { ...createWarningHandler(report), ...pool }),
       refresh: options.flag("refresh"),
       replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],
       lockTimeout: getLockTimeout(options),

@@ -178,6 +178,17 @@ export const planDisplayOptions = [
   flag("show-replace-steps", "Show the create, update and delete operations of each replacement in order"),
 ] as const satisfies readonly OptionSpec[];
 
+/** The options of a run that apply only to a configuration with a `fleet` block. */
+export const fleetOptions = [
+  flag("local", "With a fleet block, run the shards in this process instead of on the workers"),
+  {
+    kind: "value",
+    name: "signing-key",
+    value: "FILE",
+    description: "With a fleet block, the SSH key that signs the run (default: CONN3X_SIGNING_KEY)",
+  },
+] as const satisfies readonly OptionSpec[];
+
 /** The options that `plan`, `apply`, `destroy` and `refresh` share. */
 export const sessionOptions = [
   askBecomePass,
@@ -188,6 +199,7 @@ export const sessionOptions = [
   ...lockOptions,
   parallelism("instances"),
   engine("Engine to use for planning and applying"),
+  ...fleetOptions,
   ...planDisplayOptions,
   flag("compact-warnings", "Show only the summary and location of each warning"),
   flag("json", "Print JSON lines in the format of OpenTofu's machine-readable UI"),
@@ -301,6 +313,7 @@ export type EngineOption = typeof stateEngine;
 /** The options shared by all commands that connect to hosts. */
 export type HostConnectionOption = typeof askBecomePass | HostLogOption;
 export type HostLogOption = (typeof hostLogOptions)[number];
+export type FleetOption = (typeof fleetOptions)[number];
 export type RunSessionOption = (typeof sessionOptions)[number];
 export type PlanDisplayOption = (typeof planDisplayOptions)[number];
 export type TargetingOption = (typeof selectionOptions)[number];

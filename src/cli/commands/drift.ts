@@ -9,19 +9,20 @@ import type { CommandContext, ExitCode } from "../command.ts";
 import type {
   driftDisplayOptions,
   EngineOption,
+  FleetOption,
   HostConnectionOption,
   json,
   StateOption,
   TargetingOption,
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
-import { getSelectionNames, toProject } from "../engine-requests.ts";
+import { getFleetOptions, getSelectionNames, toProject } from "../engine-requests.ts";
 import { readMaintenanceWarnings } from "../history/open-maintenance-store.ts";
 import { toRedactedJson } from "../json/value-json.ts";
 import { type DriftedInstance, findDriftedInstances, isPendingAction, renderDrift } from "../render/drift.ts";
 import { planReport } from "../render/report.ts";
 import { wereAllHostsReached } from "../render/unrefreshed-hosts.ts";
-import { preparePoolOptions, withSessions } from "../ssh-sessions.ts";
+import { createWarningHandler, preparePoolOptions, withSessions } from "../ssh-sessions.ts";
 import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { type ReportBuilderRegistrar, withDocument } from "../terminal/report-output.ts";
@@ -29,6 +30,7 @@ import { type ReportBuilderRegistrar, withDocument } from "../terminal/report-ou
 type DriftOption =
   | StateOption
   | EngineOption
+  | FleetOption
   | HostConnectionOption
   | TargetingOption
   | typeof json
@@ -60,7 +62,13 @@ async function showDrift(
   const use = { terminal, report, pool: opened.pool };
   return withSessions(use, async (connections) => {
     concealVariables(connections.sessions, configuration, variables);
-    const found = await engine.detectDrift({ project, connections, selection: getSelectionNames(options) });
+    const fleet = getFleetOptions(options, terminal, { ...createWarningHandler(report), ...opened.pool });
+    const found = await engine.detectDrift({
+      project,
+      connections,
+      fleet,
+      selection: getSelectionNames(options),
+    });
     const all = [...diagnostics, ...found.diagnostics];
     if (connections.interrupts.signal.aborted) return reportFailure(terminal, json, all);
     report(found.diagnostics);

@@ -6,9 +6,13 @@ import type { Shard } from "../shard.ts";
 export interface FleetRunRequest {
   /** The ID of the run: 12 hexadecimal digits, as in the history. */
   readonly id: string;
+  /** The user who started the run, as `USER@MACHINE`, for locks and the system logs of the hosts. */
+  readonly user: string;
   readonly workspace: string;
   /** Whether the run ends with its plan, or continues with an apply once the plan has been approved. */
   readonly operation: "plan" | "apply";
+  /** Set if the plan compares the hosts with the last applied values, and takes no lease. */
+  readonly isDriftCheck?: true;
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
   readonly replace: readonly string[];

@@ -9,7 +9,7 @@ import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
 import type { SshLoginSettings } from "./login/login.ts";
 import { createServerState, type SharedSshdState } from "./login/renewable-connection.ts";
-import type { SessionPool } from "./session.ts";
+import type { RunAttribution, SessionPool } from "./session.ts";
 import { createRunId } from "./shell/command-marker.ts";
 import { createRunAttribution } from "./system-log.ts";
 import { type HostLogEvent, type HostTracingOptions, mapEventStrings } from "./trace/host-event.ts";
@@ -39,6 +39,8 @@ export interface SessionPoolOptions {
    * and workspace.
    */
   readonly project?: string;
+  /** The run that the system logs of the hosts name. The default is a new run by the current user. */
+  readonly attribution?: RunAttribution;
   /**
    * Called with warnings about SSH settings, such as an unsupported `ssh_config` option. Duplicate warnings are
    * reported only once.
@@ -127,7 +129,7 @@ export function createSessionPool(
   const run = createRunId(options.project ?? `${process.cwd()} ${process.env.TF_WORKSPACE ?? ""}`);
   return {
     ...(trace && { conceal: trace.add }),
-    attribution: createRunAttribution(),
+    attribution: options.attribution ?? createRunAttribution(),
     maskLogins,
     session(requested) {
       const { becomePassword } = options;

@@ -16,6 +16,7 @@ import { guardReads } from "../../../../src/platform/files/file-access-boundary.
 
 export const request: FleetRunRequest = {
   id: "3f9a1c2b7d10",
+  user: "test@localhost",
   workspace: "production",
   operation: "apply",
   mode: "normal",

@@ -1,0 +1,134 @@
+/** @module The activity that applies one stage of one shard. */
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { BackendError } from "../../engine/index.ts";
+import {
+  applyStage,
+  countFailedHosts,
+  initialCheckpoint,
+  type StageCheckpoint,
+  type StageEffects,
+  withFatalErrors,
+} from "../../engine/sharded-run/index.ts";
+import type { Shard } from "../shard.ts";
+import type { ShardLease } from "../storage/fleet-storage.ts";
+import { type ActivityContext, getShard, withLease, withShardOptions } from "./activity-context.ts";
+import { checkShardZone } from "./plan-shard-activity.ts";
+import type { StageResult } from "./protocol.ts";
+import { type FleetPlan, invalidRecordCode, type RunRecords } from "./run-records.ts";
+
+/** The codes of the errors that another attempt would get too. */
+const permanentCodes = new Set([invalidRecordCode, "shard-reservation-lost"]);
+
+/**
+ * Applies a stage of the plan with the given digest, and stores the shard's checkpoint. The caller must have verified the
+ * approval of that digest.
+ */
+export async function runApplyStage(
+  context: ActivityContext,
+  id: string,
+  stage: number,
+  digest: string,
+): Promise<StageResult> {
+  const shard = getShard(context, id);
+  const refusal = checkShardZone(context, shard);
+  if (refusal !== undefined) return stopRun(context.records, id, refusal);
+  try {
+    const plan = await context.records.readPlan(digest);
+    const checkpoint = await withLease(context, id, true, (lease) =>
+      applyUnderLease(context, { shard, stage, plan, lease }),
+    );
+    return { isFatal: checkpoint.isFatal, failedHosts: countFailedHosts(checkpoint, plan.combined.schedule) };
+  } catch (error) {
+    if (error instanceof BackendError && permanentCodes.has(error.diagnostic.code))
+      return stopRun(context.records, id, error.diagnostic);
+    throw error;
+  }
+}
+
+async function stopRun(records: RunRecords, id: string, error: Diagnostic): Promise<StageResult> {
+  const stored = await records.read("checkpoints", id);
+  await records.write(
+    "checkpoints",
+    id,
+    withFatalErrors(stored?.record ?? initialCheckpoint, [error]),
+    stored?.version ?? null,
+  );
+  return { isFatal: true, failedHosts: [] };
+}
+
+async function applyUnderLease(
+  context: ActivityContext,
+  {
+    shard,
+    stage,
+    plan,
+    lease,
+  }: { readonly shard: Shard; readonly stage: number; readonly plan: FleetPlan; readonly lease: ShardLease },
+): Promise<StageCheckpoint> {
+  const { records, request, signal } = context;
+  const { id } = shard;
+  const stored = await records.read("checkpoints", id);
+  const checkpoint = stored?.record ?? initialCheckpoint;
+  if (checkpoint.isFatal) return checkpoint;
+  checkStageOrder(plan, id, checkpoint.stage, stage);
+  const references = plan.shards.get(id)!;
+  const inputs = {
+    recording: await records.readBlob(references.recording!),
+    approved: (await records.readBlob(references.plan)).plan!,
+    foreignEffects: await readForeignEffects(records, id),
+    applyTime: await agreeOnApplyTime(records),
+  };
+  const saveCheckpoint = async (next: StageCheckpoint): Promise<void> => {
+    if (next.effects.length > checkpoint.effects.length) await records.write("effects", id, next.effects);
+    if (!(await records.write("checkpoints", id, next, stored?.version ?? null)))
+      throw new BackendError(
+        "shard-lease-lost",
+        "Lost the lease on a shard",
+        `Another worker has continued the shard ${id}.`,
+      );
+  };
+  return withShardOptions(context, { shard, imports: references.imports, phase: "apply", lease }, (options) =>
+    applyStage({
+      ...options,
+      ...inputs,
+      ...{ stage, checkpoint, saveCheckpoint, signal },
+      run: request.id,
+      shard: id,
+      schedule: plan.combined.schedule,
+      backend: lease.backend,
+      lost: lease.lost,
+      parallelism: request.parallelism,
+    }),
+  );
+}
+
+/** An approval covers the stages in their order, so it must not allow someone with access to Temporal to skip one. */
+function checkStageOrder(
+  { combined: { stages } }: FleetPlan,
+  id: string,
+  finished: number,
+  stage: number,
+): void {
+  const next = stages.findIndex(({ shards }, index) => index > finished && shards.includes(id));
+  if (stage === finished || stage === next) return;
+  throw new BackendError(
+    invalidRecordCode,
+    "Stored plan is missing or was modified",
+    `Stage ${stage + 1} is not the next stage of the shard ${id}. Start a new run.`,
+  );
+}
+
+async function readForeignEffects(records: RunRecords, own: string): Promise<readonly StageEffects[]> {
+  const others = (await records.list("effects")).filter((id) => id !== own);
+  const stored = await Promise.all(others.map((id) => records.read("effects", id)));
+  return stored.flatMap((one) => one?.record ?? []);
+}
+
+/** Returns the time at which the first stage of any shard has started. */
+async function agreeOnApplyTime(records: RunRecords): Promise<Date> {
+  for (;;) {
+    const stored = await records.read("times", "apply");
+    if (stored !== undefined) return stored.record;
+    await records.write("times", "apply", new Date(), null);
+  }
+}
