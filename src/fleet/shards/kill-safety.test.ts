@@ -266,3 +266,21 @@ test("a shard that a run has reserved stops a command before its first change", 
     expect(await listRecords(data)).toEqual(sharded);
   }
 });
+
+test("a command that another one has taken over no longer changes the shard map", async () => {
+  const data = await createShardedState();
+  const storage = connectMemoryStorage(data);
+  const takeover = new AbortController();
+  const acquireLease: FleetStorage["acquireLease"] = async (shard, request) => ({
+    ...(await storage.acquireLease(shard, request)),
+    lost: takeover.signal,
+    async renew() {
+      if (data.objects.get("shards/map")!.text.includes("pending")) takeover.abort();
+    },
+  });
+  const { diagnostics } = await collectDiagnostics(() => move("new")({ ...storage, acquireLease }));
+  expect(diagnostics).toMatchObject([{ code: "shard-reservation-lost" }]);
+  expect((await selectShards(storage, project, {})).diagnostics).toMatchObject([
+    { code: "shard-operation-unfinished" },
+  ]);
+});

@@ -76,10 +76,12 @@ export async function withShardSession<Result>(
   terms: SessionTerms,
   work: (session: ShardSession) => Promise<Result>,
 ): Promise<Result> {
-  const acquire = (shard: string) => storage.acquireLease(shard, { ...terms, run: commandId, resume: false });
+  // Parsing or encrypting a large state blocks the event loop for longer than a lease lasts.
+  const acquire = (shard: string) =>
+    storage.acquireLease(shard, { ...terms, run: commandId, resume: false, outlivesExpiry: true });
   const root = await acquire(rootShardId);
   const withBackend: ShardSession["withBackend"] = async (shard, use) => {
-    requireLease(root);
+    await requireLease(root);
     if (shard === rootShardId) return use(root.backend);
     const lease = await acquire(shard);
     return runAndRelease(
@@ -103,30 +105,34 @@ export async function withShardSession<Result>(
 }
 
 /** Stops a command that another one has taken over, because only the states are fenced, and not the shard map. */
-function requireLease({ lost }: ShardLease): void {
-  if (!lost.aborted) return;
+async function requireLease(lease: ShardLease): Promise<void> {
+  await lease.renew();
+  if (!lease.lost.aborted) return;
   throw new BackendError(
     "shard-reservation-lost",
     "Lost the reservation of a shard",
-    "The lease of this command on the root shard has expired or was released. Run the command again.",
+    "Another command has taken over the lease on the root shard, or it was released with force-unlock. Run the command again.",
   );
 }
 
 const guardWrites = (objects: ObjectStore, lease: ShardLease): ObjectStore => ({
   ...objects,
   async write(...parameters) {
-    requireLease(lease);
+    await requireLease(lease);
     return objects.write(...parameters);
   },
   async remove(keys) {
-    requireLease(lease);
+    await requireLease(lease);
     await objects.remove(keys);
   },
 });
 
 async function endSession(storage: FleetStorage, root: ShardLease): Promise<void> {
   // After a takeover, the reservations belong to another command.
-  const release = async () => void (root.lost.aborted || (await storage.releaseReservations(commandId)));
+  const release = async (): Promise<void> => {
+    await root.renew();
+    if (!root.lost.aborted) await storage.releaseReservations(commandId);
+  };
   await runAndRelease(release, () => root.release("end"));
 }
 

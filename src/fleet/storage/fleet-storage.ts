@@ -38,6 +38,11 @@ export interface LeaseRequest {
   readonly resume: boolean;
   /** The time to wait for the reservation of another run, in milliseconds. */
   readonly lockTimeout: number;
+  /**
+   * Whether the holder keeps an expired lease until another process takes it over. Only a holder that changes no host
+   * may do so, because the backend fences all of its writes. The default is false.
+   */
+  readonly outlivesExpiry?: boolean;
   /** Stops the wait. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -55,6 +60,8 @@ export interface ShardLease {
   readonly backend: StateBackend;
   /** Is aborted when the lease has been taken over, or could not be renewed before it expired. */
   readonly lost: AbortSignal;
+  /** Renews the lease immediately, so that `lost` reflects a takeover that has just happened. */
+  renew(): Promise<void>;
   /** Ends the lease. With `keep`, the shard stays reserved for the run, so that only its later activities can lease it. */
   release(reservation: "keep" | "end"): Promise<void>;
 }

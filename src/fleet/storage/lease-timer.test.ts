@@ -54,6 +54,16 @@ test("counts the duration from the request of a renewal, not from its response",
   expect(onLost).toHaveBeenCalledOnce();
 });
 
+test("keeps a lease that outlives its expiry until a renewal finds a takeover", async () => {
+  const timer = new LeaseTimer("root", 15_000, true);
+  timer.start(0, async () => true);
+  pauseUntil(60_000);
+  await timer.renewNow(async () => true);
+  expect(timer.lost.aborted).toBe(false);
+  await timer.renewNow(async () => false);
+  expect(timer.lost.aborted).toBe(true);
+});
+
 test("notices the expiry after a pause, before any timer has run", () => {
   const { timer, onLost } = start(async () => true);
   pauseUntil(14_999);

@@ -17,6 +17,7 @@ export class LeaseTimer {
   readonly #controller = new AbortController();
   readonly #shard: string;
   readonly #duration: number;
+  readonly #outlivesExpiry: boolean;
   #deadline = Infinity;
   #isStopped = false;
   #expiryTimer: NodeJS.Timeout | undefined;
@@ -25,8 +26,12 @@ export class LeaseTimer {
   /** The message of the last renewal, if it failed. */
   #failure: string | undefined;
 
-  /** @param duration the duration of the lease in milliseconds */
-  constructor(shard: string, duration: number) {
+  /**
+   * @param duration the duration of the lease in milliseconds
+   * @param outlivesExpiry whether only a takeover aborts {@link lost}
+   */
+  constructor(shard: string, duration: number, outlivesExpiry = false) {
+    this.#outlivesExpiry = outlivesExpiry;
     this.#shard = shard;
     this.#duration = duration;
     const { signal } = this.#controller;
@@ -51,6 +56,15 @@ export class LeaseTimer {
   start(start: number, renew: () => Promise<boolean>): void {
     this.#extend(start);
     this.#schedule(start + this.#duration / renewalsPerDuration, renew);
+  }
+
+  /** Moves the next renewal forward, and waits for it. */
+  async renewNow(renew: () => Promise<boolean>): Promise<void> {
+    await this.#renewal;
+    if (this.lost.aborted || this.#isStopped) return;
+    clearTimeout(this.#renewalTimer);
+    this.#renewal = this.#renew(renew);
+    await this.#renewal;
   }
 
   /** Stops the renewals without aborting `lost`, and waits for one that is in progress. */
@@ -79,6 +93,7 @@ export class LeaseTimer {
   }
 
   #extend(start: number): void {
+    if (this.#outlivesExpiry) return;
     this.#deadline = start + this.#duration;
     clearTimeout(this.#expiryTimer);
     this.#expiryTimer = setTimeout(() => this.#expire(), this.#deadline - performance.now()).unref();

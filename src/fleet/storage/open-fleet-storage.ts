@@ -29,7 +29,7 @@ export async function openFleetStorage(
   const closing = new AbortController();
 
   async function acquireLease(shard: string, request: LeaseRequest): Promise<ShardLease> {
-    const timer = new LeaseTimer(shard, leaseDuration);
+    const timer = new LeaseTimer(shard, leaseDuration, request.outlivesExpiry);
     const claim = { ...request, duration: leaseDuration, onTakeover: () => timer.abort() };
     const granted = await waitForLease(driver, shard, claim, closing.signal);
     timer.start(granted.start, granted.renew);
@@ -40,6 +40,7 @@ export async function openFleetStorage(
       scope: granted.scope,
       backend: granted.state,
       lost: timer.lost,
+      renew: () => timer.renewNow(granted.renew),
       release(reservation) {
         timers.delete(timer);
         release ??= timer

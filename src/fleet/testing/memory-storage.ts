@@ -81,6 +81,7 @@ export function connectMemoryStorage(data: MemoryData, beforeWrite: () => unknow
         scope: shard,
         backend: openBackend(shard, operation),
         lost: new AbortController().signal,
+        renew: async () => {},
         async release(reservation) {
           if (reservation === "end" && reservations.get(shard) === run)
             await write(() => reservations.delete(shard));
