@@ -207,6 +207,34 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     await expectFailure(attempt("init -migrate-state"), "cannot be copied to another backend");
   });
 
+  it(
+    "plans no change after a split, a move or a rename, and destroys what is removed",
+    exhaustive,
+    async () => {
+      const handler = `step "site" {\nfile {\npath = "${directory}/\${host.name}.conf"\ncontent = ""\n}\nnotify = [handler.reload]\n}
+      handler "reload" {\nrun_on = "web1"\ncommand {\nrun = "true"\n}\n}\n`;
+      const edit = (from: string, to: string) =>
+        write(
+          "main.circuit.hcl",
+          readFileSync(join(directory, "main.circuit.hcl"), "utf8").replace(from, () => to),
+        );
+      edit('step "motd"', `${handler}step "motd"`);
+      await conn3x("apply -auto-approve");
+      addFleetBlock();
+      await expectFailure(attempt("plan -local"), "conn3x shards split");
+      await conn3x("shards split");
+      await conn3x("plan -local -detailed-exitcode");
+      edit('zone = "default"', 'zone = "dmz"');
+      await expectFailure(attempt("plan -local"), "conn3x shards move web2 dmz-1");
+      await conn3x("shards move web2 dmz-1");
+      await conn3x("plan -local -detailed-exitcode");
+      edit(handler, "moved {\nfrom = host.web3\nto = host.web4\n}\n");
+      edit("web3 = {", "web4 = {");
+      await conn3x("apply -local -auto-approve");
+      expect(await conn3x("state list")).toBe(["web1", "web2", "web4"].map(address).join("\n"));
+    },
+  );
+
   it("releases all shards of a run with force-unlock", exhaustive, async () => {
     addFleetBlock();
     await conn3x("shards split");
