@@ -22,14 +22,15 @@ const program = "ssh-keygen";
 
 /**
  * Runs `ssh-keygen -Y` with a message on its standard input. The program reads a passphrase from the terminal itself.
- * @throws TrustError if the program is missing, or if `-no-exec` or `-untrusted` is set
+ * @throws TrustError if the program is missing, or for signing if `-no-exec` or `-untrusted` is set
  */
 export async function runSshKeygen(
   args: readonly string[],
   message: string,
   environment: NodeJS.ProcessEnv = process.env,
 ): Promise<SshKeygenResult> {
-  if (isExecutionForbidden()) throw executionForbiddenError();
+  // A worker with -no-exec must still verify signatures.
+  if (args[0] === "sign" && isExecutionForbidden()) throw executionForbiddenError();
   const child = startPermittedProgram(program, ["-Y", ...args], { env: environment });
   let [stdout, stderr] = ["", ""];
   child.stdout?.setEncoding("utf8").on("data", (text: string) => (stdout += text));
