@@ -56,7 +56,7 @@ export async function startWorkflowRun({
       coordinatingZone,
     });
     const sign = (plan: string) => signApproval(signer, run, plan).catch(rethrowTrustError);
-    return new WorkflowRunHandle({ temporal, run, zones, objects, sign });
+    return new WorkflowRunHandle({ temporal, run, zones, storage, sign });
   } catch (error) {
     await temporal.close();
     return rethrowTrustError(error);

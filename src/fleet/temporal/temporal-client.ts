@@ -62,7 +62,9 @@ export function createTemporalError(
 ): BackendError {
   let innermost = error as Error;
   while (innermost.cause instanceof Error) innermost = innermost.cause;
-  const reason = innermost.message.replace(/\s*Resolution note:\s*$/, "").replace(/[.\s]+$/, "");
+  // The worker's native library prints its errors as Rust structures.
+  const message = /message: "([^"]+)"/.exec(innermost.message)?.[1] ?? innermost.message;
+  const reason = message.replace(/\s*Resolution note:\s*$/, "").replace(/[.\s]+$/, "");
   const detail = `A request to the namespace "${namespace}" at ${connection.address} failed: ${reason}. Check the temporal block and the TEMPORAL_* variables. ${advice}`;
   return Object.assign(new BackendError("temporal-unavailable", "Failed to reach Temporal", detail.trim()), {
     cause: error,

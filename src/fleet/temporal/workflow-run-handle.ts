@@ -5,7 +5,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { BackendError } from "../../engine/index.ts";
 import type { Approval, RunReference } from "../run/protocol.ts";
 import type { ObservedRunStatus, RunHandle } from "../run/run-handle.ts";
-import type { ObjectStore } from "../storage/fleet-storage.ts";
+import type { FleetStorage } from "../storage/fleet-storage.ts";
 import type { Client } from "./client-library.ts";
 import { describeFailure } from "./describe-failure.ts";
 import { describeWorkflow, type RunDescription } from "./describe-workflow.ts";
@@ -18,7 +18,7 @@ export interface WorkflowRunOptions {
   readonly temporal: TemporalClient;
   readonly run: RunReference;
   readonly zones: readonly string[];
-  readonly objects: ObjectStore;
+  readonly storage: Pick<FleetStorage, "objects" | "releaseReservations">;
   /** Signs the approval of the plan with this digest. */
   sign(plan: string): Promise<Approval>;
 }
@@ -101,15 +101,16 @@ export class WorkflowRunHandle implements RunHandle {
     const { status } = description;
     if (status.phase === "finished") return { ...status, diagnostics: await this.#explainEnd(description) };
     const diagnostics = this.#detectUnservedZones(work, performance.now()).map(createUnservedZoneWarning);
-    // Temporal has stored the cancellation, and the first worker that starts will complete it.
-    if (this.#isCancelled && work.isWorkflowWaiting && diagnostics.length > 0)
-      return { ...status, phase: "finished", result: "cancelled", diagnostics };
-    return { ...status, diagnostics };
+    if (!this.#isCancelled || !work.isWorkflowWaiting || diagnostics.length === 0)
+      return { ...status, diagnostics };
+    // There is no worker to release the shards. Temporal has stored the cancellation for the first one that starts.
+    await this.#options.storage.releaseReservations(run.id);
+    return { ...status, phase: "finished", result: "cancelled", diagnostics: [] };
   }
 
   async #explainEnd({ status, isTerminated }: RunDescription): Promise<readonly Diagnostic[]> {
-    const { run, objects } = this.#options;
-    if (status.failure !== undefined) return [await describeFailure(status.failure, run, objects)];
+    const { run, storage } = this.#options;
+    if (status.failure !== undefined) return [await describeFailure(status.failure, run, storage.objects)];
     if (status.isExpired) {
       const detail = `The run ${run.id} was not approved within 24 hours, and has released its shards. Start a new run.`;
       return [errorDiagnostic("approval-expired", "Timed out waiting for approval", detail)];
@@ -119,7 +120,7 @@ export class WorkflowRunHandle implements RunHandle {
   }
 
   async #describeRefusal(error: Error): Promise<Error> {
-    const { temporal, run, objects } = this.#options;
+    const { temporal, run, storage } = this.#options;
     const { ApplicationFailure, WorkflowNotFoundError } = temporal.library;
     const causes = listCauses(error);
     const failure = causes.some((cause) => cause instanceof WorkflowNotFoundError)
@@ -128,7 +129,7 @@ export class WorkflowRunHandle implements RunHandle {
           | WorkerFailure
           | undefined);
     if (failure === undefined) return error;
-    const { code, summary, detail } = await describeFailure(failure, run, objects);
+    const { code, summary, detail } = await describeFailure(failure, run, storage.objects);
     const advice =
       failure.worker === undefined
         ? ""

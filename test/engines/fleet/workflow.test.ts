@@ -10,7 +10,7 @@ import { version } from "../../../src/core/index.ts";
 import { errorDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { StageSummary } from "../../../src/fleet/run/protocol.ts";
 import type { ObservedRunStatus } from "../../../src/fleet/run/run-handle.ts";
-import type { ObjectStore } from "../../../src/fleet/storage/fleet-storage.ts";
+import type { FleetStorage } from "../../../src/fleet/storage/fleet-storage.ts";
 import { describeWorkflow, listWorkflows } from "../../../src/fleet/temporal/describe-workflow.ts";
 import { startWorkflow } from "../../../src/fleet/temporal/start-workflow.ts";
 import { connectToTemporal, type TemporalClient } from "../../../src/fleet/temporal/temporal-client.ts";
@@ -125,7 +125,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
       temporal: await connectToTemporal(settings),
       run,
       zones,
-      objects: {} as ObjectStore,
+      storage: {} as FleetStorage,
       sign,
     });
     onTestFinished(() => handle.close());
