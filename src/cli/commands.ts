@@ -20,6 +20,7 @@ import {
   stateEngine,
   variableOptions,
 } from "./command-line/shared-options.ts";
+import { workerCommands } from "./fleet/worker-commands.ts";
 import { historyCommands } from "./history/history-commands.ts";
 import { hostCommands } from "./host-commands.ts";
 import { pluginCommands } from "./plugins/plugin-commands.ts";
@@ -320,6 +321,7 @@ const groups: readonly CommandGroup[] = [
   { name: "workspace", summary: "Manage separate states of one configuration" },
   { name: "shards", summary: "Divide the state of a fleet into shards, or combine them" },
   { name: "history", summary: "List the recorded runs, or show one of them", defaultCommand: "list" },
+  { name: "runs", summary: "Follow and control the runs that workers execute" },
   { name: "circuits", summary: "List, show or copy the ready-made circuits" },
   { name: "plugin", summary: "Create and test a custom step kind" },
 ];
@@ -331,6 +333,7 @@ export const commandSet: CommandRegistry = {
     ...hostCommands,
     ...stateAccessCommands,
     ...historyCommands,
+    ...workerCommands,
     ...pluginCommands,
     ...otherCommands,
   ],

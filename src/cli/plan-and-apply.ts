@@ -1,11 +1,11 @@
 /** @module The workflow that apply, destroy and refresh share: show a plan, prompt for approval, and apply the plan. */
 
-import { errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import type { RunApproval } from "../engine/history/index.ts";
-import { type Plan, planHasChanges } from "../engine/index.ts";
+import { type ApplyOutcome, type Plan, planHasChanges } from "../engine/index.ts";
 import { defaultWorkspace } from "../values/urn.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
-import type { BooleanOptionSpec } from "./command-line/option.ts";
+import type { BooleanOptionSpec, ParsedOptions } from "./command-line/option.ts";
 import { checkSavedPlanOptions, checkSavedPlanVariables } from "./command-line/saved-plan-options.ts";
 import type { PlanModeOption, RunOption, RunSessionOption } from "./command-line/shared-options.ts";
 import { createStateRequest } from "./engine-requests.ts";
@@ -53,9 +53,9 @@ export async function planAndApply(
 ): Promise<ExitCode> {
   const { terminal, options } = context;
   const approved = options.flag("auto-approve");
-  const isJson = options.flag("json");
-  if (!approved && (isJson || !terminal.interactive || !options.flag("input"))) {
-    terminal.report([isJson ? missingAutoApproveError : approvalRequiredError({ ...question, skipOption })]);
+  const problem = checkApprovalInput(options, terminal.interactive && options.flag("input"), question);
+  if (problem !== undefined) {
+    terminal.report([problem]);
     return 1;
   }
   return withPlan(context, { mode, operation: "OperationTypeApply", procedure }, async (planned) => {
@@ -71,10 +71,29 @@ export async function planAndApply(
   });
 }
 
-async function apply({ applyAndRecord, plan, view }: PlannedRun, approval: RunApproval): Promise<ExitCode> {
+/** Returns an error if a command has no `-auto-approve` and cannot prompt for approval. */
+export function checkApprovalInput(
+  options: ParsedOptions<BooleanOptionSpec<"auto-approve" | "json">>,
+  canPrompt: boolean,
+  question: PlanApprovalPrompt,
+): Diagnostic | undefined {
+  if (options.flag("auto-approve")) return undefined;
+  if (options.flag("json")) return missingAutoApproveError;
+  return canPrompt ? undefined : approvalRequiredError({ ...question, skipOption });
+}
+
+// A plan without changes is also applied, so that the refreshed state is saved.
+const apply = ({ applyAndRecord, plan, view }: PlannedRun, approval: RunApproval): Promise<ExitCode> =>
+  showApply(plan, view, () => applyAndRecord({ approval }));
+
+/** Starts an apply, shows its progress and its outcome, and returns the exit code. */
+export async function showApply(
+  plan: Plan,
+  view: PlannedRun["view"],
+  start: () => Promise<ApplyOutcome>,
+): Promise<ExitCode> {
   view.startApply(plan);
-  // A plan without changes is also applied, so that the refreshed state is saved.
-  const outcome = await applyAndRecord({ approval });
+  const outcome = await start();
   view.report(outcome.diagnostics);
   view.applied(plan, outcome);
   const complete = outcome.failed.length === 0 && outcome.notDone.length === 0;

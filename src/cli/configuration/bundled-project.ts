@@ -19,15 +19,17 @@ import type { CollectedVariables } from "./variables-syntax.ts";
  * bundle's configuration directory. From then on, the process cannot read the paths that the bundle omits.
  *
  * @param environment the worker's environment. Its `TF_VAR_` variables set only ephemeral variables.
+ * @param pluginRefusal the reason why plug-ins are forbidden, if they are
  * @returns the project, which must not be used if the diagnostics contain an error
  */
 export async function loadBundledProject(
   { sources, files, scratchDirectory }: BundledInputs,
   environment: NodeJS.ProcessEnv = process.env,
+  pluginRefusal?: string,
 ): Promise<{ readonly project: Project; readonly diagnostics: readonly Diagnostic[] }> {
   guardBundleReads(files);
   const pluginProblems = existsSync(settingsFile)
-    ? (await (await import("../../plugins/load-plugins.ts")).loadPlugins(".", environment, undefined))
+    ? (await (await import("../../plugins/load-plugins.ts")).loadPlugins(".", environment, pluginRefusal))
         .problems
     : [];
   const configuration = await loadConfiguration(".", { kinds });

@@ -108,7 +108,7 @@ export const explainChange = (group: ChangeGroup): string =>
 const quoteArgument = (argument: string): string =>
   /^(?:[\w@%+=:,./-]|\(hidden\))+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
 
-function formatLocalTime(time: string): string {
+export function formatLocalTime(time: string): string {
   const date = new Date(time);
   const shifted = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
   return shifted.toISOString().slice(0, 19).replace("T", " ");
@@ -117,7 +117,7 @@ function formatLocalTime(time: string): string {
 /** The widest that a column is padded to, so that one long list of hosts does not widen every row. */
 const maxColumnWidth = 80;
 
-function renderTable(rows: readonly (readonly string[])[]): string {
+export function renderTable(rows: readonly (readonly string[])[]): string {
   const cells = rows.map((row) => row.map(sanitizeLine).map((text) => ({ text, width: displayWidth(text) })));
   const widths = cells[0]!.map((_, column) =>
     cells.reduce((widest, row) => Math.max(widest, Math.min(row[column]!.width, maxColumnWidth)), 0),

@@ -12,8 +12,8 @@ import {
 import { ApplyEventRecorder, type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
 import { createUrnResolver } from "../../values/urn.ts";
 import type { CommandContext } from "../command.ts";
-import type { ParsedOptions } from "../command-line/option.ts";
-import type { RunSessionOption } from "../command-line/shared-options.ts";
+import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts";
+import type { PlanDisplayOption } from "../command-line/shared-options.ts";
 import { createUiLines } from "../json/ui-lines.ts";
 import { renderOutcome } from "../render/apply-outcome.ts";
 import { renderPlan } from "../render/plan.ts";
@@ -45,7 +45,8 @@ export interface RunOutputView {
   close(): void;
 }
 
-type RunViewContext = Pick<CommandContext<RunSessionOption>, "terminal" | "options" | "engine">;
+type RunViewOption = PlanDisplayOption | BooleanOptionSpec<"compact-warnings" | "json">;
+type RunViewContext = Pick<CommandContext<RunViewOption>, "terminal" | "options" | "engine">;
 
 /**
  * Opens the JSON view if `-json` is set, and otherwise the text view.
@@ -139,7 +140,7 @@ function openTextView(
  * Returns whether plan and progress output is grouped by `circuit` block or listed by resource. `-show-replace-steps`
  * lists it by resource, because it shows how each resource is replaced.
  */
-const getPlanFormat = (options: ParsedOptions<RunSessionOption>): "circuits" | "resources" =>
+const getPlanFormat = (options: ParsedOptions<RunViewOption>): "circuits" | "resources" =>
   options.value("format") === "resources" || options.flag("verbose") || options.flag("show-replace-steps")
     ? "resources"
     : "circuits";

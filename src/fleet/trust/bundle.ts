@@ -162,6 +162,15 @@ export async function openBundle({
   };
 }
 
+/**
+ * Returns the options of a run, so that another client can display it. The signature is not verified, so never execute them.
+ * @throws TrustError if the bundle is missing or modified, or the `BackendError` of the object store
+ */
+export async function readBundledRequest(objects: ObjectStore, run: RunReference): Promise<FleetRunRequest> {
+  const bundle = await readVerified(objects, getBundleKey(run.id, run.bundle), run.bundle);
+  return parseManifest(bundle.slice(bundle.indexOf(signatureEnd) + signatureEnd.length)).request;
+}
+
 const matches = (value: unknown, pattern: RegExp): boolean =>
   typeof value === "string" && pattern.test(value);
 

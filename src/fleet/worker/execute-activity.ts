@@ -37,8 +37,9 @@ export async function executeActivity(
   const cancellation = new AbortController();
   context.cancelled.catch((reason) => {
     // An attempt that has timed out continues, and its retry waits for the lease. Stopping it would end the whole run.
-    if (context.cancellationDetails?.cancelRequested && call.name !== "verifyApproval")
-      cancellation.abort(reason);
+    if (!context.cancellationDetails?.cancelRequested || call.name === "verifyApproval") return;
+    cancellation.abort(reason);
+    log("info", "Activity is stopping", fields);
   });
   const heartbeat = setInterval(() => context.heartbeat(), heartbeatIntervalMs);
   const end = metrics.startActivity(zone, call.name);

@@ -86,11 +86,13 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   log("info", "Worker stopped");
 }
 
+/** `executeActivity` logs a failed activity with its details, and the queues of zones have no workflows by design. */
+const ignoredSdkMessages = /^(Activity failed|No workflows registered)/;
+
 /** Passes the SDK's warnings to the log, and disables its signal handlers. Call it once, before {@link runWorker}. */
 export function configureSdk({ Runtime }: WorkerLibrary, log: WorkerLog): void {
   const forward = (level: "warning" | "error") => (message: string, fields?: Record<string, unknown>) => {
-    // `executeActivity` logs a failed activity with its details.
-    if (message !== "Activity failed")
+    if (!ignoredSdkMessages.test(message))
       log(level, message, { source: "temporal", detail: fields?.error?.toString() });
   };
   const ignore = (): void => {};

@@ -1,0 +1,154 @@
+/** @module The child process of a worker. It verifies and loads the bundle of one run, and executes its activities. */
+import { randomUUID } from "node:crypto";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
+import { BackendError } from "../../engine/index.ts";
+import { createRunActivities } from "../../fleet/run/create-run-activities.ts";
+import type { Approval, RunActivities } from "../../fleet/run/protocol.ts";
+import type { FleetStorage } from "../../fleet/storage/fleet-storage.ts";
+import { getFailureKey } from "../../fleet/temporal/describe-failure.ts";
+import { verifyApproval } from "../../fleet/trust/approval.ts";
+import { type OpenedBundle, openBundle } from "../../fleet/trust/bundle.ts";
+import { TrustError } from "../../fleet/trust/trust-error.ts";
+import type {
+  ActivityCall,
+  ActivityOutcome,
+  MessageToProcess,
+  MessageToWorker,
+  PlainDiagnostic,
+} from "../../fleet/worker/process-messages.ts";
+import { confineFiles, grantAccess } from "../../platform/files/file-access-boundary.ts";
+import type { CommandContext } from "../command.ts";
+import type { ParsedOptions } from "../command-line/option.ts";
+import type { HostConnectionOption } from "../command-line/shared-options.ts";
+import { loadBundledProject } from "../configuration/bundled-project.ts";
+import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";
+import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
+import { openDirectoryStorage, throwFirstError } from "./fleet-directory.ts";
+import type { WorkerOption } from "./worker-options.ts";
+
+type StartMessage = Extract<MessageToProcess, { readonly kind: "start" }>;
+
+/** Serves the parent's messages, and ends the process when the parent disconnects. */
+export function serveActivities(context: CommandContext<WorkerOption>): Promise<never> {
+  // A service manager may signal every process of the worker. The parent decides when its activities end.
+  for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => {});
+  process.on("disconnect", () => process.exit(0));
+  let executor: RunExecutor;
+  process.on("message", async (message: MessageToProcess) => {
+    if (message.kind === "start") executor = new RunExecutor(context, message);
+    else if (message.kind === "cancel") executor.cancel();
+    else send({ kind: "outcome", id: message.id, outcome: await executor.execute(message.call) });
+  });
+  return new Promise(() => {});
+}
+
+const send = (message: MessageToWorker): void => void process.send?.(message, () => {});
+
+class RunExecutor {
+  readonly #context: CommandContext<WorkerOption>;
+  readonly #start: StartMessage;
+  readonly #cancellation = new AbortController();
+  /** Is opened first, because it needs the worker's directory. */
+  readonly #storage: Promise<FleetStorage>;
+  #bundle: Promise<OpenedBundle> | undefined;
+  #activities: Promise<RunActivities> | undefined;
+
+  constructor(context: CommandContext<WorkerOption>, start: StartMessage) {
+    this.#context = context;
+    this.#start = start;
+    grantAccess(start.directory, "write", "directory");
+    this.#storage = readConfigurationWithOptionalSecrets(start.settings).then((directory) =>
+      openDirectoryStorage(directory, start.run.workspace),
+    );
+    // Each activity reports this error.
+    this.#storage.catch(() => {});
+  }
+
+  cancel(): void {
+    this.#cancellation.abort();
+  }
+
+  async execute(call: ActivityCall): Promise<ActivityOutcome> {
+    try {
+      return { result: (await this.#dispatch(call)) ?? null };
+    } catch (error) {
+      const isExpected = error instanceof BackendError || error instanceof TrustError;
+      const problem = toPlain(isExpected ? error.diagnostic : internalErrorDiagnostic(error));
+      const key = await this.#storeProblem(problem);
+      return { problem, isPermanent: !(error instanceof BackendError), ...(key !== undefined && { key }) };
+    }
+  }
+
+  async #dispatch({ name, task }: ActivityCall): Promise<unknown> {
+    const { run, settings, directory } = this.#start;
+    const { allowedSigners, requireSecondApprover: requiresSecondPerson } = settings;
+    const storage = await this.#storage;
+    if (name === "releaseReservation") return void (await storage.releaseReservations(run.id, task.shard));
+    this.#bundle ??= openBundle({ objects: storage.objects, run, allowedSigners, directory });
+    const bundle = await this.#bundle;
+    if (name === "verifyApproval" || name === "applyStage") {
+      const { approval } = task as unknown as { readonly approval: Approval };
+      await verifyApproval({ approval, run, allowedSigners, author: bundle.author, requiresSecondPerson });
+    }
+    if (name === "verifyApproval") return undefined;
+    this.#activities ??= this.#loadActivities(bundle, storage);
+    return (await this.#activities)[name](task as never);
+  }
+
+  async #loadActivities(bundle: OpenedBundle, storage: FleetStorage): Promise<RunActivities> {
+    const { options, terminal, engine } = this.#context;
+    const { settings, directory } = this.#start;
+    process.chdir(bundle.configurationDirectory);
+    if (options.flag("no-exec")) {
+      confineFiles({ isUntrusted: false, writesInCheckout: false });
+      grantAccess(directory, "write", "directory");
+    }
+    const { project, diagnostics } = await loadBundledProject(
+      bundle.variables,
+      process.env,
+      options.flag("no-exec") ? "the worker runs with -no-exec" : undefined,
+    );
+    throwFirstError(diagnostics, TrustError);
+    const report = (warnings: readonly Diagnostic[]): void => {
+      for (const warning of warnings) send({ kind: "diagnostic", diagnostic: toPlain(warning) });
+    };
+    const connectionOptions: ParsedOptions<HostConnectionOption> = {
+      ...options,
+      flag: (name) => name !== "ask-become-pass" && options.flag(name),
+      value: () => undefined,
+    };
+    const prepared = await preparePoolOptions(
+      { options: connectionOptions, terminal, engine },
+      project,
+      report,
+    );
+    if ("problem" in prepared) throwFirstError([prepared.problem], TrustError);
+    return createRunActivities({
+      project,
+      request: bundle.request,
+      storage,
+      zones: settings.zones,
+      poolOptions: { ...createWarningHandler(report), ...("pool" in prepared && prepared.pool) },
+      signal: this.#cancellation.signal,
+    });
+  }
+
+  /** Stores a problem for the client, and returns its key. Returns undefined if the backend is unavailable. */
+  async #storeProblem(problem: PlainDiagnostic): Promise<string | undefined> {
+    const key = getFailureKey(this.#start.run.id, randomUUID());
+    try {
+      await (await this.#storage).objects.write(key, JSON.stringify(problem));
+      return key;
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+const toPlain = ({ severity, code, summary, detail }: Diagnostic): PlainDiagnostic => ({
+  severity,
+  code,
+  summary,
+  detail,
+});

@@ -1,0 +1,51 @@
+/** @module Declares the options of `conn3x worker`, and those that `conn3x runs attach` and `approve` share. */
+import { checkPositiveInteger, type OptionSpec } from "../command-line/option.ts";
+import { flag, planDisplayOptions, variableOptions } from "../command-line/shared-options.ts";
+
+export const workerOptions = [
+  {
+    kind: "list",
+    name: "zone",
+    value: "NAME",
+    check: (text) => (/^[\w-]+$/.test(text) ? undefined : `must be the name of a zone, not "${text}"`),
+    description: 'Serve the hosts of this zone (default "default"). Can be repeated',
+  },
+  {
+    kind: "value",
+    name: "allowed-signers",
+    value: "FILE",
+    description:
+      "Accept runs and approvals from the SSH keys in this file, which has the format of ssh-keygen (required)",
+  },
+  flag("require-second-approver", "Refuse an approval from the person who started the run"),
+  {
+    kind: "value",
+    name: "concurrency",
+    value: "N",
+    check: checkPositiveInteger,
+    description: "Maximum number of shards to plan or apply at the same time (default 1)",
+  },
+  {
+    kind: "value",
+    name: "listen",
+    value: "HOST:PORT",
+    check: (text) =>
+      /^\S*:\d{1,5}$/.test(text) ? undefined : `must be an address such as 127.0.0.1:9464, not "${text}"`,
+    description: "Serve /healthz and /metrics over HTTP at this address",
+  },
+  flag("no-exec", "Do not let runs start programs on the worker or load plug-ins"),
+  flag("v", "Log the requests and responses of each host, with secrets masked"),
+  ...variableOptions,
+  { ...flag("child-process", "Execute the activities of one run for the parent worker"), hidden: true },
+] as const satisfies readonly OptionSpec[];
+
+export type WorkerOption = (typeof workerOptions)[number];
+
+export const followOptions = [
+  ...variableOptions,
+  ...planDisplayOptions,
+  flag("compact-warnings", "Show only the summary and location of each warning"),
+  flag("json", "Print JSON lines in the format of OpenTofu's machine-readable UI"),
+] as const satisfies readonly OptionSpec[];
+
+export type FollowOption = (typeof followOptions)[number];

@@ -1,0 +1,103 @@
+/** @module Implements `conn3x worker`. */
+import { accessSync, constants } from "node:fs";
+import { join, resolve } from "node:path";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { BackendError } from "../../engine/index.ts";
+import { defaultZone } from "../../fleet/shard.ts";
+import { readTemporalSettings } from "../../fleet/temporal/temporal-settings.ts";
+import { loadWorkerPackage } from "../../fleet/worker/load-worker-package.ts";
+import { ProcessPool } from "../../fleet/worker/process-pool.ts";
+import { startRunProcess } from "../../fleet/worker/run-process.ts";
+import { configureSdk, runWorker } from "../../fleet/worker/run-worker.ts";
+import { createWorkerLog, logDiagnostic, type WorkerLog } from "../../fleet/worker/worker-log.ts";
+import { keepHeapSmallWhileWaiting } from "../../platform/v8/flags.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";
+import { openDirectoryStorage } from "./fleet-directory.ts";
+import type { WorkerOption } from "./worker-options.ts";
+
+export async function runWorkerCommand(context: CommandContext<WorkerOption>): Promise<ExitCode> {
+  const { options, terminal } = context;
+  if (options.flag("child-process") && process.send !== undefined)
+    return (await import("./serve-activities.ts")).serveActivities(context);
+  keepHeapSmallWhileWaiting();
+  const log = createWorkerLog(terminal.json);
+  const problem = checkAllowedSigners(options.value("allowed-signers")) ?? (await serve(context, log));
+  if (problem === undefined) return 0;
+  logDiagnostic(log, problem);
+  terminal.report([problem]);
+  // The SDK's threads keep the process alive after a failed start.
+  setTimeout(() => process.exit(1), 1000).unref();
+  return 1;
+}
+
+/** Runs the worker, and returns the error that has prevented or ended its work. */
+async function serve(context: CommandContext<WorkerOption>, log: WorkerLog): Promise<Diagnostic | undefined> {
+  const { options } = context;
+  const zones = [...new Set(options.list("zone").length > 0 ? options.list("zone") : [defaultZone])];
+  const concurrency = Number(options.value("concurrency") ?? 1);
+  const settings = {
+    zones,
+    allowedSigners: resolve(options.value("allowed-signers")!),
+    requireSecondApprover: options.flag("require-second-approver"),
+    lists: options.lists,
+  };
+  const flags = (["no-exec", "v"] as const).filter((name) => options.flag(name)).map((name) => `-${name}`);
+  const args = [join(__dirname, "conn3x.cjs"), "worker", "-child-process", ...flags];
+  try {
+    const library = loadWorkerPackage(__dirname);
+    const temporal = await checkDirectory(context);
+    configureSdk(library, log);
+    const pool = new ProcessPool(concurrency, (run) => startRunProcess(run, { args, settings, log }));
+    const listen = options.value("listen");
+    await runWorker({ library, temporal, zones, concurrency, pool, listen, log, signal: listenForStop(log) });
+    return undefined;
+  } catch (error) {
+    if (error instanceof BackendError) return error.diagnostic;
+    throw error;
+  }
+}
+
+/** Checks that the backend is usable, so that a misconfigured worker never accepts work. Returns the Temporal settings. */
+async function checkDirectory({ options, engine }: CommandContext<WorkerOption>) {
+  const directory = await readConfigurationWithOptionalSecrets(options);
+  const temporal = readTemporalSettings(directory.configuration, process.env);
+  const storage = await openDirectoryStorage(directory, engine.workspace());
+  await storage.objects.read("worker-check").finally(storage.close);
+  return temporal;
+}
+
+function checkAllowedSigners(path: string | undefined): Diagnostic | undefined {
+  if (path === undefined)
+    return errorDiagnostic(
+      "missing-allowed-signers",
+      "Missing -allowed-signers option",
+      'A worker executes only runs that are signed by a trusted SSH key. Pass a file with lines such as "alice@example.com ssh-ed25519 AAAA...".',
+    );
+  try {
+    accessSync(path, constants.R_OK);
+    return undefined;
+  } catch (error) {
+    return errorDiagnostic(
+      "missing-allowed-signers",
+      "Failed to read allowed signers",
+      `-allowed-signers=${path}: ${systemErrorSentence(error)}`,
+    );
+  }
+}
+
+/** Returns a signal that the first SIGTERM or SIGINT aborts. The second one ends the process. */
+function listenForStop(log: WorkerLog): AbortSignal {
+  const stop = new AbortController();
+  for (const signal of ["SIGTERM", "SIGINT"])
+    process.on(signal, () => {
+      if (stop.signal.aborted) {
+        log("warning", "Worker stopped without finishing its activities", { signal });
+        process.exit(1);
+      }
+      log("info", "Worker is finishing its activities", { signal });
+      stop.abort();
+    });
+  return stop.signal;
+}
