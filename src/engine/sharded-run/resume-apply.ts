@@ -68,7 +68,7 @@ export function resumeApply(
     .flatMap((instance) => (hosts.has(instance.subject.host) && loadApplied(instance)) || [])
     .map(toAppliedInstance);
   // Shards that change the same machine take turns, so the current stage of the others is complete or has not started.
-  const visiting = position.foreignEffects.flatMap((effects) => effects.applied);
+  const visiting = [...checkpoint.effects, ...position.foreignEffects].flatMap((effects) => effects.applied);
   options.provider.resumeApply?.(
     checkpoint.memory,
     [...visiting, ...applied],

@@ -143,7 +143,10 @@ function injectFaults({ hosts }: MemoryHosts, { faults }: Round): void {
  * parallel. Deletions of different resources, and hosts with `order = "host"`, have no common order at all.
  */
 function takeChanges({ done, hosts }: MemoryHosts, { policy }: Story) {
-  const lines = done.splice(0);
+  // The test kind takes no lock, so several hosts may write the shared object before one of them finds it.
+  const lines = done
+    .splice(0)
+    .filter((line, i, all) => !/ (put|drop) pool\b/.test(line) || all.indexOf(line) === i);
   const getStep = (line: string) => line.split(" ").slice(1, 3).join(" ").replace(/-\w+$/, "");
   const steps: string[][] = [];
   for (const line of policy.includes("order") ? [] : lines.filter((one) => !one.includes(" drop "))) {
