@@ -231,8 +231,11 @@ function selectTasks(
     if (!schedule.stageOf.has(key)) throw new Error(`The schedule has no stage for ${key}`);
     return schedule.stageOf.get(key) === stage;
   };
-  const isOwn = ({ subject }: PlannedInstance) =>
-    context.shard!.ownsHost(subject.isShared ? undefined : subject.host);
+  // A shard deletes every obsolete instance in its state. The key of a removed shared handler names another shard's host.
+  const deletions = new Set(context.decided.deletes);
+  const isOwn = (instance: PlannedInstance) =>
+    deletions.has(instance) ||
+    context.shard!.ownsHost(instance.subject.isShared ? undefined : instance.subject.host);
   const isPending = (task: ApplyTask): boolean =>
     task.taskType !== "start_host_batch" &&
     isOwn(task.instance) &&
