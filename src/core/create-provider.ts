@@ -11,8 +11,8 @@ import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resou
 import { generateRevision } from "../revision/revision.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
-import { resumeApply, saveApplyMemory } from "./apply/apply-memory.ts";
 import { createRestartTracker } from "./apply/restart-tracker.ts";
+import { resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
 import { wouldChangeHost } from "./apply/would-change-host.ts";
 import { createWriteGuard } from "./apply/write-guard.ts";
 import { createWrittenObjects } from "./apply/written-objects.ts";

@@ -1,19 +1,6 @@
-/**
- * @module Transfers an unfinished apply from one provider to another. A sharded run applies each stage in a new
- * provider, often on another machine, but later steps depend on records of the earlier ones. For example, a handler does
- * not restart a service that a step has just started.
- */
-
-import { getHostIdentity } from "../../host/login/index.ts";
+/** @module The data with which one provider continues the apply of another. See `resume-apply.ts`. */
 import type { Value } from "../../values/value.ts";
-import { recordPlannedProvenance } from "../claims/provenance.ts";
 import type { HostDeliveries } from "../later-edits/delivery-registry.ts";
-import { recordPlannedMembers } from "../members/track-list-items.ts";
-import { recordPeer } from "../objects/object-peers.ts";
-import { findSession, type ProviderContext, withoutConnecting } from "../provider-context.ts";
-import { decodePrivate } from "../stored/private-data.ts";
-import { plainObject } from "../terraform-value-conversion.ts";
-import { getSshBlock } from "./apply-response.ts";
 import type { HostRestartHistory } from "./restart-tracker.ts";
 
 /** The records of an apply that cannot be derived from the state. They consist of plain data, maps and sets. */
@@ -29,61 +16,4 @@ export interface AppliedInstance {
   readonly type: string;
   readonly state: Value;
   readonly private: Uint8Array;
-}
-
-/** Implements `Provider.saveApplyMemory`. */
-export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
-  restarts: context.restarts.hosts,
-  deliveries: context.deliveries.hosts,
-  changedLocks: context.changedLocks,
-  hostsWithNewKeys: context.hostsWithNewKeys,
-});
-
-/** Implements `Provider.resumeApply`. */
-export function resumeApply(
-  context: ProviderContext,
-  memory: ApplyMemory | undefined,
-  applied: readonly AppliedInstance[],
-  isOutdated: boolean,
-): void {
-  if (memory !== undefined) restoreMemory(context, memory, isOutdated);
-  withoutConnecting(context, () => {
-    for (const instance of applied) recordApplied(context, instance);
-  });
-}
-
-/** Copies the records, because the caller may share equal maps and sets between hosts. */
-function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated: boolean): void {
-  for (const [host, { changes, renewed, started }] of memory.restarts) {
-    context.restarts.hosts.set(host, {
-      // An unrecorded change may have followed the last start, so no restart can be skipped after an interruption.
-      changes: isOutdated ? changes + 1 : changes,
-      renewed: new Map(renewed),
-      // The time of a verification comes from the clock of another process.
-      started: new Map([...started].map(([service, { verifiedAt: _, ...start }]) => [service, start])),
-    });
-    context.writes.begin(host);
-  }
-  for (const [host, { pending, restoring, restored, original }] of memory.deliveries) {
-    const copy = { pending: new Set(pending), restoring: new Set(restoring), restored: new Set(restored) };
-    context.deliveries.hosts.set(host, { ...copy, original: new Map(original) });
-  }
-  for (const key of memory.changedLocks) context.changedLocks.add(key);
-  for (const host of memory.hostsWithNewKeys) context.hostsWithNewKeys.add(host);
-}
-
-function recordApplied(
-  context: ProviderContext,
-  { type, state, private: privateData }: AppliedInstance,
-): void {
-  const kind = context.kinds.get(type);
-  const session = findSession(context, getSshBlock(state));
-  if (kind?.role !== "step" || session === undefined) return;
-  const request = { type, prior: state, config: state, priorPrivate: privateData };
-  const data = decodePrivate(kind.schema, privateData);
-  recordPeer(context, kind, { state, private: privateData, isApplied: true });
-  recordPlannedMembers(context, kind, request, state, data);
-  recordPlannedProvenance(context, kind, request, state, data);
-  context.objects.recordWrite(getHostIdentity(session), kind, plainObject(state));
-  context.writes.begin(getHostIdentity(session));
 }

@@ -31,7 +31,7 @@ export interface RestartTracker {
    * since. A restart may then be skipped.
    */
   recentStart(host: string, renewal: ServiceRestart | undefined): ServiceStart | undefined;
-  /** The records by host. `apply-memory.ts` transfers them to another provider. */
+  /** The records by host. `resume-apply.ts` transfers them to another provider. */
   readonly hosts: Map<string, HostRestartHistory>;
 }
 

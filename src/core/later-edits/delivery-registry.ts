@@ -47,7 +47,7 @@ export class DeliveryRegistry {
     return original.size === 0 ? undefined : original.get(getStepKey(step));
   }
 
-  /** The records by host. `apply-memory.ts` transfers them to another provider. */
+  /** The records by host. `resume-apply.ts` transfers them to another provider. */
   get hosts(): Map<string, HostDeliveries> {
     return this.#hosts;
   }

@@ -61,7 +61,7 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
   const problems = new DiagnosticCollector();
   const prefix = getNotePrefix(run, stage);
   const isDone = previous.stage >= stage;
-  const store = await openShardStore(options, problems, (note) => !isDone && note.startsWith(prefix));
+  const store = await openShardStore(options, problems, (line) => !isDone && line.startsWith(prefix));
   if (isDone) return previous;
   if (previous.stage < 0 && store?.notes.length === 0 && store.identity.hash !== recording.identity.hash)
     problems.report(

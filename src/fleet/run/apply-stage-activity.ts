@@ -14,10 +14,10 @@ import type { ShardLease } from "../storage/fleet-storage.ts";
 import { type ActivityContext, getShard, withLease, withShardOptions } from "./activity-context.ts";
 import { checkShardZone } from "./plan-shard-activity.ts";
 import type { StageResult } from "./protocol.ts";
-import { type FleetPlan, invalidRecordCode, type RunRecords } from "./run-records.ts";
+import type { FleetPlan, RunRecords } from "./run-records.ts";
 
 /** The codes of the errors that another attempt would get too. */
-const permanentCodes = new Set([invalidRecordCode, "shard-reservation-lost"]);
+const permanentCodes = new Set(["stored-plan-invalid", "stage-out-of-order", "shard-reservation-lost"]);
 
 /**
  * Applies a stage of the plan with the given digest, and stores the shard's checkpoint. The caller must have verified the
@@ -112,8 +112,8 @@ function checkStageOrder(
   const next = stages.findIndex(({ shards }, index) => index > finished && shards.includes(id));
   if (stage === finished || stage === next) return;
   throw new BackendError(
-    invalidRecordCode,
-    "Stored plan is missing or was modified",
+    "stage-out-of-order",
+    "Stage is out of order",
     `Stage ${stage + 1} is not the next stage of the shard ${id}. Start a new run.`,
   );
 }

@@ -1,4 +1,5 @@
 /** @module Presents a sharded run to the CLI as if it were a run of the embedded engine. */
+import { isDeepStrictEqual } from "node:util";
 import type { ProviderSchema } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import {
@@ -103,16 +104,17 @@ async function waitForStatus(
   readEvents: () => Promise<void>,
   isReached: (status: ObservedRunStatus) => boolean,
 ): Promise<ObservedRunStatus> {
-  const reported = new Set<string>();
+  let reported: readonly Diagnostic[] = [];
   for (;;) {
     const status = await handle.poll();
     // The workers survive an outage of the backend, so the client waits for them too.
     await catchBackendError(readEvents);
     if (isReached(status) || forceSignal?.aborted) return status;
     for (const diagnostic of status.diagnostics) {
-      if (!reported.has(diagnostic.detail)) events({ kind: "diagnostic", diagnostic, at: performance.now() });
-      reported.add(diagnostic.detail);
+      if (!reported.some((earlier) => isDeepStrictEqual(earlier, diagnostic)))
+        events({ kind: "diagnostic", diagnostic, at: performance.now() });
     }
+    reported = status.diagnostics;
   }
 }
 

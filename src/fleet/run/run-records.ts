@@ -124,7 +124,7 @@ export class RunRecords {
     const stored = await this.objects.read(key);
     if (stored !== undefined && computeDigest(stored.text) === digest) return this.decode<T>(stored.text);
     throw new BackendError(
-      invalidRecordCode,
+      "stored-plan-invalid",
       "Stored plan is missing or was modified",
       `The object ${key} in the backend ${stored === undefined ? "does not exist" : "is not the one that the run has stored"}. Start a new run.`,
     );
@@ -150,8 +150,5 @@ export class RunRecords {
     return this.readBlob<FleetPlan>({ key: `${this.prefix}plans/${digest}`, digest });
   }
 }
-
-/** The code of the error for an object that does not match its digest. Another attempt cannot succeed. */
-export const invalidRecordCode = "stored-plan-invalid";
 
 export const getRunPrefix = (run: string): string => `runs/${run}/`;
