@@ -1,6 +1,6 @@
 /** @module Converts command-line options into requests for the engine, which runs plans, applies and state commands. */
 
-import { hasErrors } from "../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import {
   type HostConnectionOpener,
   type Project,
@@ -11,7 +11,13 @@ import {
 import type { FleetRunOptions } from "../engine/sharded-run/index.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import { type ParsedOptions, parseDuration } from "./command-line/option.ts";
-import type { FleetOption, LockOption, StateOption, TargetingOption } from "./command-line/shared-options.ts";
+import type {
+  confirmCanary,
+  FleetOption,
+  LockOption,
+  StateOption,
+  TargetingOption,
+} from "./command-line/shared-options.ts";
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
 import { collectVariables } from "./configuration/variables.ts";
 import { withSessions } from "./ssh-sessions.ts";
@@ -74,6 +80,23 @@ export function getSelectionNames(options: ParsedOptions<never>): RunFilterOptio
   };
 }
 
+const confirmsCanary = (options: ParsedOptions<never>): boolean =>
+  options.declaring<typeof confirmCanary>("confirm-canary")?.flag("confirm-canary") ?? false;
+
+/** Returns an error if `-confirm-canary` is set for a run that no worker executes. */
+export function checkCanaryOption(
+  options: ParsedOptions<FleetOption>,
+  { configuration }: Project,
+): Diagnostic | undefined {
+  const usesWorkers = configuration.fleet?.temporal !== undefined && !options.flag("local");
+  if (usesWorkers || !confirmsCanary(options)) return undefined;
+  return errorDiagnostic(
+    "conflicting-options",
+    "Conflicting options",
+    "The -confirm-canary option needs workers, so it requires a temporal block in the fleet block and cannot be used with -local. Instead, apply to the canary hosts first with -limit.",
+  );
+}
+
 /** Collects the options that decide where a configuration with a `fleet` block runs. */
 export const getFleetOptions = (
   options: ParsedOptions<FleetOption>,
@@ -82,6 +105,7 @@ export const getFleetOptions = (
 ): FleetRunOptions => ({
   isLocal: options.flag("local"),
   signingKey: options.value("signing-key"),
+  confirmsCanary: confirmsCanary(options),
   poolOptions,
   onSubmitted: (run) =>
     terminal.err(

@@ -5,6 +5,7 @@ import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import {
   askBecomePass,
   autoApprove,
+  confirmCanary,
   driftDisplayOptions,
   engine,
   flag,
@@ -71,7 +72,7 @@ export const hostCommands: readonly CommandDefinition[] = [
         description: "Plan file created by plan -out. A saved plan is applied without a prompt",
       },
     ],
-    options: [...runOptions, ...planModes, ...analyzerOptions, autoApprove],
+    options: [...runOptions, ...planModes, ...analyzerOptions, autoApprove, confirmCanary],
     load: async () => (await import("./commands/apply.ts")).runApply,
   }),
   command({
@@ -79,7 +80,7 @@ export const hostCommands: readonly CommandDefinition[] = [
     summary: "Destroy the managed objects on the hosts",
     description:
       'By default, objects that existed before Conn3x managed them stay on the hosts. Objects with on_remove = "keep" also stay.',
-    options: [...runOptions, ...analyzerOptions, autoApprove],
+    options: [...runOptions, ...analyzerOptions, autoApprove, confirmCanary],
     load: async () => (await import("./commands/apply.ts")).runDestroy,
   }),
   command({

@@ -24,7 +24,13 @@ import type { BooleanOptionSpec } from "./command-line/option.ts";
 import type { RunOption, RunSessionOption } from "./command-line/shared-options.ts";
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
 import { selectProcedure } from "./configuration/procedures.ts";
-import { getFleetOptions, getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
+import {
+  checkCanaryOption,
+  getFleetOptions,
+  getLockTimeout,
+  getSelectionNames,
+  toProject,
+} from "./engine-requests.ts";
 import { describeRun, locateHistory } from "./history/describe-run.ts";
 import { openMaintenanceStore } from "./history/open-maintenance-store.ts";
 import { createWarningHandler, preparePoolOptions, withSessions } from "./ssh-sessions.ts";
@@ -124,7 +130,10 @@ async function planWithSessions(
   const { options, engine } = context;
   const { configuration, variables } = project;
   const { terminal, report, events } = view;
-  const opened = await preparePoolOptions({ options, engine, terminal }, project, report);
+  const problem = checkCanaryOption(options, project);
+  const opened = problem
+    ? { problem }
+    : await preparePoolOptions({ options, engine, terminal }, project, report);
   if ("problem" in opened) {
     report([opened.problem]);
     return 1;

@@ -242,6 +242,8 @@ export interface FleetRunOptions {
   readonly poolOptions?: SessionPoolOptions;
   /** The path of the SSH key that signs the run. The default is `CONN3X_SIGNING_KEY`. */
   readonly signingKey?: string | undefined;
+  /** Whether the apply waits for a further approval after the first batch of each rollout. It needs workers. */
+  readonly confirmsCanary?: boolean;
   /** Is called with the ID of the run once workers can execute it. */
   readonly onSubmitted?: (run: string) => void;
 }

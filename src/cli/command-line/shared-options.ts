@@ -303,6 +303,11 @@ export const planModes = [
   flag("refresh-only", "Update the state to match the hosts, without changing any host"),
 ] as const satisfies readonly OptionSpec[];
 
+export const confirmCanary = flag(
+  "confirm-canary",
+  "On workers, wait for conn3x runs approve after the first batch of each rollout",
+);
+
 export const autoApprove = flag("auto-approve", "Skip the approval prompt");
 
 export type GlobalOption = (typeof globalOptions)[number];

@@ -68,7 +68,8 @@ const attach = (context: CommandContext<FollowOption>, approver: Approver | unde
           );
           throw new BackendError(code, summary, detail);
         }
-        const sign = (plan: string) => signApproval(signer!, run, plan).catch(rethrowTrustError);
+        const sign = (plan: string) =>
+          signApproval(signer!, run, plan, description.status.completedStages).catch(rethrowTrustError);
         const workflow = new WorkflowRunHandle({ temporal, run, zones, storage, sign });
         const handle: RunHandle = {
           poll: () => workflow.poll(),
@@ -102,8 +103,17 @@ async function showRun(
   if (plan === undefined) return 1;
   view.planned(plan);
   if (description.operation === "plan") return hasErrors(diagnostics) ? 1 : 0;
+  const { stages, completedStages } = description.status;
+  if (approver !== undefined && completedStages > 0)
+    view.report([
+      warningDiagnostic(
+        "run-partly-applied",
+        "Canary batch has been applied",
+        `${completedStages} of the ${stages} stages of this plan have ended. To see their results, use "conn3x runs attach ${description.run.id}".`,
+      ),
+    ]);
   if (approver !== undefined && !(await approver.confirm(view))) return 1;
-  if (approver === undefined && mayBeApproved(description))
+  if (approver === undefined && mayBeApproved(description) && description.status.completedStages === 0)
     view.report([
       warningDiagnostic(
         "run-awaiting-approval",

@@ -12,28 +12,35 @@ import {
 import type { Shard } from "../shard.ts";
 import type { ShardLease } from "../storage/fleet-storage.ts";
 import { type ActivityContext, getShard, withLease, withShardOptions } from "./activity-context.ts";
+import { checkApprovalStage, listApprovalStages } from "./approval-stages.ts";
 import { checkShardZone } from "./plan-shard-activity.ts";
-import type { StageResult } from "./protocol.ts";
+import type { Approval, StageResult } from "./protocol.ts";
 import type { FleetPlan, RunRecords } from "./run-records.ts";
 
 /** The codes of the errors that another attempt would get too. */
 const permanentCodes = new Set(["stored-plan-invalid", "stage-out-of-order", "shard-reservation-lost"]);
 
 /**
- * Applies a stage of the plan with the given digest, and stores the shard's checkpoint. The caller must have verified the
- * approval of that digest.
+ * Applies a stage of the approved plan, and stores the shard's checkpoint. The caller must have verified the
+ * approval's signature.
  */
 export async function runApplyStage(
   context: ActivityContext,
   id: string,
   stage: number,
-  digest: string,
+  approval: Approval,
 ): Promise<StageResult> {
   const shard = getShard(context, id);
   const refusal = checkShardZone(context, shard);
   if (refusal !== undefined) return stopRun(context.records, id, refusal);
   try {
-    const plan = await context.records.readPlan(digest);
+    const plan = await context.records.readPlan(approval.plan);
+    const unapproved = checkApprovalStage(
+      listApprovalStages(context.request, plan.combined),
+      stage,
+      approval,
+    );
+    if (unapproved !== undefined) return await stopRun(context.records, id, unapproved);
     const checkpoint = await withLease(context, id, true, (lease) =>
       applyUnderLease(context, { shard, stage, plan, lease }),
     );

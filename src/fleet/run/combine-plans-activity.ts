@@ -3,6 +3,7 @@
  * more, and then combines the plans. References between resources have no cycles, so this takes one more round than
  * the longest chain of references across shards.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { BackendError } from "../../engine/index.ts";
 import {
@@ -17,6 +18,7 @@ import { peekState } from "../../engine/sharded-state/index.ts";
 import { rootShardId } from "../shard.ts";
 import { readShards } from "../shards/shard-map.ts";
 import { type ActivityContext, getRunSettings } from "./activity-context.ts";
+import { listApprovalStages } from "./approval-stages.ts";
 import type { CombinedPlanResult, StageSummary } from "./protocol.ts";
 import type { BlobReference, ImportReferences, PlannedShard } from "./run-records.ts";
 
@@ -53,7 +55,11 @@ export async function runCombinePlans(context: ActivityContext, round: number): 
       ([id, { plan, recording, imports }]) => [id, { plan, recording, imports }] as const,
     );
     const digest = await records.writePlan({ combined, diagnostics, shards: new Map(references) });
-    return { status: "planned", digest, stages: summarizeStages(combined, [...shards.keys()]) };
+    return {
+      status: "planned",
+      digest,
+      stages: summarizeStages(combined, [...shards.keys()], listApprovalStages(request, combined)),
+    };
   } finally {
     await close();
   }
@@ -111,6 +117,7 @@ async function collectExports(
 function summarizeStages(
   { stages, schedule }: CombinedPlan,
   ids: readonly string[],
+  approvalStages: readonly number[],
 ): readonly StageSummary[] {
   const rollouts = [...schedule.hostSchedules.values()];
   return stages.map(({ shards, isExclusive }, stage) => {
@@ -126,6 +133,7 @@ function summarizeStages(
     return {
       shards: shards.map((id) => ids.indexOf(id)).sort((a, b) => a - b),
       ...(isExclusive && { isExclusive }),
+      ...(approvalStages.includes(stage) && { needsApproval: true }),
       ...(pauses.length > 0 && { pauses }),
     };
   });

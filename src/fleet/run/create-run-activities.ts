@@ -34,7 +34,7 @@ export function createRunActivities(options: RunActivityOptions): RunActivities 
   return {
     planShard: ({ shard, round }) => runPlanShard(context, shard, round),
     combinePlans: ({ round }) => runCombinePlans(context, round),
-    applyStage: ({ shard, stage, approval }) => runApplyStage(context, shard, stage, approval.plan),
+    applyStage: ({ shard, stage, approval }) => runApplyStage(context, shard, stage, approval),
     async releaseShard({ shard }) {
       await storage.releaseReservations(request.id, shard);
     },

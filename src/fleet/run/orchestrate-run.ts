@@ -86,13 +86,22 @@ async function applyStages(
   input: RunInput,
   environment: RunEnvironment,
   report: StatusReporter,
-  { approval, stages, completedStages, results }: RunProgress,
+  progress: RunProgress,
 ): Promise<RunResult> {
+  const { stages, completedStages, results } = progress;
+  let { approval } = progress;
   const latest = new Map(results);
   for (const [index, stage] of stages.entries()) {
     if (index < completedStages) continue;
     if (index > completedStages)
       await environment.checkpoint?.({ approval, stages, completedStages: index, results: [...latest] });
+    if (stage.needsApproval) {
+      report({ phase: "awaiting_approval" });
+      const further = await environment.waitForApproval(approval.plan);
+      if (further === undefined) return "cancelled";
+      approval = further;
+      report({ phase: "applying" });
+    }
     const pause = getPause(stage, [...latest.values()]);
     if (pause > 0) await environment.sleep(pause);
     if (!(await environment.mayContinue())) return "cancelled";

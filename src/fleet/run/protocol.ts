@@ -27,7 +27,9 @@ export interface RunInput {
 export interface Approval {
   /** The digest of the combined plan. */
   readonly plan: string;
-  /** The signature over the run and the digest. It is empty in a run with `-local`. */
+  /** The stage from which the approval applies, if it is a further approval after a canary batch. */
+  readonly stage?: number;
+  /** The signature over the run, the digest and the stage. It is empty in a run with `-local`. */
   readonly signature: string;
 }
 
@@ -67,6 +69,8 @@ export interface StageSummary {
   readonly shards: readonly number[];
   /** Whether the shards must run one at a time, because they may change the same machine. */
   readonly isExclusive?: true;
+  /** Whether the stage follows a canary batch, and needs a further approval. The first stage never does. */
+  readonly needsApproval?: true;
   /** The pauses before the rollout batches that start with this stage. */
   readonly pauses?: readonly RolloutPause[];
 }
@@ -88,6 +92,7 @@ export interface StageResult {
 
 /** The progress of a run. */
 export interface RunStatus {
+  /** While the run awaits an approval, `completedStages` is the stage that needs it. */
   readonly phase: "planning" | "awaiting_approval" | "applying" | "finished";
   /** The digest of the combined plan, once it exists. */
   readonly plan?: string;

@@ -13,6 +13,8 @@ export interface FleetRunRequest {
   readonly operation: "plan" | "apply";
   /** Set if the plan compares the hosts with the last applied values, and takes no lease. */
   readonly isDriftCheck?: true;
+  /** Set if the apply waits for a further approval after the first batch of each rollout. */
+  readonly confirmsCanary?: true;
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
   readonly replace: readonly string[];

@@ -81,6 +81,7 @@ function describeRun(options: RunRequest): Omit<FleetRunRequest, "shards"> {
     workspace: selectedWorkspace(process.env),
     operation: options.operation === "OperationTypePlan" ? "plan" : "apply",
     planTime: new Date().toISOString(),
+    ...(options.fleet?.confirmsCanary && { confirmsCanary: true }),
   };
 }
 

@@ -32,7 +32,7 @@ export async function describeFailure(
       return errorDiagnostic(
         "approved-plan-differs",
         "Approval is for another plan",
-        `The approval does not name the plan of the run ${run.id}. Review and approve the plan with "conn3x runs approve ${run.id}".`,
+        `The approval does not name the plan and the current stage of the run ${run.id}. Review and approve the plan with "conn3x runs approve ${run.id}".`,
       );
     case "activity-timed-out":
       return errorDiagnostic(

@@ -104,6 +104,7 @@ class RunWorkflow implements RunEnvironment {
   }
 
   async waitForApproval(): Promise<Approval | undefined> {
+    this.#approval = undefined;
     const isDecided = () => this.#approval !== undefined || this.#status.isCancelled === true;
     if (!(await condition(isDecided, this.#input.approvalTimeout))) {
       this.report({ isExpired: true });
@@ -144,15 +145,15 @@ class RunWorkflow implements RunEnvironment {
   }
 
   #checkApproval(approval: Approval): void {
-    const { phase, plan, isCancelled } = this.#status;
+    const { phase, plan, completedStages, isCancelled } = this.#status;
     if (phase !== "awaiting_approval" || isCancelled || this.#approval !== undefined)
       throw createFailure({ code: "run-not-awaiting-approval" });
-    if (approval?.plan !== plan) throw createFailure({ code: "approved-plan-differs" });
+    if (approval?.plan !== plan || (approval.stage ?? 0) !== completedStages)
+      throw createFailure({ code: "approved-plan-differs" });
   }
 
   /** Accepts an approval once every zone has accepted it. Each zone has its own list of signers. */
-  async #approve({ plan, signature }: Approval): Promise<void> {
-    const approval = { plan, signature };
+  async #approve(approval: Approval): Promise<void> {
     const task = { run: this.#input.run, approval };
     for (const zone of new Set(this.#input.shards.map((shard) => shard.zone))) {
       await this.#runActivity(zone, "verifyApproval", task, undefined);

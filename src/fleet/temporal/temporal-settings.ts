@@ -39,7 +39,7 @@ export function readTemporalSettings(
     throw new BackendError(
       "missing-temporal-address",
       "Missing Temporal address",
-      'Workers need a fleet block with the address of a Temporal service. Add temporal { address = "HOST:PORT" } to the fleet block, or set TEMPORAL_ADDRESS. To plan or apply without workers, use -local.',
+      'Workers need a fleet block with the address of a Temporal service. Add temporal { address = "HOST:PORT" } to the fleet block. To plan or apply without workers, use -local.',
     );
   const apiKey = readValue(environment, "TEMPORAL_API_KEY", apiKeyFileVariable)?.toString().trim();
   const tls = readTlsSettings(environment);

@@ -1,7 +1,7 @@
 /** @module Follows and controls a run that workers execute. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { BackendError } from "../../engine/index.ts";
 import type { Approval, RunReference } from "../run/protocol.ts";
 import type { ObservedRunStatus, RunHandle } from "../run/run-handle.ts";
@@ -102,7 +102,7 @@ export class WorkflowRunHandle implements RunHandle {
     if (status.phase === "finished") return { ...status, diagnostics: await this.#explainEnd(description) };
     const diagnostics = this.#detectUnservedZones(work, performance.now()).map(createUnservedZoneWarning);
     if (!this.#isCancelled || !work.isWorkflowWaiting || diagnostics.length === 0)
-      return { ...status, diagnostics };
+      return { ...status, diagnostics: [...diagnostics, ...describeCanaryWait(description)] };
     // There is no worker to release the shards. Temporal has stored the cancellation for the first one that starts.
     await this.#options.storage.releaseReservations(run.id);
     return { ...status, phase: "finished", result: "cancelled", diagnostics: [] };
@@ -180,6 +180,15 @@ export class WorkflowRunHandle implements RunHandle {
       }
     }
   }
+}
+
+function describeCanaryWait({
+  run,
+  status: { phase, completedStages, stages },
+}: RunDescription): readonly Diagnostic[] {
+  if (phase !== "awaiting_approval" || completedStages === 0) return [];
+  const detail = `The canary batch has ended with stage ${completedStages} of ${stages}. Check its hosts, and then use "conn3x runs approve ${run.id}" or "conn3x runs cancel ${run.id}".`;
+  return [warningDiagnostic("run-awaiting-approval", "Run is waiting for approval", detail)];
 }
 
 const listCauses = (error: unknown): readonly Error[] =>

@@ -16,17 +16,26 @@ export interface ApprovalVerification {
   readonly requiresSecondPerson: boolean;
 }
 
-const formatApproval = ({ id, workspace, bundle }: RunReference, plan: string): string =>
-  `${JSON.stringify({ format: 1, run: id, workspace, bundle, plan })}\n`;
+const formatApproval = (
+  { id, workspace, bundle }: RunReference,
+  { plan, stage }: Omit<Approval, "signature">,
+): string => `${JSON.stringify({ format: 1, run: id, workspace, bundle, plan, stage })}\n`;
 
 /**
  * Approves one plan of one run.
  *
  * @param plan the digest of the combined plan, computed from the plan that the user has seen
+ * @param stage the stage that waits for the approval, which is 0 except after a canary batch
  * @throws TrustError if the key cannot be used
  */
-export async function signApproval(signer: Signer, run: RunReference, plan: string): Promise<Approval> {
-  return { plan, signature: await signer.sign("approval", formatApproval(run, plan)) };
+export async function signApproval(
+  signer: Signer,
+  run: RunReference,
+  plan: string,
+  stage = 0,
+): Promise<Approval> {
+  const subject = { plan, ...(stage > 0 && { stage }) };
+  return { ...subject, signature: await signer.sign("approval", formatApproval(run, subject)) };
 }
 
 /**
@@ -44,7 +53,7 @@ export async function verifyApproval({
 }: ApprovalVerification): Promise<SignerIdentity> {
   const approver = await verifySignature({
     purpose: "approval",
-    message: formatApproval(run, approval.plan),
+    message: formatApproval(run, approval),
     signature: approval.signature,
     allowedSigners,
   });

@@ -17,7 +17,7 @@ const idleMs = { running: 60_000, ending: 1000 };
 
 const releasingActivities: readonly ActivityName[] = ["releaseShard", "releaseReservation"];
 
-/** Keeps one process per run, because a process caches the run's configuration and plans. */
+/** Keeps one process per run, because a process has loaded the run's configuration and plug-ins. */
 export class ProcessPool {
   readonly #concurrency: number;
   readonly #start: (run: RunReference) => Promise<RunProcess>;

@@ -57,14 +57,14 @@ describeLab("workers", () => {
     const readServed = () =>
       Promise.all(lab.hosts.map(async (host) => (await snapshotHost(host)).served.trim()));
 
-    async function prepare() {
+    async function prepare(rollout = "") {
       await onHosts(
         "rm -f /srv/open; : > /srv/commands; echo old > /etc/lab-web/config; systemctl restart lab-web",
       );
       const variable = 'variable "token" {\n  sensitive = true\n}\n';
       return createWorkerFixture(
         servers,
-        `${variable}circuit "web" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}}\n`,
+        `${variable}circuit "web" {\n${renderHostBlocks(lab.lab, lab.hosts)}${rollout}${steps}}\n`,
       );
     }
 
@@ -191,6 +191,29 @@ describeLab("workers", () => {
         expect(await readServed()).toEqual([secret, secret]);
       },
     );
+
+    test("wait for a further approval after the canary batch", exhaustive, async () => {
+      const { run, startWorker, listRuns, getKey } = await prepare("rollout {\n batch = 1\n}\n");
+      await Promise.all([startWorker(), openGates()]);
+      expect(await run(`${apply} -confirm-canary -local`, 1)).toContain("needs workers");
+      let progress = "";
+      const applied = run(`${apply} -confirm-canary`, 0, { watch: (text) => void (progress = text) });
+      await Promise.race([
+        applied,
+        expect.poll(() => progress, patiently).toContain("Run is waiting for approval"),
+      ]);
+      const { id } = (await listRuns())[0]!;
+      await run(`runs resume ${id}`);
+      expect(await run(`runs approve -auto-approve -signing-key=${getKey("stranger")} ${id}`, 1)).toContain(
+        "not trusted",
+      );
+      expect(await readCommands()).toEqual(["first gate last", ""]);
+      expect(await run(`runs approve -auto-approve ${id}`)).toMatch(
+        /Canary batch has been applied.*Apply complete/,
+      );
+      expect(await applied).toContain("Apply complete");
+      expect(await readServed()).toEqual([secret, secret]);
+    });
 
     test("survive a restart of Temporal and PostgreSQL", exhaustive, async () => {
       const { run, startWorker } = await prepare();

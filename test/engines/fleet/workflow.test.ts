@@ -120,7 +120,8 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
       coordinatingZone: "a",
       ...input,
     });
-    const sign = async (plan: string) => ({ plan, signature: "signature" });
+    const approval = { stage: 0, signature: "signature" };
+    const sign = async (plan: string) => ({ plan, ...approval });
     const handle = new WorkflowRunHandle({
       temporal: await connectToTemporal(settings),
       run,
@@ -136,6 +137,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     return {
       id: run.id,
       handle,
+      approval,
       until,
       listCalls: (prefix: string) => calls.filter((call) => call.startsWith(prefix)),
       planned: () => until(({ phase }) => phase === "awaiting_approval"),
@@ -212,7 +214,21 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     expect((await run.readHistory()).match(/"name":\s*"applyStage"/g)).toHaveLength(1);
   });
 
-  test("releases the shards when the approval expires", async () => {
+  test("does not accept the first approval again after a canary batch", exhaustive, async () => {
+    const run = await start({ stages: [{ shards: [0] }, { shards: [1], needsApproval: true }] });
+    await run.planned();
+    await run.handle.approve("digest");
+    await run.until(({ diagnostics }) => diagnostics[0]?.code === "run-awaiting-approval");
+    await expect(run.handle.approve("digest")).rejects.toMatchObject({
+      diagnostic: { code: "approved-plan-differs" },
+    });
+    expect(run.listCalls("apply")).toEqual(["applyStage a-1 0"]);
+    run.approval.stage = 1;
+    await run.handle.approve("digest");
+    expect(await run.finished()).toMatchObject({ result: "applied", completedStages: 2 });
+  });
+
+  test("releases the shards when the approval expires", exhaustive, async () => {
     const run = await start({}, { approvalTimeout: 1 });
     expect(await run.finished()).toMatchObject({
       result: "cancelled",
