@@ -1,7 +1,8 @@
 /** @module The child process of a worker. It verifies and loads the bundle of one run, and executes its activities. */
 import { randomUUID } from "node:crypto";
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
+import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { BackendError } from "../../engine/index.ts";
 import { createRunActivities } from "../../fleet/run/create-run-activities.ts";
 import type { Approval, RunActivities } from "../../fleet/run/protocol.ts";
@@ -73,10 +74,10 @@ class RunExecutor {
     try {
       return { result: (await this.#dispatch(call)) ?? null };
     } catch (error) {
-      const isExpected = error instanceof BackendError || error instanceof TrustError;
-      const problem = toPlain(isExpected ? error.diagnostic : internalErrorDiagnostic(error));
+      const { diagnostic, isPermanent } = classifyError(error);
+      const problem = toPlain(diagnostic);
       const key = await this.#storeProblem(problem);
-      return { problem, isPermanent: !(error instanceof BackendError), ...(key !== undefined && { key }) };
+      return { problem, isPermanent, ...(key !== undefined && { key }) };
     }
   }
 
@@ -144,6 +145,16 @@ class RunExecutor {
       return undefined;
     }
   }
+}
+
+/** A failure of the backend or of this machine may not recur on another attempt or another worker. */
+function classifyError(error: unknown): { readonly diagnostic: Diagnostic; readonly isPermanent: boolean } {
+  if (error instanceof BackendError) return { diagnostic: error.diagnostic, isPermanent: false };
+  if (error instanceof TrustError) return { diagnostic: error.diagnostic, isPermanent: true };
+  const { syscall } = Object(error) as NodeJS.ErrnoException;
+  if (syscall === undefined) return { diagnostic: internalErrorDiagnostic(error), isPermanent: true };
+  const detail = `The system call ${syscall} failed on the worker: ${systemErrorSentence(error)}`;
+  return { diagnostic: errorDiagnostic("worker-failed", "Worker failed", detail), isPermanent: false };
 }
 
 const toPlain = ({ severity, code, summary, detail }: Diagnostic): PlainDiagnostic => ({

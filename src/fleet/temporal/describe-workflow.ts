@@ -34,10 +34,11 @@ export async function describeWorkflow(
       `The Temporal namespace "${temporal.namespace}" has no run with the ID ${id}. Use "conn3x runs list" to list the runs. Temporal deletes a finished run after the namespace's retention period.`,
     );
   const { pendingActivities, pendingWorkflowTask } = found.raw;
-  const activities = (pendingActivities ?? []).map(({ activityId, state, attempt }) => ({
+  const activities = (pendingActivities ?? []).map(({ activityId, state, attempt, lastFailure }) => ({
     id: activityId ?? "",
     isStarted: state !== scheduledState,
     attempt: attempt ?? 1,
+    failureCode: lastFailure?.applicationFailureInfo?.type ?? undefined,
   }));
   const isWorkflowWaiting = pendingWorkflowTask?.state === scheduledState;
   return { ...description, work: { activities, isWorkflowWaiting, historyLength: found.historyLength } };

@@ -14,6 +14,8 @@ export interface PendingWork {
     readonly id: string;
     readonly isStarted: boolean;
     readonly attempt: number;
+    /** The error code of the previous attempt, if it has failed with one. */
+    readonly failureCode?: string | undefined;
   }[];
   /** Whether the workflow itself is waiting for a worker. */
   readonly isWorkflowWaiting: boolean;

@@ -10,8 +10,8 @@ import type { Client } from "./client-library.ts";
 import { describeFailure } from "./describe-failure.ts";
 import { describeWorkflow, type RunDescription } from "./describe-workflow.ts";
 import type { TemporalClient } from "./temporal-client.ts";
-import { createUnservedZoneDetector, createUnservedZoneWarning } from "./unserved-zones.ts";
-import { messageNames, type WorkerFailure, workflowIdPrefix } from "./workflow-contract.ts";
+import { createUnservedZoneDetector, createUnservedZoneWarning, type PendingWork } from "./unserved-zones.ts";
+import { getActivityZone, messageNames, type WorkerFailure, workflowIdPrefix } from "./workflow-contract.ts";
 
 export interface WorkflowRunOptions {
   /** The handle closes this client. */
@@ -102,7 +102,10 @@ export class WorkflowRunHandle implements RunHandle {
     if (status.phase === "finished") return { ...status, diagnostics: await this.#explainEnd(description) };
     const diagnostics = this.#detectUnservedZones(work, performance.now()).map(createUnservedZoneWarning);
     if (!this.#isCancelled || !work.isWorkflowWaiting || diagnostics.length === 0)
-      return { ...status, diagnostics: [...diagnostics, ...describeCanaryWait(description)] };
+      return {
+        ...status,
+        diagnostics: [...diagnostics, ...describeRetries(work), ...describeCanaryWait(description)],
+      };
     // There is no worker to release the shards. Temporal has stored the cancellation for the first one that starts.
     await this.#options.storage.releaseReservations(run.id);
     return { ...status, phase: "finished", result: "cancelled", diagnostics: [] };
@@ -181,6 +184,18 @@ export class WorkflowRunHandle implements RunHandle {
     }
   }
 }
+
+const describeRetries = ({ activities }: PendingWork): readonly Diagnostic[] =>
+  activities.flatMap(({ id, attempt, failureCode }) => {
+    const zone = getActivityZone(id);
+    if (attempt === 1 || zone === undefined) return [];
+    const event =
+      failureCode === undefined
+        ? "has stopped responding"
+        : `has failed with the error code ${failureCode}, which its log explains`;
+    const detail = `A worker of the zone "${zone}" ${event}. The next available worker continues its work.`;
+    return warningDiagnostic("activity-retried", "Retrying on a worker", detail);
+  });
 
 function describeCanaryWait({
   run,

@@ -196,11 +196,11 @@ describeLab("workers", () => {
       const { run, startWorker, listRuns, getKey } = await prepare("rollout {\n batch = 1\n}\n");
       await Promise.all([startWorker(), openGates()]);
       expect(await run(`${apply} -confirm-canary -local`, 1)).toContain("needs workers");
-      let progress = "";
-      const applied = run(`${apply} -confirm-canary`, 0, { watch: (text) => void (progress = text) });
+      const outputs: string[] = [];
+      const applied = run(`${apply} -confirm-canary`, 0, { watch: (text) => void outputs.push(text) });
       await Promise.race([
         applied,
-        expect.poll(() => progress, patiently).toContain("Run is waiting for approval"),
+        expect.poll(() => outputs.at(-1), patiently).toContain("Run is waiting for approval"),
       ]);
       const { id } = (await listRuns())[0]!;
       await run(`runs resume ${id}`);

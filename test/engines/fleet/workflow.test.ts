@@ -282,17 +282,23 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     timeout: 180_000,
   }, async () => {
     let attempts = 0;
+    let warnings: unknown;
     const run = await start({
       stages: [{ shards: [0] }],
       async execute({ name }) {
         if (name !== "applyStage") return undefined;
-        if (++attempts === 2) await server.restart();
+        if (++attempts === 2) {
+          warnings = (await run.until(({ diagnostics }) => diagnostics.length > 0)).diagnostics;
+          await server.restart();
+        }
         return attempts === 1 ? refuse(false) : undefined;
       },
     });
     await run.planned();
     await run.handle.approve("digest");
     expect(await run.finished()).toMatchObject({ result: "applied", diagnostics: [] });
-    expect(attempts).toBeGreaterThanOrEqual(2);
+    expect(warnings).toMatchObject([
+      { code: "activity-retried", detail: expect.stringContaining("test-problem") },
+    ]);
   });
 });

@@ -205,6 +205,7 @@ describe("an approval", () => {
     ["is replayed from another workspace", () => approve(bob.path, { ...run, workspace: "default" })],
     ["is replayed from another bundle", () => approve(bob.path, { ...run, bundle: sha256("other") })],
     ["is replayed for another plan", async () => ({ ...(await approve(bob.path)), plan: sha256("other") })],
+    ["is replayed after a canary batch", async () => ({ ...(await approve(bob.path)), stage: 2 })],
     ["has an unknown signer", () => approve(mallory.path)],
     ["has the empty signature of a local run", async () => ({ plan, signature: "" })],
     ["has the signature of the bundle", async () => ({ plan, signature: readBundle().signature })],
