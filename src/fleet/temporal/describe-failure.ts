@@ -59,13 +59,9 @@ async function readStoredDiagnostic(
 ): Promise<Diagnostic | undefined> {
   if (!key?.startsWith(getFailureKey(run.id, ""))) return undefined;
   try {
-    const stored = JSON.parse((await objects.read(key))?.text ?? "");
-    return {
-      severity: "error",
-      code: String(stored.code),
-      summary: String(stored.summary),
-      detail: String(stored.detail),
-    };
+    const { code, summary, detail } = JSON.parse((await objects.read(key))?.text ?? "");
+    const isValid = [code, summary, detail].every((part) => typeof part === "string");
+    return isValid ? errorDiagnostic(code, summary, detail) : undefined;
   } catch {
     // The general message refers to the worker's log, which has the same diagnostic.
     return undefined;
