@@ -15,7 +15,8 @@ const scenarios = { ...systemScenarios, ...serviceScenarios };
 test("every ready-made circuit has a scenario", () => {
   // The patch module belongs in a procedure, and patch.test.ts runs it.
   // The release module needs an application to deploy, and release.test.ts runs it.
-  const others = ["README.md", "patch", "release"];
+  // The worker module needs Temporal and a backend, and worker.test.ts runs it.
+  const others = ["README.md", "patch", "release", "worker"];
   const circuits = readdirSync(join(repositoryRoot, "circuits")).filter((name) => !others.includes(name));
   expect(Object.keys(scenarios).sort()).toEqual(circuits.sort());
 });

@@ -167,6 +167,11 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["unattended_upgrades", 'origins = ["backports"]', "origin must be a pattern"],
     ["users_baseline", "umask = 027", "three octal digits"],
     [
+      "worker",
+      'archive = "main.circuit.hcl"\nworker_archive = "main.circuit.hcl"\nsettings = ""\nknown_hosts = ""\nssh_private_key = "HUSH"\nallowed_signers = ["ssh-ed25519 AAAA"]',
+      "a principal followed by a public key",
+    ],
+    [
       "accounts",
       'people = {}\npassword_hashes = { al = "HUSH" }',
       "must be a login name that is defined in people",
