@@ -15,7 +15,13 @@ import { constructKinds } from "./step-kind-typings.ts";
 const root = join(import.meta.dirname, "../../../docs/reference");
 const pages = referencePages();
 
-const handwrittenPages = ["fleet-trust.md", "hosts.md", "language.md", "opentofu-settings.md"];
+const handwrittenPages = [
+  "fleet-storage.md",
+  "fleet-trust.md",
+  "hosts.md",
+  "language.md",
+  "opentofu-settings.md",
+];
 
 const listCommittedPages = (): string[] =>
   readdirSync(root, { recursive: true, encoding: "utf8" }).filter((name) =>
