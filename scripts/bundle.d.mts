@@ -1,5 +1,9 @@
 /** Writes `conn3x.cjs` and the bundles that it loads to `directory`, which must be an absolute path. */
-export function buildCli(directory: string, version: string): Promise<void>;
+export function buildCli(
+  directory: string,
+  version: string,
+  plugins?: readonly import("esbuild").Plugin[],
+): Promise<void>;
 
 /** Writes `terraform-provider-conn3x` to the absolute path `directory`. `entry` is relative to the repository root. */
 export function buildProvider(entry: string, directory: string, version: string): Promise<void>;

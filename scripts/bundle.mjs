@@ -215,14 +215,16 @@ export async function buildProvider(entry, directory, version) {
 /**
  * Builds the CLI. The commands are a separate bundle, because parsing them would triple the run time of
  * `conn3x version`.
+ * @param plugins further esbuild plug-ins for the commands
  */
-export async function buildCli(directory, version) {
+export async function buildCli(directory, version, plugins = []) {
   const commands = programOptions("src/cli/cli.ts", version);
   await Promise.all([
     buildProgram("src/cli/main.ts", join(directory, "conn3x.cjs"), version),
     build({
       ...commands,
       plugins: [
+        ...plugins,
         separateAgeBundle,
         ...commands.plugins,
         separateProtobufBundle,

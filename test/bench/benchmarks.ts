@@ -2,6 +2,7 @@
 
 import { bulkBenchmark } from "./bulk/bulk-benchmark.ts";
 import type { Benchmark } from "./figure.ts";
+import { fleetBenchmark } from "./fleet/fleet-benchmark.ts";
 import { budgetBenchmark } from "./peers/budget.ts";
 import { scaleBenchmark } from "./scale.ts";
 import { stackBenchmark } from "./stack/stack-benchmark.ts";
@@ -10,5 +11,6 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   bulk: bulkBenchmark,
   budget: budgetBenchmark,
   scale: scaleBenchmark,
+  fleet: fleetBenchmark,
   stack: stackBenchmark,
 };

@@ -6,8 +6,9 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type EngineRun, type EngineWork, simulatedCircuit, stateBudget, type Workload } from "./engine.ts";
+import { type EngineRun, type EngineWork, stateBudget } from "./engine.ts";
 import type { Benchmark, BenchOptions, Figure } from "./figure.ts";
+import { simulatedCircuit, type Workload } from "./simulated-circuit.ts";
 
 const steps = 40;
 const defaultHosts = 1000;

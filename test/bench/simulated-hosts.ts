@@ -1,8 +1,9 @@
 /**
- * @module In-memory hosts that respond immediately, for measuring the engine, the core and the kinds without a network.
+ * @module In-memory hosts for measuring the engine, the core and the kinds without a network.
  * They support only the queries of the `file` kind.
  */
 import { createHash } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
 import type { SshLoginSettings } from "../../src/host/ssh/login/login.ts";
 import type { CommandResult, Session, SessionPool } from "../../src/host/ssh/session.ts";
 import { noAccess } from "../../src/host/ssh/testing/no-access.ts";
@@ -20,10 +21,13 @@ export interface SimulatedHosts {
 }
 
 /**
- * Creates simulated hosts. `content` returns the initial content of a file, or undefined if the file does not exist.
+ * Creates simulated hosts.
+ * @param content returns the initial content of a file, or undefined if the file does not exist
+ * @param latency the time in milliseconds that each request takes
  */
 export function simulatedHosts(
   content?: (address: string, path: string) => string | undefined,
+  latency = 0,
 ): SimulatedHosts {
   const sessions = new Map<string, Session>();
   let questions = 0;
@@ -40,6 +44,7 @@ export function simulatedHosts(
       counters: { flushes: 0, requests: 0, channels: 0 },
       async query({ text }) {
         questions++;
+        if (latency > 0) await delay(latency);
         if (text.includes("/etc/machine-id")) return successResult(`machine ,${login.address},net\n`);
         return successResult(
           pathGroups(text)
@@ -53,9 +58,11 @@ export function simulatedHosts(
       findOrphanedCommand: async () => undefined,
       async put({ path, content: bytes, mode }) {
         if (!Buffer.isBuffer(bytes)) throw new Error("Simulated hosts do not support streamed content.");
+        if (latency > 0) await delay(latency);
         files.set(path, describe(bytes, mode));
       },
       async putNew(all) {
+        if (latency > 0) await delay(latency);
         for (const { path, content: bytes, mode } of all) files.set(path, describe(bytes, mode));
         return { placed: all.length };
       },

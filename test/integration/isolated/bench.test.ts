@@ -6,7 +6,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runEngine, simulatedCircuit } from "../../bench/engine.ts";
+import { runEngine } from "../../bench/engine.ts";
+import { simulatedCircuit } from "../../bench/simulated-circuit.ts";
 
 test("a first apply and an empty plan succeed on simulated hosts", async () => {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-bench-"));

@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { restoreFlags } from "../../../src/platform/v8/flags.ts";
-import { runEngine, simulatedCircuit, stateBudget } from "../../bench/engine.ts";
+import { runEngine, stateBudget } from "../../bench/engine.ts";
+import { simulatedCircuit } from "../../bench/simulated-circuit.ts";
 
 test("the state of 40 files on 5 hosts stays within its size budget and produces an empty plan", async () => {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-state-size-"));
