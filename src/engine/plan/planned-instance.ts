@@ -173,7 +173,8 @@ const repetitionKind = ({ resource: { forEach, count } }: LoadedResource) =>
   forEach !== undefined ? "each" : count !== undefined ? "count" : "single";
 
 const storedFields = ({ type, stored, before, object, marks }: RefreshedInstance) => ({
-  prior: stored,
+  // A sharded run stores its plans, and the JSON text in the state entry is larger than the rest of the change.
+  prior: { schemaVersion: stored.schemaVersion, tainted: stored.tainted, dependencies: stored.dependencies },
   ...(before !== object && { stored: markedObject(type, before, marks) }),
 });
 
