@@ -4,6 +4,7 @@
  */
 
 import { unmarkDeep } from "../../values/marks.ts";
+import type { Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -80,7 +81,10 @@ const isSameChange = (a: PlannedChange, b: PlannedChange): boolean =>
   a.address === b.address &&
   a.decision.action === b.decision.action &&
   a.decision.keeps === b.decision.keeps &&
-  (a.decision.action === "none" ||
-    (["before", "after"] as const).every((side) =>
-      valuesEqual(unmarkDeep(a[side]).value, unmarkDeep(b[side]).value),
-    ));
+  (a.decision.action === "none" || (isSameObject(a.before, b.before) && isSameObject(a.after, b.after)));
+
+/** The address determines the type of the whole object, and comparing it with a decoded copy is slow. */
+function isSameObject(a: Value, b: Value): boolean {
+  const { value } = unmarkDeep(a);
+  return valuesEqual(value, { type: value.type, data: unmarkDeep(b).value.data });
+}
