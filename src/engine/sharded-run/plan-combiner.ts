@@ -17,6 +17,7 @@ import { getResourceAddress } from "../step-address.ts";
 import { assignStages, createStageWork, type StageWork, withStepOrder } from "./assign-stages.ts";
 import { CoverageCounter } from "./coverage-counter.ts";
 import { toForeignInstance } from "./foreign-instance.ts";
+import { HostFolder } from "./host-folder.ts";
 import { type ChangeOrder, sortChanges } from "./merge-plans.ts";
 import type { ShardNeeds, ShardPlan } from "./shard-plan.ts";
 import type { FleetRunSettings } from "./shard-run-options.ts";
@@ -52,11 +53,13 @@ export class PlanCombiner {
   readonly #exported = new Set<string>();
   readonly #visitedMachines = new Set<string>();
   readonly #coverage = new CoverageCounter();
+  readonly #folder: HostFolder;
   #unmatched: readonly Diagnostic[] | undefined;
 
   constructor(loaded: LoadedConfiguration, settings: FleetRunSettings) {
     this.#loaded = loaded;
     this.#settings = settings;
+    this.#folder = new HostFolder(loaded);
   }
 
   /** Adds the plan of a shard, which must have succeeded. */
@@ -80,8 +83,8 @@ export class PlanCombiner {
     this.#unmatched = unmatched.filter((one) => earlier.has(getUnmatchedKey(one)));
     const unchangedHosts = new Set<string>();
     const keep = (list: PlannedChange[], changes: readonly PlannedChange[]): void => {
-      for (const change of changes) {
-        if (!this.#register(change, families, unchangedHosts)) continue;
+      const needed = changes.filter((change) => this.#register(change, families, unchangedHosts));
+      for (const change of this.#folder.fold(id, needed)) {
         list.push(change);
         this.#shardOf.set(change, id);
       }
@@ -138,7 +141,11 @@ export class PlanCombiner {
     const hostSchedules =
       mode === "refresh-only" ? new Map() : buildHostSchedules(scheduling, [...others, ...deletes], problems);
     const reads = this.#reads.map((change) => ({ instance: convert(change), object: undefined }));
-    const work = { loaded, deletes, others, reads, hostSchedules };
+    const substitutes = this.#folder.unfold(hostSchedules).map(({ shard, change }) => {
+      this.#shardOf.set(change, shard);
+      return convert(change);
+    });
+    const work = { loaded, deletes, others: [...others, ...substitutes], reads, hostSchedules };
     if (!problems.failed) checkForDeadlock(loaded, withStepOrder(work), problems);
     if (problems.failed) return { combined: undefined, diagnostics: problems.all };
     const { stages, ...assigned } = assignStages({
