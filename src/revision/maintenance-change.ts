@@ -25,9 +25,10 @@ export const getActionPhase = ({
   type.endsWith("_action") ? (getMaintenancePhase(after) ?? getMaintenancePhase(before)) : undefined;
 
 /** Checks whether a change runs a `before` action, which happens when it deletes or replaces the stored instance. */
-export function runsBeforeAction({ type, decision, before }: Omit<ActionChange, "after">): boolean {
-  const { action, keeps, isIdle } = decision;
+export function runsBeforeAction(change: Omit<ActionChange, "after">): boolean {
+  const { action, keeps, isIdle } = change.decision;
   if ((action !== "delete" && action !== "replace") || keeps !== undefined || isIdle) return false;
+  const { type, before } = change;
   return (
     type.endsWith("_action") && getMaintenancePhase(before) === "before" && !wasSkipped(getFields(before))
   );

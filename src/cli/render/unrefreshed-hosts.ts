@@ -82,11 +82,15 @@ export function describeUnreadAfterApply(plan: Pick<Plan, "changes">, outcome: A
  * Checks whether a resource was read from its host during planning. This is false for handlers and commands, which have
  * nothing to read. It is true for new resources, because planning checks whether they already exist.
  */
-const isRead = ({ unread, type, role, before, decision }: PlannedChange): boolean =>
-  !unread &&
-  role !== "handler" &&
-  (decision.action === "create" || !isNull(before)) &&
-  isObservableType(type);
+const isRead = (change: PlannedChange): boolean =>
+  !change.unread &&
+  change.role !== "handler" &&
+  (change.decision.action === "create" || isStoredAndUnchanged(change) || !isNull(change.before)) &&
+  isObservableType(change.type);
+
+/** Such an instance has an object, so `before` need not be read, which is expensive in a sharded run. */
+const isStoredAndUnchanged = ({ decision, prior, stored }: PlannedChange): boolean =>
+  decision.action === "none" && prior !== undefined && stored === undefined;
 
 /** Checks whether resources of a type have attributes that are read from the host. */
 function isObservableType(type: string): boolean {

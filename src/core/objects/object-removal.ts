@@ -29,9 +29,11 @@ export interface PlannedObjectChange {
  *
  * @returns `possibly` if `when` is only known after apply
  */
-export function removesObject({ decision, before, after }: PlannedObjectChange): "yes" | "possibly" | "no" {
-  const { action } = decision;
-  if (action === "none" || isNull(before) || wasSkipped(getFields(before))) return "no";
+export function removesObject(change: PlannedObjectChange): "yes" | "possibly" | "no" {
+  const { action } = change.decision;
+  if (action === "none") return "no";
+  const { before, after } = change;
+  if (isNull(before) || wasSkipped(getFields(before))) return "no";
   if (action === "delete" || action === "replace") return "yes";
   const planned = getFields(after);
   if (planned?.has("skipped") !== true) return "no";

@@ -13,11 +13,11 @@ import { type PlannedObjectChange, removesObject } from "./object-removal.ts";
  * because the new object takes the place of the old one.
  */
 export function describeWeakening(change: PlannedObjectChange): readonly string[] {
-  const { type, decision, before } = change;
+  const { type, decision } = change;
   if (decision.keeps !== undefined || decision.removesNothing || decision.action === "replace") return [];
   const kind = kinds.get(type);
   if (kind?.role !== "step" || kind.weakens === undefined || removesObject(change) !== "yes") return [];
-  const prior = plainObject(unmarkDeep(before).value);
+  const prior = plainObject(unmarkDeep(change.before).value);
   return prior.state === "absent" ? [] : kind.weakens(prior);
 }
 

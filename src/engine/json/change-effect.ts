@@ -39,20 +39,17 @@ export type ChangeEffect =
   | "none";
 
 export function classifyEffect(change: PlannedChange): ChangeEffect {
-  const { decision, type, role, before, after } = change;
+  const { decision, type, role } = change;
   const { action } = decision;
   if (change.condition !== undefined) return classifyProcedureStep(change);
   if (change.importing !== undefined && (action === "none" || action === "update"))
     return changesHost(change) ? "taken_over" : "adopted";
+  if (action === "none") return change.movedFrom === undefined ? "none" : "recorded";
   if (runsBeforeAction(change)) return "runs";
-  switch (action) {
-    case "none":
-      return change.movedFrom === undefined ? "none" : "recorded";
-    case "delete":
-      // A step that was skipped by its `when` condition never created anything, so it is only removed from the state.
-      return isSkipped(before) ? "forgotten" : classifyRemoval(change);
-    default:
-  }
+  // A sharded run decodes the objects of unchanged steps only if they are read.
+  const { before, after } = change;
+  // A step that was skipped by its `when` condition never created anything, so it is only removed from the state.
+  if (action === "delete") return isSkipped(before) ? "forgotten" : classifyRemoval(change);
   if (decision.isIdle && role === "handler") return "left_out";
   if (decision.runs) return "runs";
   if (isSkipped(after))

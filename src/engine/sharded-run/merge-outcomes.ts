@@ -43,7 +43,7 @@ export function mergeOutcomes(
   const unrecordedHandlers = shards.flatMap(({ plan: { changes }, checkpoint }) =>
     checkpoint.stage < 0
       ? changes
-          .filter(({ role, before }) => role === "handler" && isNull(before))
+          .filter((change) => change.role === "handler" && isNull(change.before))
           .map(({ address }) => address)
       : (checkpoint.unrecordedHandlers ?? []),
   );

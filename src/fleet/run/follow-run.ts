@@ -15,8 +15,10 @@ import {
   mergeDiagnostics,
   mergeOutcomes,
   mergePlans,
+  type ShardPlan,
 } from "../../engine/sharded-run/index.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
+import { deferUnchangedValues } from "./defer-unchanged-values.ts";
 import { createEventReader, type RunPhase } from "./event-log.ts";
 import type { ObservedRunStatus, RunHandle } from "./run-handle.ts";
 import { type FleetPlan, RunRecords } from "./run-records.ts";
@@ -121,7 +123,9 @@ async function waitForStatus(
 async function readPlan(records: RunRecords, request: FleetRunRequest, digest: string): Promise<ReadPlan> {
   const { combined, diagnostics, shards } = await records.readPlan(digest);
   const parts: Plan[] = [];
-  for (const { id } of request.shards) parts.push((await records.readBlob(shards.get(id)!.plan)).plan!);
+  const decode = (text: string): Plan => records.decode<ShardPlan>(text).plan!;
+  for (const { id } of request.shards)
+    parts.push(deferUnchangedValues(await records.readBlobText(shards.get(id)!.plan), decode));
   return { digest, combined, parts, plan: mergePlans(parts, combined, diagnostics) };
 }
 

@@ -120,9 +120,14 @@ export class RunRecords {
     return { key, digest };
   }
 
-  async readBlob<T>({ key, digest }: BlobReference<T>): Promise<T> {
+  async readBlob<T>(reference: BlobReference<T>): Promise<T> {
+    return this.decode<T>(await this.readBlobText(reference));
+  }
+
+  /** Returns the encoded data, after checking its digest. */
+  async readBlobText({ key, digest }: BlobReference<unknown>): Promise<string> {
     const stored = await this.objects.read(key);
-    if (stored !== undefined && computeDigest(stored.text) === digest) return this.decode<T>(stored.text);
+    if (stored !== undefined && computeDigest(stored.text) === digest) return stored.text;
     throw new BackendError(
       "stored-plan-invalid",
       "Stored plan is missing or was modified",

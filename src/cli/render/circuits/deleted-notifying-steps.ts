@@ -16,8 +16,9 @@ import { isNull, type Value } from "../../../values/value.ts";
 export function createRemovedTriggerFinder(
   changes: readonly PlannedChange[],
 ): (change: PlannedChange) => readonly string[] {
+  const changing = changes.filter(({ decision }) => decision.action !== "none");
   const removed = new Map(
-    changes.flatMap(({ before, after, address }): [unknown, string][] => {
+    changing.flatMap(({ before, after, address }): [unknown, string][] => {
       const revision = getStringAttribute(before, "revision");
       return revision !== undefined && isRemovedOrSkipped(after) ? [[revision, address]] : [];
     }),
