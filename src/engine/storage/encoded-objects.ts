@@ -3,7 +3,8 @@
  *
  * A stored object is a line of JSON, followed by binary data. The line has a random `id`, so that no two writes have the
  * same entity tag. If the object is encrypted, the line also has the key providers' metadata in `meta`, as a state does.
- * The data is the gzip form of the object's name, a newline and its text, encrypted with AES-GCM and the state's key.
+ * The data is the gzip form of the object's name, a newline and its text. It is labelled and then encrypted with AES-GCM
+ * and the state's key.
  */
 import { randomUUID } from "node:crypto";
 import { promisify } from "node:util";
@@ -22,6 +23,12 @@ const maxTextBytes = 500 * 2 ** 20;
 /** An empty object that every process decrypts first. Callers cannot use its key, which contains a `+`. */
 const saltKey = "+salt";
 
+/**
+ * Precedes the encrypted data. Journals and the history accept any 32 bytes under the state's key as their own key, so an
+ * object with known content must never be that short.
+ */
+const purposeLabel = Buffer.from("Conn3x object of a sharded configuration\n");
+
 const ignoreBackendError = (error: unknown): undefined => {
   if (!(error instanceof BackendError)) throw error;
 };
@@ -39,7 +46,8 @@ export function createEncodedObjects(
     const compressed = await promisify(gzip)(formatLabel(key) + text, { level: 1, chunkSize: 2 ** 18 });
     const secret = await keyring?.getKey();
     const header = Buffer.from(`${JSON.stringify({ id: randomUUID(), meta: secret?.metadata })}\n`);
-    const data = secret === undefined ? compressed : encryptAesGcm(secret, compressed);
+    const data =
+      secret === undefined ? compressed : encryptAesGcm(secret, Buffer.concat([purposeLabel, compressed]));
     return objects.write(key, Buffer.concat([header, data]), expected);
   }
 
@@ -62,7 +70,11 @@ export function createEncodedObjects(
       keyring?.checkClearText(name);
       return { data, isFallback: keyring?.isEncrypting === true };
     }
-    if (keyring !== undefined) return keyring.decrypt({ metadata, data }, name);
+    if (keyring !== undefined) {
+      const { data: clear, isFallback } = await keyring.decrypt({ metadata, data }, name);
+      if (!clear.subarray(0, purposeLabel.length).equals(purposeLabel)) throw createDamageError(name);
+      return { data: clear.subarray(purposeLabel.length), isFallback };
+    }
     throw new BackendError(
       "state-encrypted",
       "Fleet data is encrypted",
