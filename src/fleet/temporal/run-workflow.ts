@@ -6,9 +6,9 @@ import {
   allHandlersFinished,
   CancellationScope,
   condition,
-  continueAsNew,
   defineSignal,
   defineUpdate,
+  makeContinueAsNewFunc,
   scheduleActivity,
   setHandler,
   TemporalFailure,
@@ -90,7 +90,12 @@ class RunWorkflow implements RunEnvironment {
         await condition(allHandlersFinished);
       }
       if (this.#suspendedAt === undefined) return this.#status;
-      return continueAsNew<typeof conn3xRun>({ ...this.#input, progress: this.#suspendedAt });
+      // By default, the next execution gets the memo from this one's start, which lacks a later pause or cancellation.
+      const memo = { ...workflowInfo().memo, status: this.#status };
+      return makeContinueAsNewFunc<typeof conn3xRun>({ memo })({
+        ...this.#input,
+        progress: this.#suspendedAt,
+      });
     });
   }
 

@@ -201,6 +201,25 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     ]);
   });
 
+  test("keeps a cancellation when it continues as new", async () => {
+    const run = await start(
+      {
+        stages: [{ shards: [0] }, { shards: [1] }],
+        async execute({ name }, cancelled) {
+          if (name !== "applyStage") return undefined;
+          await run.handle.cancel();
+          if (!cancelled.aborted) await once(cancelled, "abort");
+          return undefined;
+        },
+      },
+      { maxHistoryEvents: 1 },
+    );
+    await run.planned();
+    await run.handle.approve("digest");
+    expect(await run.finished()).toMatchObject({ result: "cancelled" });
+    expect(run.listCalls("apply")).toEqual(["applyStage a-1 0"]);
+  });
+
   test("continues as new without repeating a stage or releasing a shard early", async () => {
     const run = await start(
       { stages: [{ shards: [0] }, { shards: [1] }, { shards: [0] }] },
