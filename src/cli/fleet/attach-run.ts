@@ -24,7 +24,7 @@ type ApproveOption = FollowOption | BooleanOptionSpec<"auto-approve"> | SingleVa
 /** The person who approves a run. */
 interface Approver {
   loadSigner(): Promise<Signer>;
-  confirm(view: RunOutputView): Promise<boolean>;
+  confirm(view: RunOutputView, workspace: string): Promise<boolean>;
 }
 
 export const runRunsAttach = (context: CommandContext<FollowOption>): Promise<ExitCode> =>
@@ -45,7 +45,12 @@ export async function runRunsApprove(context: CommandContext<ApproveOption>): Pr
   }
   return attach(context, {
     loadSigner: () => loadSigner(process.env, options.value("signing-key")).catch(rethrowTrustError),
-    confirm: async (view) => options.flag("auto-approve") || promptForApproval(view.terminal, prompt),
+    confirm: async (view, workspace) =>
+      options.flag("auto-approve") ||
+      promptForApproval(view.terminal, {
+        ...prompt,
+        question: `Do you want to approve the run ${args[0]} in the workspace "${workspace}"?`,
+      }),
   });
 }
 
@@ -112,7 +117,7 @@ async function showRun(
         `${completedStages} of the ${stages} stages of this plan have ended. To see their results, use "conn3x runs attach ${description.run.id}".`,
       ),
     ]);
-  if (approver !== undefined && !(await approver.confirm(view))) return 1;
+  if (approver !== undefined && !(await approver.confirm(view, description.run.workspace))) return 1;
   if (approver === undefined && mayBeApproved(description) && description.status.completedStages === 0)
     view.report([
       warningDiagnostic(

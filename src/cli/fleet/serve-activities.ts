@@ -85,7 +85,9 @@ class RunExecutor {
     const { run, settings, directory } = this.#start;
     const { allowedSigners, requireSecondApprover: requiresSecondPerson } = settings;
     const storage = await this.#storage;
-    if (name === "releaseReservation") return void (await storage.releaseReservations(run.id, task.shard));
+    // This request is not signed, so it must not end the reservations of a state command, whose ID has another form.
+    if (name === "releaseReservation")
+      return void (/^[\da-f]{12}$/.test(run.id) && (await storage.releaseReservations(run.id, task.shard)));
     this.#bundle ??= openBundle({ objects: storage.objects, run, allowedSigners, directory });
     const bundle = await this.#bundle;
     if (name === "verifyApproval" || name === "applyStage") {

@@ -27,7 +27,8 @@ export async function describeWorkflow(
       if (!(error.cause instanceof temporal.library.WorkflowNotFoundError)) throw error;
     });
   const description = found && toDescription(found);
-  if (!found || !description)
+  // Anyone with access to Temporal can write the memo, and an approval must not be signed for another run.
+  if (!found || description?.run.id !== id)
     throw new BackendError(
       "run-not-found",
       "Run not found",
