@@ -146,6 +146,10 @@ async function runWithoutRecording(context: ApplyContext, instance: PlannedInsta
   const emitEnd = emitApplyStart(context, instance, "create");
   // The attempt that follows a killed worker must know that the action may have run.
   if (context.shard !== undefined) await context.store.durable();
+  if (context.store.problem !== undefined) {
+    emitEnd("apply_errored");
+    return failInstance(context, instance, [context.store.problem]);
+  }
   const plan = await provider.planResource({ ...request, priorPrivate: new Uint8Array() });
   const { diagnostics } = hasErrors(plan.diagnostics)
     ? plan

@@ -279,8 +279,9 @@ function collectEffects(
       const stored = store.state.get(resource, key);
       return (stored && decodeStored(context, resource, type.name, stored)) ?? [];
     });
+  // The deletion of a deposed object follows the handler, so it must not make the handler pending again.
   const hasStarted = (instance: PlannedInstance) =>
-    phases.some((phase) => journal.getProgress(instance, phase) === "ended");
+    (["destroy", "apply"] as const).some((phase) => journal.getProgress(instance, phase) === "ended");
   const exported = decided.others.filter(({ resource }) => schedule.exported.has(resource));
   const lists = {
     applied: applied.map(toAppliedInstance),

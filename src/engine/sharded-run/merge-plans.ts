@@ -1,6 +1,8 @@
 /** @module Merges the plans of all shards into the plan that a single process would have shown. */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { compareText } from "../../values/set-order.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { type AggregateCheckResult, combineStatuses } from "../state/check-results.ts";
@@ -46,13 +48,27 @@ export function mergePlans(
     sortChanges(plans.flatMap(select), order);
   return {
     ...root,
-    changes: merge(({ changes }) => changes),
+    changes: withForeignDependants(merge(({ changes }) => changes)),
     diagnostics: mergeDiagnostics([...plans.flatMap((plan) => plan.diagnostics), ...diagnostics]),
     stateChanged: plans.some(({ stateChanged }) => stateChanged),
     ...(rollouts && { rollouts }),
     ...(coverage && { coverage, isPartial: true, leftOut: merge(({ leftOut = [] }) => leftOut) }),
     ...(checks.length > 0 && { checks }),
   };
+}
+
+/** Adds the dependants in other shards to each replaced instance. Only the shard of a dependant knows the reference. */
+function withForeignDependants(changes: readonly PlannedChange[]): readonly PlannedChange[] {
+  const references = changes.flatMap(({ address: dependant, decision: { dependencies = [] } }) =>
+    dependencies.flatMap(({ address, action }) => (action === "replace" ? { address, dependant } : [])),
+  );
+  const byReplaced = groupBy(references, ({ address }) => address);
+  return changes.map((change) => {
+    const found = change.deposed === undefined ? byReplaced.get(change.address) : undefined;
+    if (found === undefined) return change;
+    const dependants = new Set([...(change.dependants ?? []), ...found.map(({ dependant }) => dependant)]);
+    return { ...change, dependants: [...dependants].sort(compareText) };
+  });
 }
 
 /** Every shard lists every checkable object, but has results only for its own instances and for the variables. */

@@ -41,6 +41,7 @@ const features = {
   ignored: thingStep("optional", "ignore_errors = true"),
   runner: 'step "runner" {\nrunner {\nname = "runner"\ntriggers = { v = var.v }\n}\n}\n',
   sharedHandler: `${delegated("upstream", "up-${host.name}", "notify = [handler.reload]")}handler "reload" {${action(1, 'run_on = "lb"')}}\n`,
+  replacedNotifier: `step "backend" {\nrun_on = "lb"\nnotify = [handler.refresh]\nthing {\nname = "b\${var.v}-\${host.name}"\ncontent = "b"\n}\nlifecycle {\ncreate_before_destroy = true\n}\n}\nhandler "refresh" {${action(4, 'run_on = "lb"')}}\n`,
   sharedObject: delegated("pool", "pool"),
   maintenance: `maintenance "drain" {\nbefore "out" {${action(2)}}\nafter "in" {${action(3)}}\n}\n`,
   deposed:
