@@ -22,3 +22,4 @@ export {
   type StageEffects,
   withFatalErrors,
 } from "./stage-checkpoint.ts";
+export { hasUnfinishedStage } from "./stage-journal.ts";

@@ -3,6 +3,7 @@
  * the state changes that it describes, so the attempt that follows a killed worker knows which operations have ended,
  * which have not started, and which were interrupted.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { isUnknown } from "../../values/value.ts";
@@ -10,6 +11,8 @@ import type { ApplyContext } from "../apply/apply-context.ts";
 import type { OutcomeLogEntry } from "../apply/apply-outcome-collector.ts";
 import type { ChangePhase, ShardApply } from "../apply/shard-apply.ts";
 import { objectName, type PlannedInstance } from "../plan/planned-instance.ts";
+import { readJournal } from "../state/journal/journal.ts";
+import type { StateBackend } from "../state/state-backend.ts";
 import type { StateStore } from "../state/store.ts";
 import { decodeGraph, encodeGraph } from "./graph-codec.ts";
 import type { InstanceValue, StageEffects } from "./stage-checkpoint.ts";
@@ -38,6 +41,27 @@ const leaseLostError = errorDiagnostic(
 
 /** Returns the beginning of all notes of one stage of one run. */
 export const getNotePrefix = (run: string, stage: number): string => `${run} ${stage} `;
+
+/**
+ * Checks whether a shard's journal has notes of a run that belong to a later stage than its checkpoint, and closes the backend.
+ * @throws BackendError if the journal cannot be read
+ */
+export async function hasUnfinishedStage(
+  backend: StateBackend,
+  run: string,
+  finished: number,
+): Promise<boolean> {
+  try {
+    const lines = await backend.journal.read();
+    const read = lines && readJournal(lines, await backend.readCurrentHash());
+    if (read?.kind !== "fits") return read !== undefined;
+    return read.notes
+      .map((text) => text.split(" ", 2))
+      .some(([id, stage]) => id === run && Number(stage) > finished);
+  } finally {
+    await backend.close();
+  }
+}
 
 /** The progress of one stage, including that of its earlier attempts. */
 export class StageJournal {

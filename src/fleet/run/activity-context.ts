@@ -41,26 +41,38 @@ export function getShard({ request }: ActivityContext, id: string): Shard {
 }
 
 /**
- * Takes the lease on a shard, runs `work` and leaves the shard reserved for the run.
- * @param resume whether an earlier activity must have reserved the shard
+ * Takes the lease on a shard, runs `work` and leaves the shard reserved. Only the client reserves shards, so that neither a
+ * stale attempt nor a repeated workflow can revive a run that has ended.
+ *
+ * @param signal stops the wait for the lease of an earlier attempt
  */
 export async function withLease<Result>(
-  { storage, request, signal }: ActivityContext,
+  { storage, request }: ActivityContext,
   shard: string,
-  resume: boolean,
   work: (lease: ShardLease) => Promise<Result>,
+  signal?: AbortSignal,
 ): Promise<Result> {
-  // A cancelled stage still has to record what an interrupted attempt has done, so it waits for its lease.
-  const lease = await storage.acquireLease(shard, {
-    ...getLeaseTerms(request),
-    resume,
-    signal: resume ? undefined : signal,
-  });
+  const lease = await storage.acquireLease(shard, { ...getLeaseTerms(request), resume: true, signal });
   // A lease that cannot be released expires.
   return work(lease).finally(() => lease.release("keep").catch(() => undefined));
 }
 
-export const getLeaseTerms = ({ id, operation, lockTimeout, user }: FleetRunRequest) => ({
+/**
+ * Reserves the shards of a run. The root shard comes first, so that two runs cannot block each other.
+ * @throws BackendError if another run has reserved a shard. The caller must then release the reservations.
+ */
+export async function reserveShards(
+  storage: FleetStorage,
+  request: FleetRunRequest,
+  signal?: AbortSignal,
+): Promise<void> {
+  for (const { id } of request.shards) {
+    const lease = await storage.acquireLease(id, { ...getLeaseTerms(request), resume: false, signal });
+    await lease.release("keep");
+  }
+}
+
+const getLeaseTerms = ({ id, operation, lockTimeout, user }: FleetRunRequest) => ({
   run: id,
   operation: operation === "plan" ? "OperationTypePlan" : "OperationTypeApply",
   lockTimeout,

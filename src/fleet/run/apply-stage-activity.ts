@@ -41,9 +41,11 @@ export async function runApplyStage(
       approval,
     );
     if (unapproved !== undefined) return await stopRun(context.records, id, unapproved);
-    const checkpoint = await withLease(context, id, true, (lease) =>
+    // A cancelled stage still has to record what an interrupted attempt has done, so it waits for its lease.
+    const checkpoint = await withLease(context, id, (lease) =>
       applyUnderLease(context, { shard, stage, plan, lease }),
     );
+    if (!checkpoint.isFatal) await context.records.write("finished", `${stage}/${id}`, true);
     return { isFatal: checkpoint.isFatal, failedHosts: countFailedHosts(checkpoint, plan.combined.schedule) };
   } catch (error) {
     if (error instanceof BackendError && permanentCodes.has(error.diagnostic.code))
@@ -77,7 +79,9 @@ async function applyUnderLease(
   const stored = await records.read("checkpoints", id);
   const checkpoint = stored?.record ?? initialCheckpoint;
   if (checkpoint.isFatal) return checkpoint;
-  checkStageOrder(plan, id, checkpoint.stage, stage);
+  await checkStageOrder(records, plan, id, stage);
+  if (checkpoint.stage > stage) return checkpoint;
+  const effectsVersion = (await records.read("effects", id))?.version ?? null;
   const references = plan.shards.get(id)!;
   const inputs = {
     recording: await records.readBlob(references.recording!),
@@ -86,8 +90,11 @@ async function applyUnderLease(
     applyTime: await agreeOnApplyTime(records),
   };
   const saveCheckpoint = async (next: StageCheckpoint): Promise<void> => {
-    if (next.effects.length > checkpoint.effects.length) await records.write("effects", id, next.effects);
-    if (!(await records.write("checkpoints", id, next, stored?.version ?? null)))
+    const hasNewEffects = next.effects.length > checkpoint.effects.length;
+    const isSaved =
+      (!hasNewEffects || (await records.write("effects", id, next.effects, effectsVersion))) &&
+      (await records.write("checkpoints", id, next, stored?.version ?? null));
+    if (!isSaved)
       throw new BackendError(
         "shard-lease-lost",
         "Lost the lease on a shard",
@@ -110,18 +117,23 @@ async function applyUnderLease(
 }
 
 /** An approval covers the stages in their order, so it must not allow someone with access to Temporal to skip one. */
-function checkStageOrder(
+async function checkStageOrder(
+  records: RunRecords,
   { combined: { stages } }: FleetPlan,
   id: string,
-  finished: number,
   stage: number,
-): void {
-  const next = stages.findIndex(({ shards }, index) => index > finished && shards.includes(id));
-  if (stage === finished || stage === next) return;
+): Promise<void> {
+  const previous = stages.findLastIndex(({ shards }, index) => index < stage && shards.length > 0);
+  const finished = new Set(previous < 0 ? [] : await records.list("finished", `${previous}/`));
+  if (
+    stages[stage]?.shards.includes(id) &&
+    (previous < 0 || stages[previous]!.shards.every((one) => finished.has(one)))
+  )
+    return;
   throw new BackendError(
     "stage-out-of-order",
     "Stage is out of order",
-    `Stage ${stage + 1} is not the next stage of the shard ${id}. Start a new run.`,
+    `Stage ${stage + 1} was requested for the shard ${id}, but the shard has no part in it or an earlier stage has not finished. Start a new run.`,
   );
 }
 

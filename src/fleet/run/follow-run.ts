@@ -1,4 +1,5 @@
 /** @module Presents a sharded run to the CLI as if it were a run of the embedded engine. */
+
 import { isDeepStrictEqual } from "node:util";
 import type { ProviderSchema } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -11,6 +12,7 @@ import {
   type RunAwaitingApply,
 } from "../../engine/index.ts";
 import {
+  hasUnfinishedStage,
   initialCheckpoint,
   mergeDiagnostics,
   mergeOutcomes,
@@ -82,12 +84,17 @@ export async function followRun(options: FollowRunOptions): Promise<RunAwaitingA
   const apply = async (): Promise<ApplyOutcome> => {
     isSubmitted = true;
     const ended = await catchBackendError(async () => {
-      if (!signal?.aborted) await handle.approve(planned.digest);
+      if (!signal?.aborted) await handle.approve(planned.digest).catch(ignoreEarlierApproval);
       return explainEnd(request, await waitFor("apply", hasFinished), signal);
     });
     return readOutcome(records, options, planned, [ended].flat());
   };
   return { plan: planned.plan, diagnostics: planned.plan.diagnostics, apply, close };
+}
+
+/** Lets the author follow a run that another person has approved while the prompt was open. */
+function ignoreEarlierApproval(error: unknown): void {
+  if (!(error instanceof BackendError) || error.diagnostic.code !== "run-not-awaiting-approval") throw error;
 }
 
 const hasFinished = ({ phase }: ObservedRunStatus): boolean => phase === "finished";
@@ -154,9 +161,6 @@ function explainEnd(
   signal: AbortSignal | undefined,
 ): readonly Diagnostic[] {
   if (!hasFinished(status)) return [stillRunningError(request)];
-  // An activity that has failed for good leaves its results only in the shard's journal.
-  if (status.result === "failed" && hasErrors(status.diagnostics))
-    return [...status.diagnostics, unknownResultsError(request)];
   const isCancelledElsewhere =
     status.result === "cancelled" && !signal?.aborted && !hasErrors(status.diagnostics);
   return isCancelledElsewhere ? [...status.diagnostics, cancelledError(request)] : status.diagnostics;
@@ -164,7 +168,7 @@ function explainEnd(
 
 async function readOutcome(
   records: RunRecords,
-  { request, project, schema }: FollowRunOptions,
+  { request, project, schema, storage }: FollowRunOptions,
   { plan, parts, combined }: ReadPlan,
   diagnostics: readonly Diagnostic[],
 ): Promise<ApplyOutcome> {
@@ -173,10 +177,13 @@ async function readOutcome(
   for (const [i, { id }] of request.shards.entries()) {
     const stored = await catchBackendError(() => records.read("checkpoints", id));
     if (stored !== undefined && "code" in stored) problems.push(stored, unknownResultsError(request));
-    shards.push({
-      plan: parts[i]!,
-      checkpoint: stored && "record" in stored ? stored.record : initialCheckpoint,
-    });
+    const checkpoint = stored && "record" in stored ? stored.record : initialCheckpoint;
+    shards.push({ plan: parts[i]!, checkpoint });
+    if (checkpoint.stage >= (combined.schedule.lastStageOf.get(id) ?? -1)) continue;
+    if (
+      await catchBackendError(() => hasUnfinishedStage(storage.openState(id), request.id, checkpoint.stage))
+    )
+      problems.push(unfinishedStageError(id));
   }
   const outcome = mergeOutcomes(shards, { plan, schedule: combined.schedule }, project, schema);
   return { ...outcome, diagnostics: [...outcome.diagnostics, ...mergeDiagnostics(problems)] };
@@ -194,6 +201,13 @@ const stillRunningError = ({ id }: FleetRunRequest): Diagnostic =>
     "run-still-active",
     "Run has not ended yet",
     `The run ${id} has been cancelled, but some operations were still running. The summary shows them as not applied. Run "conn3x plan" to see what remains.`,
+  );
+
+const unfinishedStageError = (shard: string): Diagnostic =>
+  errorDiagnostic(
+    "run-results-incomplete",
+    "Results of the run are incomplete",
+    `The shard ${shard} has started changes whose results were not reported, so the summary shows them as not applied. The state records those that finished. Run "conn3x plan" to see what remains. A command in that plan may already have run, in part or completely.`,
   );
 
 const unknownResultsError = ({ id }: FleetRunRequest): Diagnostic =>

@@ -27,8 +27,8 @@ ${unitHandler("restart", 0)}}\n`);
   return loadConfiguration(directory, { kinds: memoryKinds });
 }
 
-/** Runs each stage on a worker that dies before its `n`th write in the whole run, and then on a second worker. */
-function killAtWrite(data: MemoryData, n: number) {
+/** Runs each stage on a worker that dies before the `n`th counted write of the whole run, and then on a second worker. */
+function killAtWrite(data: MemoryData, n: number, isCounted: () => boolean) {
   const counter = { writes: 0 };
   const wrap: ShardedTestRun["wrap"] = (activities, createWorker) => ({
     ...activities,
@@ -36,7 +36,7 @@ function killAtWrite(data: MemoryData, n: number) {
       new Promise((resolve, reject) => {
         let isDead = false;
         const storage = connectMemoryStorage(data, () => {
-          if (!isDead && counter.writes++ !== n) return undefined;
+          if (!isDead && !(isCounted() && counter.writes++ === n)) return undefined;
           // The delay lets the operations that the dead worker has already sent reach their hosts.
           if (!isDead) setTimeout(() => activities.applyStage(task).then(resolve, reject), 5);
           isDead = true;
@@ -60,7 +60,8 @@ function countDrained(done: MemoryHosts["done"]): number {
   return most;
 }
 
-async function checkKills(stride: number): Promise<void> {
+/** @param writes the writes at which a worker may die: all of them, or the first one after each change on a host */
+async function checkKills(writes: "all" | "after a change", stride: number): Promise<void> {
   const [before, after] = [await loadVersion("a"), await loadVersion("b")];
   const initial = createMemoryData();
   const fleet = memoryHosts(hosts);
@@ -73,7 +74,13 @@ async function checkKills(stride: number): Promise<void> {
     for (const [name, host] of fleet.hosts)
       for (const [thing, content] of things.get(name)!) host.things.set(thing, content);
     fleet.done.length = 0;
-    const { wrap, counter } = killAtWrite(data, n);
+    let changes = 0;
+    const followsChange = (): boolean => {
+      const earlier = changes;
+      changes = fleet.done.length;
+      return changes > earlier;
+    };
+    const { wrap, counter } = killAtWrite(data, n, () => writes === "all" || followsChange());
     const { outcome, diagnostics } = await runSharded({ ...common, configuration: after, data, wrap });
     const title = `killed at write ${n}`;
     const first = [...fleet.done];
@@ -115,10 +122,35 @@ async function checkKills(stride: number): Promise<void> {
   expect([...results].sort()).toEqual(["finished", "reported"]);
 }
 
+test("reports incomplete results if no worker continues an interrupted stage", async () => {
+  const [data, fleet] = [createMemoryData(), memoryHosts(hosts)];
+  const wrap: ShardedTestRun["wrap"] = (activities, createWorker) => ({
+    ...activities,
+    applyStage: (task) =>
+      new Promise((resolve, reject) => {
+        const storage = connectMemoryStorage(data, () => {
+          if (fleet.done.length === 0) return undefined;
+          resolve({ isFatal: true, failedHosts: [] });
+          return new Promise(() => {});
+        });
+        createWorker(storage).applyStage(task).then(resolve, reject);
+      }),
+  });
+  const configuration = await loadVersion("a");
+  const { diagnostics } = await runSharded({
+    createProvider: fleet.provider,
+    layout,
+    configuration,
+    data,
+    wrap,
+  });
+  expect(diagnostics.map(({ code }) => code)).toContain("run-results-incomplete");
+});
+
 test("never repeats a change silently, loses no handler and converges", { timeout: 120_000 }, () =>
-  checkKills(17),
+  checkKills("after a change", 3),
 );
 
 test("does so after a kill at every single write", { tags: ["exhaustive"], timeout: 1_800_000 }, () =>
-  checkKills(1),
+  checkKills("all", 1),
 );

@@ -32,7 +32,7 @@ export async function runPlanShard(
   const refusal = checkShardZone(context, shard);
   const result = refusal
     ? createFailedShardPlan([refusal])
-    : await (request.isDriftCheck ? plan(undefined) : withLease(context, id, false, plan)).catch(
+    : await (request.isDriftCheck ? plan(undefined) : withLease(context, id, plan, context.signal)).catch(
         reportLockConflict,
       );
   const { needs, dataReads } = result;
@@ -58,9 +58,12 @@ function needsApply(
   return id === rootShardId || savesState || planHasChanges(plan) || needs.imports.length > 0;
 }
 
-/** Another attempt would only wait for the lock timeout again. */
+/** Another attempt would not get the shard either. */
 function reportLockConflict(error: unknown): PlanShardResult {
-  if (error instanceof BackendError && error.diagnostic.code === "state-locked")
+  if (
+    error instanceof BackendError &&
+    ["state-locked", "shard-reservation-lost"].includes(error.diagnostic.code)
+  )
     return createFailedShardPlan([error.diagnostic]);
   throw error;
 }

@@ -64,11 +64,13 @@ interface RecordTypes {
   readonly checkpoints: StageCheckpoint;
   /** By shard: a copy of the checkpoint's effects, which is much smaller and usually absent. */
   readonly effects: readonly StageEffects[];
+  /** By `STAGE/SHARD`: marks a stage that a shard has finished. */
+  readonly finished: true;
   /** By name: times on which all shards must agree. */
   readonly times: Date;
 }
 
-export const computeDigest = (text: string): string => createHash("sha256").update(text).digest("hex");
+const computeDigest = (text: string): string => createHash("sha256").update(text).digest("hex");
 
 /** The objects of one run. Every method throws a `BackendError` on failure. */
 export class RunRecords {
@@ -103,9 +105,9 @@ export class RunRecords {
     return this.objects.write(`${this.prefix}${type}/${name}`, encodeGraph(record), expected);
   }
 
-  /** Returns the names of the existing records of a type. */
-  async list(type: keyof RecordTypes): Promise<readonly string[]> {
-    const prefix = `${this.prefix}${type}/`;
+  /** Returns the names of the existing records of a type, or the rest of those that begin with `start`. */
+  async list(type: keyof RecordTypes, start = ""): Promise<readonly string[]> {
+    const prefix = `${this.prefix}${type}/${start}`;
     return (await this.objects.list(prefix)).map((key) => key.slice(prefix.length));
   }
 

@@ -4,11 +4,10 @@ import { BackendError, type Engine, type RunAwaitingApply, selectedWorkspace } f
 import { defaultParallelism } from "../../engine/sharded-run/index.ts";
 import { createFailedRun } from "../../engine/sharded-state/index.ts";
 import { createRunAttribution } from "../../host/ssh/index.ts";
-import { rootShardId } from "../shard.ts";
 import { selectShards } from "../shards/select-shards.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { openFleetStorage } from "../storage/open-fleet-storage.ts";
-import { getLeaseTerms } from "./activity-context.ts";
+import { reserveShards } from "./activity-context.ts";
 import { followRun } from "./follow-run.ts";
 import { startLocalRun } from "./local-run.ts";
 import type { RunHandle } from "./run-handle.ts";
@@ -100,13 +99,7 @@ async function startOnShards(
   try {
     if (request.isDriftCheck) await addToIndex(objects, request.id, started);
     else {
-      // If two runs reserved their shards in any order, each could block the other.
-      const root = await storage.acquireLease(rootShardId, {
-        ...getLeaseTerms(request),
-        resume: false,
-        signal,
-      });
-      await root.release("keep");
+      await reserveShards(storage, request, signal);
       await registerRun(objects, request.id, started);
     }
     handle = isLocal

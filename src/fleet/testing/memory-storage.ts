@@ -72,7 +72,13 @@ export function connectMemoryStorage(data: MemoryData, beforeWrite: () => unknow
       remove: (keys) => write(() => keys.forEach((key) => void objects.delete(key))),
     },
     openState: (shard) => openBackend(shard),
-    async acquireLease(shard, { run, operation }) {
+    async acquireLease(shard, { run, operation, resume }) {
+      if (resume && reservations.get(shard) !== run)
+        throw new BackendError(
+          "shard-reservation-lost",
+          "Lost the reservation of a shard",
+          `${shard} was released.`,
+        );
       if ((reservations.get(shard) ?? run) !== run)
         throw new BackendError("state-locked", "State is locked", `${shard} is reserved.`);
       if (!reservations.has(shard)) await write(() => reservations.set(shard, run));

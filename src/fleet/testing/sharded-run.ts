@@ -1,4 +1,5 @@
 /** @module Runs a configuration on in-memory hosts, either in one process or in shards, and describes the results. */
+
 import type { Configuration } from "../../compiler/index.ts";
 import type { Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -8,6 +9,7 @@ import { peekState } from "../../engine/sharded-state/index.ts";
 import type { StateFile } from "../../engine/state/state.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { CompactEntries } from "../../values/compact-entries.ts";
+import { reserveShards } from "../run/activity-context.ts";
 import { createRunActivities } from "../run/create-run-activities.ts";
 import { followRun } from "../run/follow-run.ts";
 import { startLocalRun } from "../run/local-run.ts";
@@ -95,6 +97,7 @@ export async function runSharded(options: ShardedTestRun): Promise<RunResult> {
     planTime: new Date().toISOString(),
     shards: [{ id: rootShardId, zone: "default", hosts: [] }, ...opened],
   };
+  await reserveShards(storage, request);
   const project = { configuration, variables: [] };
   const connect = () => ({
     provider: createProvider(),
