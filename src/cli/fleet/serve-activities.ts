@@ -46,6 +46,15 @@ export function serveActivities(context: CommandContext<WorkerOption>): Promise<
 
 const send = (message: MessageToWorker): void => void process.send?.(message, () => {});
 
+/** The errors of the backend that are due to the worker's settings, so that another attempt cannot succeed. */
+const _settingsErrorCodes = new Set([
+  "missing-variable-value",
+  "invalid-encryption-settings",
+  "state-encrypted",
+  "state-decryption-failed",
+  "unencrypted-data-refused",
+]);
+
 class RunExecutor {
   readonly #context: CommandContext<WorkerOption>;
   readonly #start: StartMessage;

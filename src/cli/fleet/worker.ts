@@ -1,4 +1,5 @@
 /** @module Implements `conn3x worker`. */
+import { randomUUID } from "node:crypto";
 import { accessSync, constants } from "node:fs";
 import { join, resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -64,7 +65,12 @@ async function checkDirectory({ options, engine }: CommandContext<WorkerOption>)
   const directory = await readConfigurationWithOptionalSecrets(options);
   const temporal = readTemporalSettings(directory.configuration, process.env);
   const storage = await openDirectoryStorage(directory, engine.workspace());
-  await storage.objects.read("worker-check").finally(storage.close);
+  // Unlike a read of a missing object, a write needs the encryption key.
+  const key = `worker-checks/${randomUUID()}`;
+  await storage.objects
+    .write(key, "")
+    .then(() => storage.objects.remove([key]))
+    .finally(storage.close);
   return temporal;
 }
 

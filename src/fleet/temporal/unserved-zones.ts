@@ -62,5 +62,5 @@ export const createUnservedZoneWarning = (zone: string): Diagnostic =>
   warningDiagnostic(
     "zone-without-worker",
     "No worker available",
-    `No worker of the zone "${zone}" has accepted the run. Either none is running, or all are busy with other runs. The run continues as soon as one is available. To start one, run "conn3x worker -zone ${zone}" on a machine that can reach the zone's hosts.`,
+    `No worker of the zone "${zone}" has accepted the run. Either none is running, or all are busy with other runs. The run continues as soon as one is available. To start one, run "conn3x worker -zone ${zone} -allowed-signers FILE" on a machine that can reach the zone's hosts.`,
   );
