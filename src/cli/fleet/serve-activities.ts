@@ -47,7 +47,7 @@ export function serveActivities(context: CommandContext<WorkerOption>): Promise<
 const send = (message: MessageToWorker): void => void process.send?.(message, () => {});
 
 /** The errors of the backend that are due to the worker's settings, so that another attempt cannot succeed. */
-const _settingsErrorCodes = new Set([
+const settingsErrorCodes = new Set([
   "missing-variable-value",
   "invalid-encryption-settings",
   "state-encrypted",
@@ -160,7 +160,8 @@ class RunExecutor {
 
 /** A failure of the backend or of this machine may not recur on another attempt or another worker. */
 function classifyError(error: unknown): { readonly diagnostic: Diagnostic; readonly isPermanent: boolean } {
-  if (error instanceof BackendError) return { diagnostic: error.diagnostic, isPermanent: false };
+  if (error instanceof BackendError)
+    return { diagnostic: error.diagnostic, isPermanent: settingsErrorCodes.has(error.diagnostic.code) };
   if (error instanceof TrustError) return { diagnostic: error.diagnostic, isPermanent: true };
   const { syscall } = Object(error) as NodeJS.ErrnoException;
   if (syscall === undefined) return { diagnostic: internalErrorDiagnostic(error), isPermanent: true };
