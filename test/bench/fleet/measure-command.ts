@@ -64,7 +64,7 @@ export async function measureCommand(project: BenchProject, command: MeasuredCom
     const elapsed = (performance.now() - started) / 1000;
     if (status !== 0 || !client.lastLines.some((line) => line.includes(command.expected)))
       throw new Error(
-        `"conn3x ${command.args.join(" ")}" should have printed "${command.expected}", and exited with ${status}:\n${client.lastLines.join("\n")}`,
+        `"conn3x ${command.args.join(" ")}" should have printed "${command.expected}", and exited with ${status}:\n${[...client.lastLines, ...workers.flatMap(listProblems)].join("\n")}`,
       );
     await stopAll(workers);
     return { elapsed, client: client.readUsage(), workers: workers.map(({ readUsage }) => readUsage()) };
@@ -72,6 +72,9 @@ export async function measureCommand(project: BenchProject, command: MeasuredCom
     await stopAll(workers);
   }
 }
+
+const listProblems = ({ lastLines }: MeasuredProcess): readonly string[] =>
+  lastLines.filter((line) => !line.includes('"level":"info"'));
 
 interface MeasuredProcess {
   readonly child: ChildProcess;
