@@ -52,6 +52,7 @@ import { createInstanceReporter } from "./plan/instance-diagnostics.ts";
 import { createValueInterner, internLogin, type ValueInterner } from "./plan/objects/value-interner.ts";
 import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
 import { checkImports } from "./plan/stored/imports.ts";
+import { checkRandomValues } from "./sharded-state/check-random-values.ts";
 
 export interface ValidateOptions {
   /**
@@ -87,6 +88,7 @@ export function validateConfiguration(
   const scopes = createScopeFactory(loaded.evalContext, values, (problem) => problems.report(problem));
   checkRollouts(loaded, scopes, problems);
   if (configuration.fleet !== undefined) problems.reportAll(getHostPlacements(loaded).problems);
+  problems.reportAll(checkRandomValues(configuration));
   checkImports(loaded, problems);
   validateEphemeralResources(loaded, provider, problems);
   const holders = validateResources(loaded, values, { scopes, provider, problems, visit });

@@ -18,6 +18,7 @@ import { loadForRun, planState } from "../plan-state.ts";
 import { checkForDeadlock, checkForForeignResources } from "../run-blocking-checks.ts";
 import { createRecordingProvider } from "../saved/provider-recording.ts";
 import { withoutAdoptedSecrets } from "../saved/serialize-planned-action.ts";
+import { checkRandomValues } from "../sharded-state/check-random-values.ts";
 import { serializeCheckResults } from "../state/check-results.ts";
 import { openStore } from "../state/open-store.ts";
 import { BackendError, type StateBackend } from "../state/state-backend.ts";
@@ -67,6 +68,7 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
     options.planTime,
     problems,
   );
+  problems.reportAll(checkRandomValues(project.configuration));
   if (zones !== undefined && !problems.failed) problems.reportAll(checkZones(loaded, options.hosts, zones));
   if (problems.failed) return finish({});
   const { skipped = [] } = refresh
