@@ -28,6 +28,10 @@ const constants: readonly unknown[] = [
   numberType,
   boolType,
   dynamicType,
+  // JSON cannot represent these numbers.
+  Number.POSITIVE_INFINITY,
+  Number.NEGATIVE_INFINITY,
+  Number.NaN,
 ];
 
 /**

@@ -36,7 +36,7 @@ export interface ShardedTestRun extends TestRun {
   /** Replaces the activities. `createWorker` returns those of another process with its own client of the backend. */
   readonly wrap?: (
     activities: RunActivities,
-    createWorker: (storage: FleetStorage) => RunActivities,
+    createWorker: (storage: FleetStorage, zones?: readonly string[]) => RunActivities,
   ) => RunActivities;
 }
 
@@ -105,7 +105,8 @@ export async function runSharded(options: ShardedTestRun): Promise<RunResult> {
     close: async () => {},
   });
   const activities = { project, request, events, connect, poolOptions: {} };
-  const createWorker = (client: FleetStorage) => createRunActivities({ ...activities, storage: client });
+  const createWorker = (client: FleetStorage, zones?: readonly string[]) =>
+    createRunActivities({ ...activities, storage: client, zones });
   const handle = startLocalRun({ ...activities, storage }, wrap && ((own) => wrap(own, createWorker)));
   const { schema } = createProvider();
   const result = await applyAndClose(
