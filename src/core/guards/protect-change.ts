@@ -121,6 +121,10 @@ async function modifyAndTest<T>(
       context.hostsWithNewKeys.has(host);
     if (!isExpected)
       throw lockoutFailure(session, `change ${subject}`, refusal, `${await undo()}\n${lockoutAdvice}`);
+    const type = session.access.current()?.hostKey?.split(" ")[0];
+    const keys = inspected.after.lines("host-keys");
+    const newKey = keys.find((key) => key.startsWith(`${type} `)) ?? keys[0];
+    if (newKey !== undefined) session.access.recordHostKey?.(newKey);
     const detail = `This run has replaced a host key of ${session.login.host}, so Conn3x could not test a new login. This run continues over its existing connection. Update host_key or known_hosts before the next run.`;
     progress.note?.(warningDiagnostic("login-renewal-failed", "Current login no longer works", detail));
   }

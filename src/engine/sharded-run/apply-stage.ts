@@ -77,7 +77,11 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
     await saveCheckpoint(stopped);
     return stopped;
   }
-  const { provider } = options.connections;
+  const { provider, sessions } = options.connections;
+  for (const { sshdChanges } of [...options.foreignEffects, ...previous.effects].sort(
+    (a, b) => a.stage - b.stage,
+  ))
+    if (sshdChanges !== undefined) sessions.restoreSshdChanges?.(sshdChanges);
   const { parallelism, signal, schedule } = options;
   const journal = new StageJournal(
     store,
@@ -292,5 +296,7 @@ function collectEffects(
       .filter(hasStarted)
       .map(({ subject }) => subject.address),
   };
+  const sshdChanges = options.connections.sessions.listSshdChanges?.();
+  if (sshdChanges?.size) return [{ stage, ...lists, sshdChanges }];
   return Object.values(lists).some(({ length }) => length > 0) ? [{ stage, ...lists }] : [];
 }

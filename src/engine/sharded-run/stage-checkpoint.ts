@@ -2,6 +2,7 @@
 
 import type { AppliedInstance, ApplyMemory } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { SshdChanges } from "../../host/ssh/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { Value } from "../../values/value.ts";
 import type { OutcomeLogEntry } from "../apply/apply-outcome-collector.ts";
@@ -20,6 +21,8 @@ export interface StageEffects {
   readonly notifiers: readonly string[];
   /** The instances that have been applied on machines that several shards may change. */
   readonly applied: readonly AppliedInstance[];
+  /** The ports and host keys that later logins must use. It is absent if the stage has changed none. */
+  readonly sshdChanges?: SshdChanges;
 }
 
 export interface InstanceValue {

@@ -17,6 +17,7 @@ export type { Bastion, SshLoginSettings } from "./login/login.ts";
 export type { LoginSettingsWarning } from "./transport/transport.ts";
 export { type PartialLoginSettings, resolveLogin } from "./login/login-defaults.ts";
 export type {
+  SshdChanges,
   SshReloginControl,
   NewFileUploadRequest,
   RunningCommandOrigin,

@@ -1,5 +1,6 @@
 /** @module Creates, reuses and closes the SSH sessions for one Conn3x run. */
 
+import { createHash } from "node:crypto";
 import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import { createPassphraseProvider, type SecretPrompt } from "./auth/passphrase-provider.ts";
@@ -8,7 +9,7 @@ import type { Fence } from "./fence/host-fence.ts";
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
 import type { SshLoginSettings } from "./login/login.ts";
-import { createServerState, type SharedSshdState } from "./login/renewable-connection.ts";
+import { createServerState, type SharedSshdState, type SshdChange } from "./login/renewable-connection.ts";
 import type { RunAttribution, SessionPool } from "./session.ts";
 import { createRunId } from "./shell/command-marker.ts";
 import { createRunAttribution } from "./system-log.ts";
@@ -96,6 +97,7 @@ export function createSessionPool(
     return refusalAdvice === undefined ? session : withRefusalAdvice(session, refusalAdvice);
   };
   const servers = new Map<string, SharedSshdState>();
+  const restored = new Map<string, SshdChange>();
   const getServerState = ({
     address,
     port,
@@ -106,7 +108,11 @@ export function createSessionPool(
   }: SshLoginSettings): SharedSshdState => {
     const jumpHosts = bastions.map((jumpHost) => [jumpHost.address, jumpHost.port]);
     const key = JSON.stringify([address, port, jumpHosts, proxyJump, proxyCommand, sshConfigFile]);
-    if (!servers.has(key)) servers.set(key, createServerState());
+    if (!servers.has(key))
+      servers.set(key, {
+        ...createServerState(),
+        moved: restored.size === 0 ? undefined : restored.get(hashRoute(key)),
+      });
     return servers.get(key)!;
   };
   const createTraced = (login: SshLoginSettings): HostSession => {
@@ -141,11 +147,26 @@ export function createSessionPool(
       sessions.set(key, session);
       return session;
     },
+    listSshdChanges: () =>
+      new Map(
+        [...servers].flatMap(([key, { moved, newHostKey }]) => {
+          const isChanged = newHostKey !== undefined || (moved && moved !== restored.get(hashRoute(key)));
+          return isChanged
+            ? [[hashRoute(key), { ...moved, ...(newHostKey && { hostKey: newHostKey }) }]]
+            : [];
+        }),
+      ),
+    restoreSshdChanges(changes) {
+      for (const [hash, change] of changes) restored.set(hash, change);
+      for (const [key, server] of servers) server.moved = changes.get(hashRoute(key)) ?? server.moved;
+    },
     async close() {
       await Promise.all([...sessions.values()].map((session) => session.close()));
     },
   };
 }
+
+const hashRoute = (key: string): string => createHash("sha256").update(key).digest("base64");
 
 /** Wraps a tracer so that secrets are removed from all events, regardless of their source. */
 function createRedactingTracer({

@@ -251,6 +251,8 @@ export interface SshReloginControl {
    * @throws HostError if the login fails
    */
   logInAgain(script?: Script, port?: number): Promise<CommandResult>;
+  /** Records a host key that this run has installed, for {@link SessionPool.listSshdChanges}. */
+  recordHostKey?(key: string): void;
   /** Returns every session in this run that has logged in to the same SSH server, including this session. */
   all(): readonly SshReloginControl[];
 }
@@ -287,6 +289,13 @@ export interface SessionPool {
    * Masks any sensitive SSH connection settings that appear in `text`, such as an address or part of a proxy command.
    */
   readonly maskLogins?: (text: string) => string;
+  /** Returns the ports and host keys that the sessions of this pool have changed. */
+  listSshdChanges?(): SshdChanges;
+  /** Makes new logins follow the changes that another pool of the same run has made. Later calls take precedence. */
+  restoreSshdChanges?(changes: SshdChanges): void;
   /** Closes all connections gracefully. Pending requests fail with code `closed`. */
   close(): Promise<void>;
 }
+
+/** The changed ports and host keys, by a hash of the route to each server, which may contain secrets. */
+export type SshdChanges = ReadonlyMap<string, Partial<Pick<SshLoginSettings, "port" | "hostKey">>>;

@@ -13,15 +13,15 @@ import {
 import type { AuthenticatedSshIdentity, Transport } from "../transport/transport.ts";
 import type { SshLoginSettings } from "./login.ts";
 
-/**
- * The new port and the expected host key, which override the configured values after an apply has changed sshd's port.
- */
-type SshdPortChange = Pick<SshLoginSettings, "port" | "hostKey">;
+/** The port and the expected host key that override the configured values after an apply has changed sshd. */
+export type SshdChange = Partial<Pick<SshLoginSettings, "port" | "hostKey">>;
 
 /** The state that all sessions to the same sshd share. */
 export interface SharedSshdState {
   readonly sessions: Set<SshReloginControl>;
-  moved?: SshdPortChange;
+  moved?: SshdChange | undefined;
+  /** The host key that this run has installed. Only a pool that continues the run expects it. */
+  newHostKey?: string;
 }
 
 export const createServerState = (): SharedSshdState => ({ sessions: new Set() });
@@ -39,9 +39,9 @@ export function createRenewableLink(
   events: RenewableConnectionEvents,
 ): ReconnectingConnection & { readonly access: SshReloginControl } {
   let authenticated: AuthenticatedSshIdentity | undefined;
-  const via = (move: () => SshdPortChange | undefined): Transport => ({
+  const via = (move: () => SshdChange | undefined): Transport => ({
     async connect(_, signal) {
-      const connection = await transport.connect(applyPortChange(login, move()), signal);
+      const connection = await transport.connect(applySshdChange(login, move()), signal);
       authenticated = connection.authenticated;
       return connection;
     },
@@ -54,7 +54,7 @@ export function createRenewableLink(
   );
   const candidates = new Set<ReconnectingConnection>();
 
-  async function logInAgain(script: string, move: SshdPortChange | undefined): Promise<CommandResult> {
+  async function logInAgain(script: string, move: SshdChange | undefined): Promise<CommandResult> {
     const next: ReconnectingConnection = createHostLink(
       login,
       via(() => (link === next ? server.moved : move)),
@@ -100,6 +100,9 @@ export function createRenewableLink(
       const move = port === undefined ? server.moved : { port, ...(hostKey && { hostKey }) };
       return logInAgain(script?.text ?? ":", move);
     },
+    recordHostKey(key) {
+      server.newHostKey = key;
+    },
     actsAs: (user) => authenticated?.user === user || (login.become && login.becomeUser === user),
     all: () => [...server.sessions].filter((one) => one.current() !== undefined),
   };
@@ -117,7 +120,7 @@ export function createRenewableLink(
   };
 }
 
-const applyPortChange = (login: SshLoginSettings, move: SshdPortChange | undefined): SshLoginSettings =>
-  move === undefined
-    ? login
+const applySshdChange = (login: SshLoginSettings, move: SshdChange | undefined): SshLoginSettings =>
+  move?.port === undefined
+    ? { ...login, ...move }
     : { ...login, ...move, defaulted: login.defaulted?.filter((name) => name !== "port") ?? [] };
