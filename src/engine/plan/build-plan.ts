@@ -19,6 +19,7 @@ import { registerConfiguredInstances } from "../select/selection.ts";
 import { resolveReplacements } from "../select/step-reference.ts";
 import { type CheckResult, groupCheckResults } from "../state/check-results.ts";
 import type { StateResource } from "../state/state.ts";
+import { compareKeys } from "../state/write-state.ts";
 import { stepAddressExample } from "../step-address.ts";
 import { BypassedInstances } from "./bypass/bypassed-instances.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "./checks/checks.ts";
@@ -98,7 +99,7 @@ export async function buildPlan(
   const listed = loaded.configuration.procedure ? [] : await withDeliveredFiles(staying, options.provider);
   const neighbours = options.shard?.importNeighbours([...deletes, ...staying]) ?? [];
   problems.reportAll([
-    ...findConflicts(neighbours.length === 0 ? listed : [...listed, ...neighbours]),
+    ...findConflicts(neighbours.length === 0 ? listed : sortAsConfigured([...listed, ...neighbours], loaded)),
     ...findDuplicateHosts(staying),
   ]);
   const outputs = planOutputsForMode(planning, problems);
@@ -117,6 +118,18 @@ export async function buildPlan(
     changes: withMaintenanceReasons(done.plan.changes),
   });
   return { ...done, plan: withChecks(plan, results, options) };
+}
+
+/** Gives the instances of several shards a common order, so that all of them report a conflict in the same words. */
+function sortAsConfigured<T extends Parameters<typeof findConflicts>[0][number]>(
+  instances: readonly T[],
+  { resources }: PlanningOptions["loaded"],
+): readonly T[] {
+  const positions = new Map([...resources.keys()].map((address, i) => [address, i]));
+  const locate = ({ loaded }: T) => positions.get(loaded?.resource.address ?? "") ?? positions.size;
+  return instances.toSorted(
+    (a, b) => locate(a) - locate(b) || compareKeys(a.subject.address, b.subject.address),
+  );
 }
 
 function pendingRemovals({
