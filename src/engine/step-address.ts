@@ -88,10 +88,15 @@ export function getModuleAddress(address: string): string {
   return parsed === undefined ? "" : formatModulePath(parsed);
 }
 
-/** Returns the address of the resource that an instance belongs to. */
-export const getResourceAddress = ({
+/** Returns the address of the resource or data source that an instance belongs to. */
+export function getResourceAddress({
   address,
   type,
   name,
-}: Readonly<Record<"address" | "type" | "name", string>>): string =>
-  resourceAddress({ module: getModuleAddress(address), type, name });
+}: Readonly<Record<"address" | "type" | "name", string>>): string {
+  // Only the addresses of managed resources can be parsed. They may contain a module with the name `data`.
+  if (!address.includes(`data.${type}.`) || parseAddress(withoutDeposedKey(address)) !== undefined)
+    return resourceAddress({ module: getModuleAddress(address), type, name });
+  const module = getModuleAddress(address.replace(`data.${type}.${name}`, `${type}.${name}`));
+  return resourceAddress({ module, type: `data.${type}`, name });
+}
