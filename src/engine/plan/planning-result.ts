@@ -147,7 +147,11 @@ export function assemblePlan(
         .map((instance) => toChange(instance, { moves, refreshed }))
         .map((change) => withDependants(change, dependants)),
       selection.coverage(),
-      [...deletes, ...others].flatMap(({ realNames, existing }) => [realNames, existing?.realNames]),
+      [...deletes, ...others, ...planning.neighbours].flatMap(({ realNames, existing }) => [
+        realNames,
+        existing?.realNames,
+      ]),
+      planning.neighbours.map((one) => toPlannedChange(one)),
     ),
     ...toPlanRollouts(hostSchedules.values()),
     ...(deferredReads.length > 0 && { deferredReads }),

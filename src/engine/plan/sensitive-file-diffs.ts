@@ -25,19 +25,21 @@ export type DiffedChange = Pick<PlannedChange, "type" | "before" | "after" | "de
  *
  * @param coverage the selection of a partial run. An unselected step is not evaluated, so it might write a secret to any file.
  * @param realNames the resolved paths that the hosts have reported, so that a file is recognised behind a symbolic link
+ * @param foreign the changes of other shards on the same machines, which may write secrets to the same files
  */
 export function hideSensitiveFileDiffs<C extends DiffedChange>(
   planned: readonly C[],
   coverage: SelectedStepAndHostCounts | undefined,
   realNames: readonly (RealNames | undefined)[],
+  foreign: readonly DiffedChange[] = [],
 ): readonly C[] {
   if (!planned.some((change) => change.decision.fileDiffs || quotesExistingContent(change))) return planned;
   const listNames = createPathResolver(realNames);
-  const changes = withholdExistingContent(planned, listNames);
+  const changes = withholdExistingContent(planned, foreign, listNames);
   const omitsSteps =
     coverage !== undefined &&
     (coverage.steps.chosen < coverage.steps.all || coverage.omitsInstances === true);
-  const withSecrets = changes.filter((change) => listSecrets(change).length > 0);
+  const withSecrets = [...changes, ...foreign].filter((change) => listSecrets(change).length > 0);
   const filesWithSecrets = new Set(withSecrets.flatMap(listPaths).flatMap(listNames));
   const linesByHost = new Map(
     [...groupBy(withSecrets, ({ host }) => host ?? "")].map(([host, here]) => [
@@ -89,14 +91,15 @@ export const quotesExistingContent = ({ decision }: Pick<DiffedChange, "decision
 /** Removes the existing content from each change to a file into which another step writes, or wrote, a write-only value. */
 function withholdExistingContent<C extends DiffedChange>(
   changes: readonly C[],
+  foreign: readonly DiffedChange[],
   listNames: PathResolver,
 ): readonly C[] {
-  const listFiles = (change: C) => listPaths(change).flatMap(listNames);
+  const listFiles = (change: DiffedChange) => listPaths(change).flatMap(listNames);
   if (!changes.some(quotesExistingContent)) return changes;
   // An import represents the content of any private file as write-only, although no step has written a secret to it.
-  const writesSecret = ({ before, after, importing }: C): boolean =>
+  const writesSecret = ({ before, after, importing }: DiffedChange): boolean =>
     hasWriteOnlyContent(after) || (importing === undefined && hasWriteOnlyContent(before));
-  const files = new Set(changes.filter(writesSecret).flatMap(listFiles));
+  const files = new Set([...changes, ...foreign].filter(writesSecret).flatMap(listFiles));
   if (files.size === 0) return changes;
   return changes.map((change) => {
     if (!quotesExistingContent(change) || !listFiles(change).some((path) => files.has(path))) return change;

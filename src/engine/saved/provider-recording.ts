@@ -12,6 +12,7 @@ import type {
 } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../diagnostics/diagnostic.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
+import { type PlannedInstance, toPlannedChange } from "../plan/planned-instance.ts";
 import { hideSensitiveFileDiffs } from "../plan/sensitive-file-diffs.ts";
 import type { Plan } from "../plan.ts";
 import {
@@ -52,8 +53,11 @@ type ImportResponse = Awaited<ReturnType<Provider["importResource"]>>;
 
 export interface RecordingProvider {
   readonly provider: Provider;
-  /** Returns the calls so far, without the diffs that could quote write-only content. */
-  calls(coverage?: Plan["coverage"]): readonly ProviderCall[];
+  /**
+   * Returns the calls so far, without the diffs that could quote write-only content.
+   * @param foreign the instances of other shards on the same machines
+   */
+  calls(coverage?: Plan["coverage"], foreign?: readonly PlannedInstance[]): readonly ProviderCall[];
   responses(coverage?: Plan["coverage"]): readonly RecordedResponse[];
 }
 
@@ -84,7 +88,7 @@ export function createRecordingProvider(provider: Provider): RecordingProvider {
         return answer;
       },
     },
-    calls: (coverage) => withoutWriteOnlyLines(calls, coverage),
+    calls: (coverage, foreign) => withoutWriteOnlyLines(calls, coverage, foreign),
     responses: (coverage) =>
       withoutWriteOnlyLines(calls, coverage).map((one) => serializeCall(provider, one)),
   };
@@ -94,6 +98,7 @@ export function createRecordingProvider(provider: Provider): RecordingProvider {
 function withoutWriteOnlyLines(
   calls: readonly ProviderCall[],
   coverage: Plan["coverage"],
+  foreign: readonly PlannedInstance[] = [],
 ): readonly ProviderCall[] {
   const planned = calls
     .filter((one) => one.call === "plan")
@@ -108,11 +113,14 @@ function withoutWriteOnlyLines(
       };
     });
   const realNames = calls.map(({ answer }) => ("realNames" in answer ? answer.realNames : undefined));
+  for (const instance of foreign) realNames.push(instance.realNames);
   const hidden = new Map<ProviderCall, ProviderCall>(
-    hideSensitiveFileDiffs(planned, coverage, realNames).map(({ one, decision }) => [
-      one,
-      { ...one, answer: { ...one.answer, decision } },
-    ]),
+    hideSensitiveFileDiffs(
+      planned,
+      coverage,
+      realNames,
+      foreign.map((one) => toPlannedChange(one)),
+    ).map(({ one, decision }) => [one, { ...one, answer: { ...one.answer, decision } }]),
   );
   return calls.map((one) => hidden.get(one) ?? one);
 }

@@ -13,6 +13,7 @@ import {
   type ShardNeeds,
   type ShardPlan,
   type SharedChange,
+  withoutHostContent,
 } from "./shard-plan.ts";
 
 /** Builds the import lists of a round from the plans and states of the shards, which are added one at a time. */
@@ -38,7 +39,7 @@ export class ExportCollector {
   }
 
   addPlan(shard: string, plan: ShardPlan): void {
-    for (const change of listShardChanges(plan)) {
+    for (const change of listShardChanges(plan).map(withoutHostContent)) {
       if (change.decision.action === "delete") this.#lists.get("deletions")?.push(change);
       else this.#add(shard, change, plan.claims.get(change.address));
     }

@@ -27,7 +27,7 @@ import { checkZones } from "./check-zones.ts";
 import { createResponseLookup, indexResponses, type RecordedResponses } from "./recorded-responses.ts";
 import { recordPriorState } from "./replay-shard-plan.ts";
 import { ShardImports } from "./shard-imports.ts";
-import type { ShardNeeds, ShardPlan, ShardRecording } from "./shard-plan.ts";
+import { type ShardNeeds, type ShardPlan, type ShardRecording, withoutHostContent } from "./shard-plan.ts";
 import { type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
 
 export interface PlanShardOptions extends ShardRunOptions {
@@ -103,14 +103,20 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   if (decided === undefined || problems.failed)
     return finish({ partial: planned.flat().map(toPartialChange), claims }, { dataReads });
   imports.importNotifiers(decided.others, loaded);
+  // A provisional plan is never shown or applied, and it could quote the secrets of the missing imports.
+  const { isIncomplete, neighbours } = imports;
   const record = () => ({
     ...recordPriorState(store),
     skipped,
-    responses: indexResponses(connections.provider, recording.calls(decided.plan.coverage)),
+    responses: indexResponses(
+      connections.provider,
+      isIncomplete ? [] : recording.calls(decided.plan.coverage, neighbours),
+    ),
   });
   const families = listFamilies(decided, loaded, connections.provider);
   const savesState = needsSaving(decided, store);
-  const plan = toStoredPlan(decided.plan);
+  const stored = toStoredPlan(decided.plan);
+  const plan = isIncomplete ? { ...stored, changes: stored.changes.map(withoutHostContent) } : stored;
   return finish({ plan, reads: listReads(decided), claims, families, savesState }, { dataReads, record });
 }
 

@@ -23,6 +23,8 @@ export type ImportedValueReader = (change: SharedChange) => Value | undefined;
 export class ShardImports implements ShardBoundary {
   readonly unmatched = new DiagnosticCollector();
   readValue: ImportedValueReader = ({ after }) => after;
+  /** The instances of other shards that the planner has found on the machines that this shard changes. */
+  neighbours: readonly PlannedInstance[] = [];
   readonly #hosts: ReadonlySet<string> | "root";
   readonly #lists: ShardImportLists;
   readonly #needed = new Set<ImportName>();
@@ -32,6 +34,11 @@ export class ShardImports implements ShardBoundary {
     this.#hosts = hosts === "root" ? hosts : new Set(hosts);
     const isForeign = ({ host, isShared }: SharedChange) => !this.ownsHost(isShared ? undefined : host);
     this.#lists = new Map([...lists].map(([name, changes]) => [name, changes.filter(isForeign)]));
+  }
+
+  /** Whether a requested resource has not been imported yet, so that the shard will be planned again. */
+  get isIncomplete(): boolean {
+    return [...this.#needed].some((name) => name.startsWith("resource ") && !this.#lists.has(name));
   }
 
   /** The imports that have been requested so far. */
@@ -68,7 +75,10 @@ export class ShardImports implements ShardBoundary {
         const changes = this.#lists.get(`resource ${resource}`);
         return changes && convert(changes);
       },
-      importNeighbours: (own) => this.#importNeighbours(own, loaded, importList),
+      importNeighbours: (own) => {
+        this.neighbours = this.#importNeighbours(own, loaded, importList);
+        return this.neighbours;
+      },
       onResourcePlanned,
       unmatched: this.unmatched,
     };

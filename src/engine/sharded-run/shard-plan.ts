@@ -65,3 +65,9 @@ export const listShardChanges = ({ plan, partial, reads }: ShardPlan): readonly 
   ...(plan?.leftOut ?? []),
   ...reads,
 ];
+
+/** Omits the content that was read from the host. It may quote a secret that only another shard knows about. */
+export function withoutHostContent(change: PlannedChange): PlannedChange {
+  const { fileDiffs, existing, contents, ...decision } = change.decision;
+  return (fileDiffs ?? existing ?? contents) === undefined ? change : { ...change, decision };
+}
