@@ -2,7 +2,7 @@
 import { setMaxListeners } from "node:events";
 import { createProvider } from "../../core/index.ts";
 import { listSecretVariableStrings } from "../../engine/index.ts";
-import { createSessionPool, type SessionPoolOptions } from "../../host/ssh/index.ts";
+import { createSessionPool, type SessionPoolOptions, sharePoolOptions } from "../../host/ssh/index.ts";
 import type { ShardLease } from "../storage/fleet-storage.ts";
 import type { ActivityConnections, ActivityContext } from "./activity-context.ts";
 import { runApplyStage } from "./apply-stage-activity.ts";
@@ -26,10 +26,11 @@ export function createRunActivities(options: RunActivityOptions): RunActivities 
   // Every running activity listens to the signals.
   for (const signal of [options.signal, options.forceSignal])
     if (signal !== undefined) setMaxListeners(0, signal);
+  const poolOptions = sharePoolOptions(options.poolOptions);
   const context: ActivityContext = {
     ...options,
     records: new RunRecords(storage.objects, request.id, project.configuration),
-    connect: options.connect ?? ((lease) => connect(options, lease)),
+    connect: options.connect ?? ((lease) => connect({ ...options, poolOptions }, lease)),
   };
   return {
     planShard: ({ shard, round }) => runPlanShard(context, shard, round),

@@ -29,7 +29,7 @@ export type {
   UploadListener,
   UploadProgress,
 } from "./session.ts";
-export { createSessionPool, type SessionPoolOptions } from "./session-pool.ts";
+export { createSessionPool, type SessionPoolOptions, sharePoolOptions } from "./session-pool.ts";
 export type {
   HostResponseLogEvent,
   HostRequestLogEvent,

@@ -3,7 +3,11 @@
 import { createHash } from "node:crypto";
 import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
-import { createPassphraseProvider, type SecretPrompt } from "./auth/passphrase-provider.ts";
+import {
+  createPassphraseProvider,
+  type PassphraseProvider,
+  type SecretPrompt,
+} from "./auth/passphrase-provider.ts";
 import { withRefusalAdvice } from "./auth-failure-advice.ts";
 import type { Fence } from "./fence/host-fence.ts";
 import type { HostSession } from "./host-session.ts";
@@ -28,6 +32,8 @@ export interface SessionPoolOptions {
   readonly connections?: number;
   /** Prompts the user for the passphrase of a key, once per key. */
   readonly promptForPassphrase?: SecretPrompt;
+  /** Replaces `promptForPassphrase`. See {@link sharePoolOptions}. */
+  readonly passphrases?: PassphraseProvider;
   /** The default become password, for hosts that do not set `become_password`. This value is secret. */
   readonly becomePassword?: string;
   /**
@@ -86,7 +92,7 @@ export function createSessionPool(
           options.warn?.({ ...warning, text: maskLogins(warning.text) }),
         ),
       }),
-      passphrases: createPassphraseProvider(options.promptForPassphrase),
+      passphrases: options.passphrases ?? createPassphraseProvider(options.promptForPassphrase),
     });
   const limiter = createConnectionLimiter(baseTransport, openFilesLimit());
   const transport = trace ? tracedTransport(limiter.transport, trace.report) : limiter.transport;
@@ -165,6 +171,13 @@ export function createSessionPool(
     },
   };
 }
+
+/** Returns options for several pools that together prompt once for each key, and report each warning once. */
+export const sharePoolOptions = (options: SessionPoolOptions): SessionPoolOptions => ({
+  ...options,
+  passphrases: createPassphraseProvider(options.promptForPassphrase),
+  ...(options.warn && { warn: deduplicateWarnings(options.warn) }),
+});
 
 const hashRoute = (key: string): string => createHash("sha256").update(key).digest("base64");
 
