@@ -64,10 +64,9 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
       listStopOnFailureCircuits(decided),
     ),
     expansions: new Map(),
-    deleteDependencies: destroyDependencies(
-      groupByResource(listEarlyDeletions({ ...decided, loaded })),
-      loaded,
-    ),
+    deleteDependencies:
+      shard?.deleteDependencies ??
+      destroyDependencies(groupByResource(listEarlyDeletions({ ...decided, loaded })), loaded),
     deposedKeys: new Map(),
     idleRevisions: new Set(),
     batches: groupByHostBatch([...decided.deletes, ...decided.others], decided.hostSchedules),

@@ -1,7 +1,9 @@
 /** @module The interface through which the apply of one stage learns about earlier stages and other shards. */
+
 import type { InstanceKey } from "../../values/address.ts";
 import type { Value } from "../../values/value.ts";
 import type { ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
+import type { DependenciesByNode } from "../graph/topological-sort.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { CircuitMember } from "./failure-tracker.ts";
@@ -15,6 +17,8 @@ export interface ShardApply extends ShardBoundary {
   readonly applyTime: Date;
   /** The hosts of every circuit in the whole fleet. */
   readonly members: readonly CircuitMember[];
+  /** The order of the deletions in the whole fleet. */
+  readonly deleteDependencies: DependenciesByNode;
   /** The changing steps of other shards that can notify a shared handler of this shard. */
   readonly foreignSteps: readonly PlannedInstance[];
   /** Returns the marked value of an own instance that an earlier stage or attempt has applied. */

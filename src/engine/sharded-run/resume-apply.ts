@@ -53,6 +53,7 @@ export function resumeApply(
     readForeign: (resource, key) => imports.readForeign(resource, key),
     applyTime,
     members: schedule.members,
+    deleteDependencies: schedule.deleteDependencies,
     foreignSteps: imports.importNotifiers(decided.others, loaded),
     loadApplied(resource, key) {
       const applied = loadApplied(byResource.get(resource)?.get(key));

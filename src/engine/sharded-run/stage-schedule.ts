@@ -4,6 +4,7 @@ import type { CircuitMember } from "../apply/failure-tracker.ts";
 import { getCircuitFleet } from "../apply/instance-scheduling-groups.ts";
 import type { ChangePhase } from "../apply/shard-apply.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
+import type { DependenciesByNode } from "../graph/topological-sort.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /**
@@ -14,6 +15,8 @@ export interface StageSchedule {
   /** The rollouts of the whole fleet, by circuit. */
   readonly hostSchedules: ReadonlyMap<string, HostRolloutSchedule>;
   readonly members: readonly CircuitMember[];
+  /** See `ApplyContext.deleteDependencies`. A failed deletion must also block those of other shards. */
+  readonly deleteDependencies: DependenciesByNode;
   /** The stage of each task group, by the result of {@link getStageKey}. */
   readonly stageOf: ReadonlyMap<string, number>;
   /** The rollout batches after the first, in the order in which they start. */

@@ -210,3 +210,14 @@ test(
   { tags: ["exhaustive"], timeout: 1_800_000 },
   check({ numRuns: 400 }),
 );
+
+test("keeps a database if the deletion of its dependant in another shard fails", async () => {
+  const faults: Round["faults"] = [{ machine: "w0", fault: "drop" }];
+  const destroy: Round = { v: "a", omitted: [], removedHosts: [], faults, options: { mode: "destroy" } };
+  const seen = new Set<string>();
+  await compareRuns(
+    { layout: layouts[0]!, used: [], rollout: "", policy: "", hasOutput: false, rounds: [destroy] },
+    seen,
+  );
+  expect(seen).toContain("failure");
+});
