@@ -5,15 +5,17 @@
  * stage of those groups if they all run in its own shard, or if a single process would not make hosts wait for each
  * other either: within a step batch, and in a circuit with `order = "host"`.
  */
-import type { TaskGraphInput } from "../apply/apply-task.ts";
+import { listEarlyDeletions, type TaskGraphInput } from "../apply/apply-task.ts";
 import { getCircuitFleet } from "../apply/instance-scheduling-groups.ts";
 import { buildTaskGroups } from "../apply/task-groups.ts";
-import { sortTopologically } from "../graph/topological-sort.ts";
+import { type DependenciesByNode, sortTopologically } from "../graph/topological-sort.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import { listInstanceMachines } from "./foreign-instance.ts";
 import { type BatchStart, getTaskStageKey, type InstanceTask, type StageSchedule } from "./stage-schedule.ts";
 
-export interface StageAssignment extends Pick<StageSchedule, "stageOf" | "batchStarts"> {
+export interface StageAssignment
+  extends Pick<StageSchedule, "stageOf" | "batchStarts" | "deleteDependencies"> {
   readonly stages: readonly StageWork[];
 }
 
@@ -51,9 +53,12 @@ export function assignStages(input: StageInput): StageAssignment {
   const positions = new Map<string, StagePosition>();
   const stageOf = new Map<string, number>();
   const batchStarts: BatchStart[] = [];
-  const stages: StageWork[] = [];
+  const deleteDependencies = destroyDependencies(groupByResource(listEarlyDeletions(input)), input.loaded);
+  const checking = listEarlyCheckingShards(input, deleteDependencies);
+  const stages: StageWork[] = checking.size === 0 ? [] : [{ ...createStageWork(), shards: checking }];
+  const start: StagePosition = { stage: stages.length };
   for (const group of names.flatMap((name) => groups.get(name) ?? [])) {
-    const before = group.after.flatMap((name) => positions.get(name) ?? []).reduce(selectLater, { stage: 0 });
+    const before = group.after.flatMap((name) => positions.get(name) ?? []).reduce(selectLater, start);
     const [task] = group.tasks;
     if (task === undefined) {
       positions.set(group.name, group.isBarrier ? withoutSequence(before) : before);
@@ -70,7 +75,25 @@ export function assignStages(input: StageInput): StageAssignment {
       for (const instance of instances) addWork(stages[position.stage]!, instance, input.getShard(instance));
     }
   }
-  return { stages, stageOf, batchStarts: batchStarts.sort((a, b) => a.stage - b.stage) };
+  return { stages, stageOf, deleteDependencies, batchStarts: batchStarts.sort((a, b) => a.stage - b.stage) };
+}
+
+/**
+ * Returns the shards that must check their hosts in a stage of their own. A host that has changed since the plan fails
+ * its update of a resource, and that blocks the deletions that follow the resource, although they precede all updates.
+ */
+function listEarlyCheckingShards(input: StageInput, deleteDependencies: DependenciesByNode): Set<string> {
+  const prerequisites = new Set([...deleteDependencies.values()].flat());
+  const deletions = new Set(listEarlyDeletions(input));
+  const updates = input.others.filter(
+    (one) =>
+      prerequisites.has(one.resource) &&
+      one.existing &&
+      one.decision.action !== "none" &&
+      !deletions.has(one),
+  );
+  const involved = new Set([...updates, ...deletions].map(input.getShard));
+  return new Set(involved.size > 1 ? updates.map(input.getShard) : []);
 }
 
 export const createStageWork = (): StageWork => ({

@@ -1,7 +1,6 @@
 /** @module Combines the plans of all shards, and makes the decisions that concern the whole fleet. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isUnknown } from "../../values/value.ts";
-import { listEarlyDeletions } from "../apply/apply-task.ts";
 import type { CircuitMember } from "../apply/failure-tracker.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { toPlanRollouts } from "../evaluate/hosts/host-schedule.ts";
@@ -10,7 +9,7 @@ import { getEarlyScopes } from "../evaluate/names/early-scopes.ts";
 import { checkMaintenance } from "../maintenance-warnings.ts";
 import { buildHostSchedules } from "../plan/host-schedules.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { destroyDependencies, groupByResource, sortForDestroy } from "../plan/stored/destroy-order.ts";
+import { sortForDestroy } from "../plan/stored/destroy-order.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { checkForDeadlock } from "../run-blocking-checks.ts";
 import { runOnceWarnings } from "../select/run-once.ts";
@@ -174,7 +173,6 @@ export class PlanCombiner {
         ...assigned,
         hostSchedules,
         members,
-        deleteDependencies: destroyDependencies(groupByResource(listEarlyDeletions(work)), loaded),
         lastStageOf,
         exported: this.#exported,
         visitedMachines: this.#visitedMachines,
