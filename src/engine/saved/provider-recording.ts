@@ -11,7 +11,11 @@ import type {
   ReadResponse,
 } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../diagnostics/diagnostic.ts";
+import { getPath } from "../../values/nested-values.ts";
+import type { Path } from "../../values/path.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
+import { collectStrings } from "../../values/secrets/secret-registry.ts";
+import type { Value } from "../../values/value.ts";
 import { type PlannedInstance, toPlannedChange } from "../plan/planned-instance.ts";
 import { hideSensitiveFileDiffs } from "../plan/sensitive-file-diffs.ts";
 import type { Plan } from "../plan.ts";
@@ -171,13 +175,21 @@ export type ResponseLookup = {
 /** Wraps a provider so that it plans from recorded responses. A request without one fails with "Saved plan is stale". */
 export function replayResponses(provider: Provider, recorded: ResponseLookup): Provider {
   const diagnostics = [changedInputError];
+  // The provider never sees these requests, but a later command may print their secrets.
+  const mask = (object: Value, paths: readonly Path[] = []): void => {
+    if (paths.length > 0)
+      provider.maskInMessages(paths.flatMap((path) => getPath(object, path) ?? []).flatMap(collectStrings));
+  };
   return {
     ...provider,
     // A plan is only saved if it has no conflicts.
     listDeliveredFiles: undefined,
-    readResource: async (request) =>
-      recorded.read(request) ?? { state: request.current, private: request.private, diagnostics },
+    async readResource(request) {
+      mask(request.current, request.sensitivePaths);
+      return recorded.read(request) ?? { state: request.current, private: request.private, diagnostics };
+    },
     async planResource(request) {
+      mask(request.config, request.sensitivePaths);
       const response = recorded.plan(request);
       if (response !== undefined) {
         provider.recordUnplanned?.(request, response.planned);

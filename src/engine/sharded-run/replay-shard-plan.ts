@@ -4,6 +4,7 @@
  */
 
 import { unmarkDeep } from "../../values/marks.ts";
+import { markedStrings } from "../../values/secrets/secret-registry.ts";
 import type { Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
@@ -54,6 +55,8 @@ export async function replayShardPlan(
   if (options.zones !== undefined && !problems.failed)
     problems.reportAll(checkZones(loaded, options.hosts, options.zones));
   if (problems.failed) return undefined;
+  // The steps of other shards may have written these values to a machine that this shard visits.
+  planning.provider.maskInMessages([...loaded.evalContext.variables.values()].flatMap(markedStrings));
   const provider = replayResponses(
     planning.provider,
     createResponseLookup(planning.provider, recording.responses),
