@@ -275,7 +275,7 @@ export function createProvider({
       });
     },
     saveApplyMemory: () => saveApplyMemory(context),
-    resumeApply: (memory, applied, isOutdated) => resumeApply(context, memory, applied, isOutdated),
+    resumeApply: (...progress) => resumeApply(context, ...progress),
     findExistingObject(request) {
       return findExistingObject(context, getKind(request.type), request);
     },

@@ -426,11 +426,13 @@ export interface Provider {
    * @param memory the result of {@link saveApplyMemory} in the previous provider, if there was one
    * @param applied the instances that have been created or updated so far, on the hosts that this provider will change
    * @param isOutdated whether an interrupted provider has changed hosts since `memory` was saved
+   * @param removed the prior states of the instances that have been deleted so far
    */
   resumeApply?(
     memory: ApplyMemory | undefined,
     applied: readonly AppliedInstance[],
     isOutdated: boolean,
+    removed?: readonly AppliedInstance[],
   ): void;
   /**
    * Reads the host again before the apply, to check whether an object that the plan creates already exists (rule P5).

@@ -5,9 +5,13 @@
  */
 
 import { getHostIdentity } from "../../host/login/index.ts";
-import { recordPlannedProvenance } from "../claims/provenance.ts";
-import { recordPlannedMembers } from "../members/track-list-items.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { releaseDirectories } from "../claims/created-directories.ts";
+import { forgetProvenance, recordPlannedProvenance } from "../claims/provenance.ts";
+import { recordPlannedMembers, recordRemovedMembers } from "../members/track-list-items.ts";
 import { recordPeer } from "../objects/object-peers.ts";
+import { getKeepReason } from "../objects/object-removal.ts";
 import { findSession, type ProviderContext, withoutConnecting } from "../provider-context.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -28,9 +32,11 @@ export function resumeApply(
   memory: ApplyMemory | undefined,
   applied: readonly AppliedInstance[],
   isOutdated: boolean,
+  removed: readonly AppliedInstance[] = [],
 ): void {
   if (memory !== undefined) restoreMemory(context, memory, isOutdated);
   withoutConnecting(context, () => {
+    for (const instance of removed) recordRemoved(context, instance);
     for (const instance of applied) recordApplied(context, instance);
   });
 }
@@ -53,6 +59,19 @@ function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated
   }
   for (const key of memory.changedLocks) context.changedLocks.add(key);
   for (const host of memory.hostsWithNewKeys) context.hostsWithNewKeys.add(host);
+}
+
+/** Repeats the bookkeeping of `removeStep`, so that a removed object no longer keeps its directories or list items. */
+function recordRemoved(context: ProviderContext, { type, state, private: data }: AppliedInstance): void {
+  const kind = context.kinds.get(type);
+  const session = findSession(context, getSshBlock(state));
+  if (kind?.role !== "step" || session === undefined || wasSkipped(getFields(state))) return;
+  const prior = plainObject(state);
+  if (getKeepReason(kind, prior, decodePrivate(kind.schema, data)) !== undefined) return;
+  const scope = { context, session, kind };
+  releaseDirectories(scope, state);
+  recordRemovedMembers(scope, prior);
+  forgetProvenance(scope, prior);
 }
 
 function recordApplied(

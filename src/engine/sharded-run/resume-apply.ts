@@ -1,10 +1,12 @@
 /** @module Builds the context of a stage from the results of earlier stages, earlier attempts and other shards. */
+import type { AppliedInstance } from "../../core/index.ts";
 import { isUnknown } from "../../values/value.ts";
 import type { ApplyContext, ApplyOptions } from "../apply/apply-context.ts";
+import { listEarlyDeletions } from "../apply/apply-task.ts";
 import { createApplyContext } from "../apply/create-apply-context.ts";
 import type { ShardApply } from "../apply/shard-apply.ts";
 import { indexByResource } from "../plan/change-reasons.ts";
-import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
+import { markedObject, objectName, type PlannedInstance } from "../plan/planned-instance.ts";
 import type { StateStore } from "../state/store.ts";
 import { decodeStored, toAppliedInstance } from "./foreign-instance.ts";
 import type { ShardImports } from "./shard-imports.ts";
@@ -74,8 +76,27 @@ export function resumeApply(
     checkpoint.memory,
     [...visiting, ...applied],
     journal.list("operations").length > 0,
+    listRemoved(context, position, journal),
   );
   return context;
+}
+
+/** Returns the prior states of the objects that earlier stages and attempts have deleted. */
+function listRemoved(
+  { decided, loaded, failureTracker }: ApplyContext,
+  { stage, schedule }: StagePosition,
+  journal: StageJournal,
+): readonly AppliedInstance[] {
+  return listEarlyDeletions({ ...decided, loaded }).flatMap((instance) => {
+    const { existing, decision } = instance;
+    const hasEnded =
+      (schedule.stageOf.get(getStageKey(schedule, instance, "destroy")) ?? stage) < stage ||
+      journal.getProgress(instance, "destroy") === "ended";
+    if (existing === undefined || !hasEnded || failureTracker.isFailedOrSkipped(instance)) return [];
+    return decision.keeps !== undefined || decided.forgotten.has(objectName(instance))
+      ? []
+      : toAppliedInstance(existing);
+  });
 }
 
 /** Makes the tasks wait for the notes whenever they wait for the state, and stop when the lease is lost. */
