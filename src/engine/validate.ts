@@ -29,6 +29,7 @@ import {
   loadForEvaluation,
 } from "./evaluate/load-configuration.ts";
 import type { ModuleInstance } from "./evaluate/modules/module-instance.ts";
+import { checkRandomValues } from "./evaluate/names/check-random-values.ts";
 import type { EvaluationContext } from "./evaluate/names/evaluation-context.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { unknownBindings } from "./evaluate/names/instance-bindings.ts";
@@ -52,7 +53,6 @@ import { createInstanceReporter } from "./plan/instance-diagnostics.ts";
 import { createValueInterner, internLogin, type ValueInterner } from "./plan/objects/value-interner.ts";
 import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
 import { checkImports } from "./plan/stored/imports.ts";
-import { checkRandomValues } from "./sharded-state/check-random-values.ts";
 
 export interface ValidateOptions {
   /**

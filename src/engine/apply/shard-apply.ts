@@ -3,7 +3,6 @@
 import type { InstanceKey } from "../../values/address.ts";
 import type { Value } from "../../values/value.ts";
 import type { ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
-import type { DependenciesByNode } from "../graph/topological-sort.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { CircuitMember } from "./failure-tracker.ts";
@@ -18,7 +17,7 @@ export interface ShardApply extends ShardBoundary {
   /** The hosts of every circuit in the whole fleet. */
   readonly members: readonly CircuitMember[];
   /** The order of the deletions in the whole fleet. */
-  readonly deleteDependencies: DependenciesByNode;
+  readonly deleteDependencies: ReadonlyMap<string, readonly string[]>;
   /** The changing steps of other shards that can notify a shared handler of this shard. */
   readonly foreignSteps: readonly PlannedInstance[];
   /** Returns the marked value of an own instance that an earlier stage or attempt has applied. */

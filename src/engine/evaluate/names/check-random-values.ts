@@ -1,8 +1,8 @@
 /** @module Rejects random values that the shards of a fleet would have to share. */
-import type { Configuration } from "../../compiler/index.ts";
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { forEachSubexpression, noBoundNames } from "../../lang/hcl/subexpressions.ts";
-import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { Configuration } from "../../../compiler/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { forEachSubexpression, noBoundNames } from "../../../lang/hcl/subexpressions.ts";
+import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 
 /**
  * Returns an error for each call of `uuid()` in a local value, a module argument or a module output, if the configuration
