@@ -123,7 +123,7 @@ describe("an apply", () => {
         applyStage: (task) => activities.applyStage({ ...task, stage: task.stage === 1 ? 2 : task.stage }),
       }),
     });
-    expect(errors[0]!.detail).toContain("Stage 3 is not the next stage of the shard default-1.");
+    expect(listCodes(errors)).toEqual(["stage-out-of-order"]);
     expect(done.toSorted()).toEqual(["h0 run a", "h1 run a"]);
   });
 });
