@@ -13,7 +13,8 @@ export class CoverageCounter {
   #isPartial = false;
   #omitsInstances = false;
 
-  add({ changes, leftOut = [], coverage }: Plan): void {
+  add({ changes, leftOut = [], coverage }: Plan, removedSteps: readonly string[] = []): void {
+    for (const step of removedSteps) this.#all.steps.add(step);
     this.#isPartial ||= coverage !== undefined;
     this.#omitsInstances ||= coverage?.omitsInstances === true;
     this.#skipped.push(...(coverage?.skipped ?? []));

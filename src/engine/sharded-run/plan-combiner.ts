@@ -66,7 +66,7 @@ export class PlanCombiner {
   add(
     id: string,
     isRoot: boolean,
-    { plan, reads, families, savesState, unmatched }: ShardPlan,
+    { plan, reads, families, savesState, unmatched, removedSteps }: ShardPlan,
     needs: ShardNeeds,
   ): void {
     const imported = needs.imports.flatMap((name) => /^resource (.*)/s.exec(name)?.[1] ?? []);
@@ -77,7 +77,7 @@ export class PlanCombiner {
     );
     const awaitsOthers = imported.length > 0 && (isRoot || hasConditions === true);
     this.#shards.push({ id, savesState: savesState || isRoot, awaitsOthers });
-    this.#coverage.add(plan!);
+    this.#coverage.add(plan!, removedSteps);
     // An option value is unknown only if it matches nothing in any shard.
     const earlier = new Set((this.#unmatched ?? unmatched).map(getUnmatchedKey));
     this.#unmatched = unmatched.filter((one) => earlier.has(getUnmatchedKey(one)));

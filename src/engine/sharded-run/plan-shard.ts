@@ -117,7 +117,11 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   const savesState = needsSaving(decided, store);
   const stored = toStoredPlan(decided.plan);
   const plan = isIncomplete ? { ...stored, changes: stored.changes.map(withoutHostContent) } : stored;
-  return finish({ plan, reads: listReads(decided), claims, families, savesState }, { dataReads, record });
+  const removedSteps = listRemovedSteps(decided, loaded);
+  return finish(
+    { plan, reads: listReads(decided), claims, families, savesState, removedSteps },
+    { dataReads, record },
+  );
 }
 
 const emptyShardPlan: ShardPlan = {
@@ -185,6 +189,13 @@ const listReads = ({ reads }: PlanningResult): ShardPlan["reads"] =>
     ...toPlannedChange(instance),
     after: object ?? unknownValue(instance.type.objectType),
   }));
+
+const listRemovedSteps = ({ refreshed }: PlanningResult, loaded: LoadedConfiguration): readonly string[] =>
+  [...refreshed].flatMap(([address, instances]) => {
+    const [first] = instances.values();
+    const isStep = first?.subject.role === "step" && first.type.name !== "conn3x_facts";
+    return isStep && !loaded.resources.has(address) ? address : [];
+  });
 
 const listClaims = (instances: readonly PlannedInstance[]): ShardPlan["claims"] =>
   new Map(

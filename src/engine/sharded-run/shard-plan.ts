@@ -45,6 +45,8 @@ export interface ShardPlan {
   readonly unmatched: readonly Diagnostic[];
   /** Whether an apply writes the state even if the plan has no action, for example to save the refresh. */
   readonly savesState: boolean;
+  /** The resources of the steps that are only in the state. A partial plan omits them unless they are selected. */
+  readonly removedSteps?: readonly string[];
 }
 
 /** The inputs from which a worker recomputes the plan of a shard, as it would for a saved plan. */
