@@ -2,7 +2,7 @@
 import { BackendError } from "../../engine/index.ts";
 
 /**
- * The number of renewals per lease duration. With a duration of 15 seconds, the lease survives 12 seconds in which the
+ * The number of renewals per lease duration. With a duration of 30 seconds, the lease survives 24 seconds in which the
  * event loop is blocked or the backend is unreachable.
  */
 const renewalsPerDuration = 5;

@@ -6,7 +6,7 @@ import type { FleetStorage, LeaseRequest, ObjectStore, ShardLease } from "./flee
 import { LeaseTimer } from "./lease-timer.ts";
 
 /** The time in milliseconds after which a lease expires unless it is renewed. */
-const defaultLeaseDuration = 15_000;
+const defaultLeaseDuration = 30_000;
 
 /** The longest delay between two attempts to take a lease, in milliseconds. */
 const maxRetryInterval = 500;
