@@ -85,7 +85,7 @@ describeLab("workers", () => {
 
     test(
       "continue the apply of a killed worker without repeating a command or losing a handler",
-      exhaustive,
+      { timeout: exhaustive.timeout },
       async () => {
         const { run, startWorker } = await prepare();
         const [killed, survivor] = await Promise.all([startWorker(), startWorker()]);
