@@ -62,9 +62,3 @@ export { findStoredSecrets } from "./state/stored-secrets.ts";
 export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "./state/stored-instances.ts";
 export { outputValues } from "./state/stored-object.ts";
 export { formatState } from "./state/write-state.ts";
-export type { StateBackend } from "./state/state-backend.ts";
-export { BackendError } from "./state/state-backend.ts";
-
-// The storage of sharded configurations.
-export { openShardDriver } from "./storage/load-shard-driver.ts";
-export type { ShardDriver } from "./storage/shard-driver.ts";

@@ -50,19 +50,19 @@ const layers = parseTable({
     lang/eval host/ssh revision compiler core provider engine engine/json`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
-  fleet: `values values/schema diagnostics platform/files platform/process platform/http lang/hcl lang/eval lang/decryption
+  "engine/fleet": `values values/schema diagnostics platform/files platform/process platform/http lang/hcl lang/eval lang/decryption
     lang/regexp host/ssh revision compiler core engine engine/sharded-state engine/sharded-run engine/history`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
   "sdk/api":
-    "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers fleet",
+    "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers engine/fleet",
   "sdk/constructs": "values diagnostics platform/files platform/process lang/hcl compiler",
   "sdk/testing": "values values/schema diagnostics host/ssh revision resources core cli/demo",
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/ssh
     lang/decryption host/login host/inventory revision resources compiler core plugins provider engine engine/json
-    engine/sharded-run engine/history analyzers fleet cli/demo sdk/conformance`,
+    engine/sharded-run engine/history analyzers engine/fleet cli/demo sdk/conformance`,
 });
 
 /** Other layers import these only through their `index.ts`. */
@@ -74,6 +74,7 @@ const layersWithIndex = [
   "engine/sharded-state",
   "engine/history",
   "engine/sharded-run",
+  "engine/fleet",
   "host/login",
   "host/ssh",
   "lang/decryption",
@@ -266,6 +267,7 @@ describe("src/engine", () => {
     "src/engine/history/index.ts",
     "src/engine/sharded-state/index.ts",
     "src/engine/sharded-run/index.ts",
+    "src/engine/fleet/index.ts",
   ];
 
   test("exports at most 50 names, and at most 30 more for the JSON formats and 20 for the history", () => {

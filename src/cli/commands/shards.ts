@@ -1,16 +1,19 @@
 /** @module Implements the subcommands of `conn3x shards`. */
 import { findDeclaredProviderSource } from "../../compiler/index.ts";
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import type { Shard } from "../../fleet/shard.ts";
-import { getShardWorkspace } from "../../fleet/shard.ts";
-import { mergeShards } from "../../fleet/shards/merge-shards.ts";
-import { moveHosts } from "../../fleet/shards/move-hosts.ts";
-import { loadFleetLayout } from "../../fleet/shards/select-shards.ts";
-import { readShardMap, readShards } from "../../fleet/shards/shard-map.ts";
-import { ShardCommandError } from "../../fleet/shards/shard-session.ts";
-import { splitState } from "../../fleet/shards/split-state.ts";
-import { withStorage } from "../../fleet/shards/with-storage.ts";
-import type { FleetStorage } from "../../fleet/storage/fleet-storage.ts";
+import {
+  type FleetStorage,
+  getShardWorkspace,
+  loadFleetLayout,
+  mergeShards,
+  moveHosts,
+  readShardMap,
+  readShards,
+  type Shard,
+  ShardCommandError,
+  splitState,
+  withStorage,
+} from "../../engine/fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec } from "../command-line/option.ts";
 import type { LockOption } from "../command-line/shared-options.ts";

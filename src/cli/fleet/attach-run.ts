@@ -1,15 +1,20 @@
 /** @module Implements `conn3x runs attach` and `conn3x runs approve`, which show a run like the command that started it. */
 import { hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { BackendError, type RunAwaitingApply } from "../../engine/index.ts";
-import { followRun } from "../../fleet/run/follow-run.ts";
-import type { RunHandle } from "../../fleet/run/run-handle.ts";
-import { describeFailure } from "../../fleet/temporal/describe-failure.ts";
-import { describeWorkflow, type RunDescription } from "../../fleet/temporal/describe-workflow.ts";
-import { rethrowTrustError } from "../../fleet/temporal/rethrow-trust-error.ts";
-import { WorkflowRunHandle } from "../../fleet/temporal/workflow-run-handle.ts";
-import { signApproval } from "../../fleet/trust/approval.ts";
-import { readBundledRequest } from "../../fleet/trust/bundle.ts";
-import { loadSigner, type Signer } from "../../fleet/trust/signer.ts";
+import {
+  BackendError,
+  describeFailure,
+  describeWorkflow,
+  followRun,
+  loadSigner,
+  type RunDescription,
+  type RunHandle,
+  readBundledRequest,
+  rethrowTrustError,
+  type Signer,
+  signApproval,
+  WorkflowRunHandle,
+} from "../../engine/fleet/index.ts";
+import type { RunAwaitingApply } from "../../engine/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 import { checkApprovalInput, showApply } from "../plan-and-apply.ts";

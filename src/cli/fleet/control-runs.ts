@@ -3,9 +3,10 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   describeWorkflow,
   listWorkflows,
+  messageNames,
   type RunDescription,
-} from "../../fleet/temporal/describe-workflow.ts";
-import { messageNames, workflowIdPrefix } from "../../fleet/temporal/workflow-contract.ts";
+  workflowIdPrefix,
+} from "../../engine/fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 import { formatLocalTime, renderTable } from "../history/record-text.ts";

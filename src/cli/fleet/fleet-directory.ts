@@ -2,12 +2,15 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
-import { BackendError } from "../../engine/index.ts";
-import type { FleetStorage } from "../../fleet/storage/fleet-storage.ts";
-import { openFleetStorage } from "../../fleet/storage/open-fleet-storage.ts";
-import { connectToTemporal, type TemporalClient } from "../../fleet/temporal/temporal-client.ts";
-import { readTemporalSettings } from "../../fleet/temporal/temporal-settings.ts";
-import type { TrustError } from "../../fleet/trust/trust-error.ts";
+import {
+  BackendError,
+  connectToTemporal,
+  type FleetStorage,
+  openFleetStorage,
+  readTemporalSettings,
+  type TemporalClient,
+  type TrustError,
+} from "../../engine/fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import {
   type ConfigurationWithVariables,

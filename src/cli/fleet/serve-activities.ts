@@ -3,21 +3,23 @@ import { randomUUID } from "node:crypto";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { BackendError } from "../../engine/index.ts";
-import { createRunActivities } from "../../fleet/run/create-run-activities.ts";
-import type { Approval, RunActivities } from "../../fleet/run/protocol.ts";
-import type { FleetStorage } from "../../fleet/storage/fleet-storage.ts";
-import { getFailureKey } from "../../fleet/temporal/describe-failure.ts";
-import { verifyApproval } from "../../fleet/trust/approval.ts";
-import { type OpenedBundle, openBundle } from "../../fleet/trust/bundle.ts";
-import { TrustError } from "../../fleet/trust/trust-error.ts";
-import type {
-  ActivityCall,
-  ActivityOutcome,
-  MessageToProcess,
-  MessageToWorker,
-  PlainDiagnostic,
-} from "../../fleet/worker/process-messages.ts";
+import {
+  type ActivityCall,
+  type ActivityOutcome,
+  type Approval,
+  BackendError,
+  createRunActivities,
+  type FleetStorage,
+  getFailureKey,
+  type MessageToProcess,
+  type MessageToWorker,
+  type OpenedBundle,
+  openBundle,
+  type PlainDiagnostic,
+  type RunActivities,
+  TrustError,
+  verifyApproval,
+} from "../../engine/fleet/index.ts";
 import { confineFiles, grantAccess } from "../../platform/files/file-access-boundary.ts";
 import type { CommandContext } from "../command.ts";
 import type { ParsedOptions } from "../command-line/option.ts";

@@ -4,14 +4,19 @@ import { accessSync, constants } from "node:fs";
 import { join, resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { BackendError } from "../../engine/index.ts";
-import { defaultZone } from "../../fleet/shard.ts";
-import { readTemporalSettings } from "../../fleet/temporal/temporal-settings.ts";
-import { loadWorkerPackage } from "../../fleet/worker/load-worker-package.ts";
-import { ProcessPool } from "../../fleet/worker/process-pool.ts";
-import { startRunProcess } from "../../fleet/worker/run-process.ts";
-import { configureSdk, runWorker } from "../../fleet/worker/run-worker.ts";
-import { createWorkerLog, logDiagnostic, type WorkerLog } from "../../fleet/worker/worker-log.ts";
+import {
+  BackendError,
+  configureSdk,
+  createWorkerLog,
+  defaultZone,
+  loadWorkerPackage,
+  logDiagnostic,
+  ProcessPool,
+  readTemporalSettings,
+  runWorker,
+  startRunProcess,
+  type WorkerLog,
+} from "../../engine/fleet/index.ts";
 import { keepHeapSmallWhileWaiting } from "../../platform/v8/flags.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";

@@ -1,5 +1,5 @@
 /**
- * @module The parts of the embedded engine with which `src/fleet` assigns hosts to shards, moves instances between their
+ * @module The parts of the embedded engine with which `src/engine/fleet` assigns hosts to shards, moves instances between their
  * states, and runs the state commands on them. Only a configuration with a `fleet` block loads this file.
  */
 export { runConsole } from "../embedded-engine.ts";

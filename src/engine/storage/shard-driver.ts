@@ -1,6 +1,6 @@
 /**
  * @module The interfaces between the storage of a sharded configuration and the backends. A {@link ShardServer} stores
- * bytes in one type of backend. A {@link ShardDriver} adds encryption and journals. `src/fleet/storage` adds waiting and
+ * bytes in one type of backend. A {@link ShardDriver} adds encryption and journals. `src/engine/fleet/storage` adds waiting and
  * the renewal of leases. Every asynchronous method except `close` throws a `BackendError` on failure.
  */
 
@@ -53,7 +53,7 @@ export type LeaseAttempt<State, Conflict> =
   /** Another run has the reservation or the state lock. `isReserved` is set if the claim's run has the reservation. */
   | { readonly kind: "locked"; readonly conflict: Conflict; readonly isReserved: boolean };
 
-/** Stores versioned values by key. `ObjectStore` in `src/fleet/storage` describes the methods. */
+/** Stores versioned values by key. `ObjectStore` in `src/engine/fleet/storage` describes the methods. */
 export interface VersionedStore<Content> {
   read(key: string): Promise<{ readonly content: Content; readonly version: string } | undefined>;
   /** Returns the new version, or undefined if the object does not have the expected version. */

@@ -128,7 +128,7 @@ async function openRun(
   const engine =
     configuration.fleet === undefined
       ? embeddedEngine
-      : (await import("../../fleet/fleet-engine.ts")).fleetEngine;
+      : (await import("../../engine/fleet/index.ts")).fleetEngine;
   const sessions = createSessionPool();
   const project = { configuration, variables, variableOptions: [], statePath: undefined };
   const history = { project, engine, settings: readHistorySettings(directory) };

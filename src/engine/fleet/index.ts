@@ -1,0 +1,46 @@
+/**
+ * @module The engine for configurations with a `fleet` block, and the parts of the commands `shards`, `runs` and `worker`.
+ * Load this module only with `import()`, or from a command that is loaded in that way.
+ */
+
+export { BackendError } from "../state/state-backend.ts";
+export { fleetEngine } from "./fleet-engine.ts";
+export { createRunActivities } from "./run/create-run-activities.ts";
+export { followRun } from "./run/follow-run.ts";
+export type { Approval, RunActivities } from "./run/protocol.ts";
+export type { RunHandle } from "./run/run-handle.ts";
+export { defaultZone, getShardWorkspace, type Shard } from "./shard.ts";
+export { mergeShards } from "./shards/merge-shards.ts";
+export { moveHosts } from "./shards/move-hosts.ts";
+export { loadFleetLayout } from "./shards/select-shards.ts";
+export { readShardMap, readShards } from "./shards/shard-map.ts";
+export { ShardCommandError } from "./shards/shard-session.ts";
+export { splitState } from "./shards/split-state.ts";
+export { withStorage } from "./shards/with-storage.ts";
+export type { FleetStorage } from "./storage/fleet-storage.ts";
+export { openFleetStorage } from "./storage/open-fleet-storage.ts";
+export { describeFailure, getFailureKey } from "./temporal/describe-failure.ts";
+export { describeWorkflow, listWorkflows, type RunDescription } from "./temporal/describe-workflow.ts";
+export { rethrowTrustError } from "./temporal/rethrow-trust-error.ts";
+export { connectToTemporal, type TemporalClient } from "./temporal/temporal-client.ts";
+export { readTemporalSettings } from "./temporal/temporal-settings.ts";
+export { messageNames, workflowIdPrefix } from "./temporal/workflow-contract.ts";
+export { WorkflowRunHandle } from "./temporal/workflow-run-handle.ts";
+export { signApproval, verifyApproval } from "./trust/approval.ts";
+export { type BundledInputs, type OpenedBundle, openBundle, readBundledRequest } from "./trust/bundle.ts";
+export { guardBundleReads } from "./trust/bundle-coverage.ts";
+export type { BundledVariable } from "./trust/bundled-variables.ts";
+export { loadSigner, type Signer } from "./trust/signer.ts";
+export { TrustError } from "./trust/trust-error.ts";
+export { loadWorkerPackage } from "./worker/load-worker-package.ts";
+export type {
+  ActivityCall,
+  ActivityOutcome,
+  MessageToProcess,
+  MessageToWorker,
+  PlainDiagnostic,
+} from "./worker/process-messages.ts";
+export { ProcessPool } from "./worker/process-pool.ts";
+export { startRunProcess } from "./worker/run-process.ts";
+export { configureSdk, runWorker } from "./worker/run-worker.ts";
+export { createWorkerLog, logDiagnostic, type WorkerLog } from "./worker/worker-log.ts";

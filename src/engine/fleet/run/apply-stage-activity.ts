@@ -1,0 +1,153 @@
+/** @module The activity that applies one stage of one shard. */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import {
+  applyStage,
+  countFailedHosts,
+  initialCheckpoint,
+  type StageCheckpoint,
+  type StageEffects,
+  withFatalErrors,
+} from "../../sharded-run/index.ts";
+import { BackendError } from "../../state/state-backend.ts";
+import type { Shard } from "../shard.ts";
+import type { ShardLease } from "../storage/fleet-storage.ts";
+import { type ActivityContext, getShard, withLease, withShardOptions } from "./activity-context.ts";
+import { checkApprovalStage, listApprovalStages } from "./approval-stages.ts";
+import { checkShardZone } from "./plan-shard-activity.ts";
+import type { Approval, StageResult } from "./protocol.ts";
+import type { FleetPlan, RunRecords } from "./run-records.ts";
+
+/** The codes of the errors that another attempt would get too. */
+const permanentCodes = new Set(["stored-plan-invalid", "stage-out-of-order", "shard-reservation-lost"]);
+
+/**
+ * Applies a stage of the approved plan, and stores the shard's checkpoint. The caller must have verified the
+ * approval's signature.
+ */
+export async function runApplyStage(
+  context: ActivityContext,
+  id: string,
+  stage: number,
+  approval: Approval,
+): Promise<StageResult> {
+  const shard = getShard(context, id);
+  const refusal = checkShardZone(context, shard);
+  if (refusal !== undefined) return stopRun(context.records, id, refusal);
+  try {
+    const plan = await context.records.readPlan(approval.plan);
+    const unapproved = checkApprovalStage(
+      listApprovalStages(context.request, plan.combined),
+      stage,
+      approval,
+    );
+    if (unapproved !== undefined) return await stopRun(context.records, id, unapproved);
+    // A cancelled stage still has to record what an interrupted attempt has done, so it waits for its lease.
+    const checkpoint = await withLease(context, id, (lease) =>
+      applyUnderLease(context, { shard, stage, plan, lease }),
+    );
+    if (!checkpoint.isFatal) await context.records.write("finished", `${stage}/${id}`, true);
+    return { isFatal: checkpoint.isFatal, failedHosts: countFailedHosts(checkpoint, plan.combined.schedule) };
+  } catch (error) {
+    if (error instanceof BackendError && permanentCodes.has(error.diagnostic.code))
+      return stopRun(context.records, id, error.diagnostic);
+    throw error;
+  }
+}
+
+async function stopRun(records: RunRecords, id: string, error: Diagnostic): Promise<StageResult> {
+  const stored = await records.read("checkpoints", id);
+  await records.write(
+    "checkpoints",
+    id,
+    withFatalErrors(stored?.record ?? initialCheckpoint, [error]),
+    stored?.version ?? null,
+  );
+  return { isFatal: true, failedHosts: [] };
+}
+
+async function applyUnderLease(
+  context: ActivityContext,
+  {
+    shard,
+    stage,
+    plan,
+    lease,
+  }: { readonly shard: Shard; readonly stage: number; readonly plan: FleetPlan; readonly lease: ShardLease },
+): Promise<StageCheckpoint> {
+  const { records, request, signal } = context;
+  const { id } = shard;
+  const stored = await records.read("checkpoints", id);
+  const checkpoint = stored?.record ?? initialCheckpoint;
+  if (checkpoint.isFatal) return checkpoint;
+  await checkStageOrder(records, plan, id, stage);
+  if (checkpoint.stage > stage) return checkpoint;
+  const effectsVersion = (await records.read("effects", id))?.version ?? null;
+  const references = plan.shards.get(id)!;
+  const inputs = {
+    recording: await records.readBlob(references.recording!),
+    approved: (await records.readBlob(references.plan)).plan!,
+    foreignEffects: await readForeignEffects(records, id),
+    applyTime: await agreeOnApplyTime(records),
+  };
+  const saveCheckpoint = async (next: StageCheckpoint): Promise<void> => {
+    const hasNewEffects = next.effects.length > checkpoint.effects.length;
+    const isSaved =
+      (!hasNewEffects || (await records.write("effects", id, next.effects, effectsVersion))) &&
+      (await records.write("checkpoints", id, next, stored?.version ?? null));
+    if (!isSaved)
+      throw new BackendError(
+        "shard-lease-lost",
+        "Lost the lease on a shard",
+        `Another worker has continued the shard ${id}.`,
+      );
+  };
+  return withShardOptions(context, { shard, imports: references.imports, phase: "apply", lease }, (options) =>
+    applyStage({
+      ...options,
+      ...inputs,
+      ...{ stage, checkpoint, saveCheckpoint, signal },
+      run: request.id,
+      shard: id,
+      schedule: plan.combined.schedule,
+      backend: lease.backend,
+      lost: lease.lost,
+      parallelism: request.parallelism,
+    }),
+  );
+}
+
+/** An approval covers the stages in their order, so it must not allow someone with access to Temporal to skip one. */
+async function checkStageOrder(
+  records: RunRecords,
+  { combined: { stages } }: FleetPlan,
+  id: string,
+  stage: number,
+): Promise<void> {
+  const previous = stages.findLastIndex(({ shards }, index) => index < stage && shards.length > 0);
+  const finished = new Set(previous < 0 ? [] : await records.list("finished", `${previous}/`));
+  if (
+    stages[stage]?.shards.includes(id) &&
+    (previous < 0 || stages[previous]!.shards.every((one) => finished.has(one)))
+  )
+    return;
+  throw new BackendError(
+    "stage-out-of-order",
+    "Stage is out of order",
+    `Stage ${stage + 1} was requested for the shard ${id}, but the shard has no part in it or an earlier stage has not finished. Start a new run.`,
+  );
+}
+
+async function readForeignEffects(records: RunRecords, own: string): Promise<readonly StageEffects[]> {
+  const others = (await records.list("effects")).filter((id) => id !== own);
+  const stored = await Promise.all(others.map((id) => records.read("effects", id)));
+  return stored.flatMap((one) => one?.record ?? []);
+}
+
+/** Returns the time at which the first stage of any shard has started. */
+async function agreeOnApplyTime(records: RunRecords): Promise<Date> {
+  for (;;) {
+    const stored = await records.read("times", "apply");
+    if (stored !== undefined) return stored.record;
+    await records.write("times", "apply", new Date(), null);
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * @module The activity that ends a planning round. It passes values between the shards until none of them changes any
+ * more, and then combines the plans. References between resources have no cycles, so this takes one more round than
+ * the longest chain of references across shards.
+ */
+
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import {
+  type CombinedPlan,
+  ExportCollector,
+  type ImportName,
+  loadForCombining,
+  PlanCombiner,
+  type SharedChange,
+} from "../../sharded-run/index.ts";
+import { peekState } from "../../sharded-state/index.ts";
+import { BackendError } from "../../state/state-backend.ts";
+import { rootShardId } from "../shard.ts";
+import { readShards } from "../shards/shard-map.ts";
+import { type ActivityContext, getRunSettings } from "./activity-context.ts";
+import { listApprovalStages } from "./approval-stages.ts";
+import type { CombinedPlanResult, StageSummary } from "./protocol.ts";
+import type { BlobReference, ImportReferences, PlannedShard } from "./run-records.ts";
+
+/** The number of rounds after which values that still change are an error. */
+const maxRounds = 12;
+
+type ExportSource = Parameters<ExportCollector["addState"]>[3];
+
+export async function runCombinePlans(context: ActivityContext, round: number): Promise<CombinedPlanResult> {
+  const { records, request } = context;
+  const fail = async (errors: readonly Diagnostic[]): Promise<CombinedPlanResult> => {
+    await records.write("errors", round, errors);
+    return { status: "failed" };
+  };
+  const shards = new Map<string, PlannedShard>();
+  for (const { id } of request.shards) shards.set(id, (await records.read("planned", id))!.record);
+  const { provider, close } = context.connect();
+  try {
+    const { loaded, errors } = loadForCombining(getRunSettings(context), provider);
+    if (loaded === undefined) return await fail(errors);
+    const outdated = await exchangeImports(context, shards, { loaded, provider });
+    if (outdated.size > 0) {
+      if (round + 1 >= maxRounds) return await fail([unstableValuesError([...outdated.keys()])]);
+      await records.write("rounds", round + 1, outdated);
+      return { status: "incomplete" };
+    }
+    if ([...shards.values()].some(({ hasFailed }) => hasFailed)) return { status: "failed" };
+    const combiner = new PlanCombiner(loaded, getRunSettings(context));
+    for (const [id, { plan, needs }] of shards)
+      combiner.add(id, id === rootShardId, await records.readBlob(plan), needs);
+    const { combined, diagnostics } = combiner.finish();
+    if (combined === undefined) return await fail(diagnostics);
+    const references = [...shards].map(
+      ([id, { plan, recording, imports }]) => [id, { plan, recording, imports }] as const,
+    );
+    const digest = await records.writePlan({ combined, diagnostics, shards: new Map(references) });
+    return {
+      status: "planned",
+      digest,
+      stages: summarizeStages(combined, [...shards.keys()], listApprovalStages(request, combined)),
+    };
+  } finally {
+    await close();
+  }
+}
+
+/** Stores the instances that the shards need from each other, and returns the shards whose imports have changed. */
+async function exchangeImports(
+  context: ActivityContext,
+  shards: ReadonlyMap<string, PlannedShard>,
+  source: ExportSource,
+): Promise<ReadonlyMap<string, ImportReferences>> {
+  const importing = [...shards].filter(([, { needs }]) => needs.imports.length > 0);
+  if (importing.length === 0) return new Map();
+  const exports = new ExportCollector(new Map(importing.map(([id, { needs }]) => [id, needs])));
+  await collectExports(context, shards, exports, source);
+  const known = importing.flatMap(([, { imports }]) => [...imports.values()]);
+  const stored = new Map<readonly SharedChange[], BlobReference<readonly SharedChange[]>>();
+  const outdated = new Map<string, ImportReferences>();
+  for (const [id, { needs, imports }] of importing) {
+    // Earlier imports are kept, so that a shard cannot alternate between two sets of needs.
+    const references = new Map(imports);
+    for (const name of needs.imports) {
+      const list = exports.get(id, name);
+      if (list.length === 0 && !imports.has(name) && isOptional(name)) continue;
+      if (!stored.has(list)) stored.set(list, await context.records.writeBlob(list, known));
+      references.set(name, stored.get(list)!);
+      if (imports.get(name)?.digest !== stored.get(list)!.digest) outdated.set(id, references);
+    }
+  }
+  return outdated;
+}
+
+/** Checks whether a shard that lacks an import behaves as if it were empty. */
+const isOptional = (name: ImportName): boolean => name === "deletions" || name === "machines";
+
+async function collectExports(
+  { records, request, storage }: ActivityContext,
+  shards: ReadonlyMap<string, PlannedShard>,
+  exports: ExportCollector,
+  source: ExportSource,
+): Promise<void> {
+  const isLimited = (request.selection.limit ?? []).length > 0;
+  // Every run reserves the root shard, so no other run can change the shards that this one has not opened.
+  for (const { id } of isLimited ? await readShards(storage) : request.shards) {
+    const planned = shards.get(id);
+    const plan = planned && (await records.readBlob(planned.plan));
+    if (plan !== undefined) exports.addPlan(id, plan);
+    if (!isLimited) continue;
+    const { file, problem } = await peekState(storage.openState(id));
+    if (file === undefined) throw new BackendError(problem.code, problem.summary, problem.detail);
+    exports.addState(id, file, plan, source);
+  }
+}
+
+function summarizeStages(
+  { stages, schedule }: CombinedPlan,
+  ids: readonly string[],
+  approvalStages: readonly number[],
+): readonly StageSummary[] {
+  const rollouts = [...schedule.hostSchedules.values()];
+  return stages.map(({ shards, isExclusive }, stage) => {
+    const pauses = schedule.batchStarts
+      .filter((start) => start.stage === stage)
+      .map(({ circuit }) => rollouts.findIndex((one) => one.circuit === circuit))
+      .map((rollout) => ({
+        rollout,
+        maxFailures: rollouts[rollout]!.maxFailures,
+        milliseconds: rollouts[rollout]!.pause,
+      }))
+      .filter(({ milliseconds }) => milliseconds > 0);
+    return {
+      shards: shards.map((id) => ids.indexOf(id)).sort((a, b) => a - b),
+      ...(isExclusive && { isExclusive }),
+      ...(approvalStages.includes(stage) && { needsApproval: true }),
+      ...(pauses.length > 0 && { pauses }),
+    };
+  });
+}
+
+const unstableValuesError = (shards: readonly string[]): Diagnostic =>
+  errorDiagnostic(
+    "shard-values-unstable",
+    "Values of other shards keep changing",
+    `After ${maxRounds} planning rounds, the values that ${shards.slice(0, 5).join(", ")} ${shards.length === 1 ? "reads" : "read"} from other shards have changed again. A referenced object may be changing on its host. Plan again when it is stable, or remove the reference to it.`,
+  );

@@ -1,0 +1,212 @@
+/** @module Presents a sharded run to the CLI as if it were a run of the embedded engine. */
+
+import { isDeepStrictEqual } from "node:util";
+import type { ProviderSchema } from "../../../core/index.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import type { ApplyOutcome, EventSink, Plan, Project, RunAwaitingApply } from "../../index.ts";
+import {
+  hasUnfinishedStage,
+  initialCheckpoint,
+  mergeDiagnostics,
+  mergeOutcomes,
+  mergePlans,
+  type ShardPlan,
+} from "../../sharded-run/index.ts";
+import { BackendError } from "../../state/state-backend.ts";
+import type { FleetStorage } from "../storage/fleet-storage.ts";
+import { deferUnchangedValues } from "./defer-unchanged-values.ts";
+import { createEventReader, type RunPhase } from "./event-log.ts";
+import type { ObservedRunStatus, RunHandle } from "./run-handle.ts";
+import { type FleetPlan, RunRecords } from "./run-records.ts";
+import type { FleetRunRequest } from "./run-request.ts";
+
+export interface FollowRunOptions {
+  readonly handle: RunHandle;
+  readonly storage: FleetStorage;
+  readonly request: FleetRunRequest;
+  readonly project: Pick<Project, "configuration" | "variables">;
+  /** The resource types. The default is those of the built-in provider. */
+  readonly schema?: ProviderSchema;
+  readonly events: EventSink;
+  /** Cancels the run. */
+  readonly signal?: AbortSignal | undefined;
+  /** Stops waiting for the run. */
+  readonly forceSignal?: AbortSignal | undefined;
+}
+
+/** The plan of a run as a client has read it. */
+interface ReadPlan extends Pick<FleetPlan, "combined"> {
+  readonly digest: string;
+  readonly plan: Plan;
+  /** The plans of the shards, in the order of the request. */
+  readonly parts: readonly Plan[];
+}
+
+/**
+ * Forwards the events of a run until its plan is complete. Applying the result approves the plan, and closing it without
+ * an apply cancels the run. The handle and the storage stay open. Expected errors are returned as diagnostics.
+ */
+export async function followRun(options: FollowRunOptions): Promise<RunAwaitingApply> {
+  const { handle, storage, request, project, signal } = options;
+  const records = new RunRecords(storage.objects, request.id, project.configuration);
+  const cancel = () => void handle.cancel().catch(() => undefined);
+  if (signal?.aborted) cancel();
+  signal?.addEventListener("abort", cancel, { once: true });
+  const waitFor = (phase: RunPhase, isReached: (status: ObservedRunStatus) => boolean) =>
+    waitForStatus(options, createEventReader(records, phase, options.events), isReached);
+  /** Whether the run has an approval or is waiting for somebody else's, so that it must outlive this client. */
+  let isSubmitted = false;
+  const close = async (): Promise<readonly Diagnostic[]> => {
+    signal?.removeEventListener("abort", cancel);
+    if (isSubmitted) return [];
+    const ended = await catchBackendError(async () => {
+      if (request.operation === "apply") await handle.cancel();
+      return (await waitForStatus(options, async () => {}, hasFinished)).diagnostics;
+    });
+    return [ended].flat().filter(({ severity }) => severity === "error");
+  };
+  const planned = await catchBackendError(async () => {
+    const status = await waitFor("plan", ({ phase }) => phase !== "planning");
+    return status.plan === undefined
+      ? readPlanErrors(records, request, status)
+      : readPlan(records, request, status.plan);
+  });
+  if (!("plan" in planned)) {
+    const apply = () => Promise.reject(new Error("Cannot apply because planning did not produce a plan"));
+    return { plan: undefined, diagnostics: [planned].flat(), apply, close };
+  }
+  const apply = async (): Promise<ApplyOutcome> => {
+    isSubmitted = true;
+    const ended = await catchBackendError(async () => {
+      if (!signal?.aborted) await handle.approve(planned.digest).catch(ignoreEarlierApproval);
+      return explainEnd(request, await waitFor("apply", hasFinished), signal);
+    });
+    return readOutcome(records, options, planned, [ended].flat());
+  };
+  return { plan: planned.plan, diagnostics: planned.plan.diagnostics, apply, close };
+}
+
+/** Lets the author follow a run that another person has approved while the prompt was open. */
+function ignoreEarlierApproval(error: unknown): void {
+  if (!(error instanceof BackendError) || error.diagnostic.code !== "run-not-awaiting-approval") throw error;
+}
+
+const hasFinished = ({ phase }: ObservedRunStatus): boolean => phase === "finished";
+
+async function catchBackendError<Result>(work: () => Promise<Result>): Promise<Result | Diagnostic> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof BackendError) return error.diagnostic;
+    throw error;
+  }
+}
+
+async function waitForStatus(
+  { handle, events, forceSignal }: FollowRunOptions,
+  readEvents: () => Promise<void>,
+  isReached: (status: ObservedRunStatus) => boolean,
+): Promise<ObservedRunStatus> {
+  let reported: readonly Diagnostic[] = [];
+  for (;;) {
+    const status = await handle.poll();
+    // The workers survive an outage of the backend, so the client waits for them too.
+    await catchBackendError(readEvents);
+    if (isReached(status) || forceSignal?.aborted) return status;
+    for (const diagnostic of status.diagnostics) {
+      if (!reported.some((earlier) => isDeepStrictEqual(earlier, diagnostic)))
+        events({ kind: "diagnostic", diagnostic, at: performance.now() });
+    }
+    reported = status.diagnostics;
+  }
+}
+
+async function readPlan(records: RunRecords, request: FleetRunRequest, digest: string): Promise<ReadPlan> {
+  const { combined, diagnostics, shards } = await records.readPlan(digest);
+  const parts: Plan[] = [];
+  const decode = (text: string): Plan => records.decode<ShardPlan>(text).plan!;
+  for (const { id } of request.shards)
+    parts.push(deferUnchangedValues(await records.readBlobText(shards.get(id)!.plan), decode));
+  return { digest, combined, parts, plan: mergePlans(parts, combined, diagnostics) };
+}
+
+async function readPlanErrors(
+  records: RunRecords,
+  request: FleetRunRequest,
+  status: ObservedRunStatus,
+): Promise<readonly Diagnostic[]> {
+  const found = [...status.diagnostics];
+  const planned = await Promise.all(
+    request.shards.map(async ({ id }) => (await records.read("planned", id))?.record),
+  );
+  const failed = planned.flatMap((shard) => (shard?.hasFailed ? shard : []));
+  // If one shard fails without needing any import, the errors of the others may be due to their missing imports.
+  const certain = failed.filter(({ needs }) => needs.imports.length === 0);
+  for (const { plan } of certain.length > 0 ? certain : failed)
+    found.push(...(await records.readBlob(plan)).diagnostics);
+  for (const round of await records.list("errors"))
+    found.push(...(await records.read("errors", round))!.record);
+  return mergeDiagnostics(hasErrors(found) ? found : [...found, cancelledError(request)]);
+}
+
+function explainEnd(
+  request: FleetRunRequest,
+  status: ObservedRunStatus,
+  signal: AbortSignal | undefined,
+): readonly Diagnostic[] {
+  if (!hasFinished(status)) return [stillRunningError(request)];
+  const isCancelledElsewhere =
+    status.result === "cancelled" && !signal?.aborted && !hasErrors(status.diagnostics);
+  return isCancelledElsewhere ? [...status.diagnostics, cancelledError(request)] : status.diagnostics;
+}
+
+async function readOutcome(
+  records: RunRecords,
+  { request, project, schema, storage }: FollowRunOptions,
+  { plan, parts, combined }: ReadPlan,
+  diagnostics: readonly Diagnostic[],
+): Promise<ApplyOutcome> {
+  const problems = [...diagnostics];
+  const shards = [];
+  for (const [i, { id }] of request.shards.entries()) {
+    const stored = await catchBackendError(() => records.read("checkpoints", id));
+    if (stored !== undefined && "code" in stored) problems.push(stored, unknownResultsError(request));
+    const checkpoint = stored && "record" in stored ? stored.record : initialCheckpoint;
+    shards.push({ plan: parts[i]!, checkpoint });
+    if (checkpoint.stage >= (combined.schedule.lastStageOf.get(id) ?? -1)) continue;
+    if (
+      await catchBackendError(() => hasUnfinishedStage(storage.openState(id), request.id, checkpoint.stage))
+    )
+      problems.push(unfinishedStageError(id));
+  }
+  const outcome = mergeOutcomes(shards, { plan, schedule: combined.schedule }, project, schema);
+  return { ...outcome, diagnostics: [...outcome.diagnostics, ...mergeDiagnostics(problems)] };
+}
+
+const cancelledError = ({ id }: FleetRunRequest): Diagnostic =>
+  errorDiagnostic(
+    "run-cancelled",
+    "Run was cancelled",
+    `The run ${id} was cancelled before it finished. Start a new run to continue.`,
+  );
+
+const stillRunningError = ({ id }: FleetRunRequest): Diagnostic =>
+  errorDiagnostic(
+    "run-still-active",
+    "Run has not ended yet",
+    `The run ${id} has been cancelled, but some operations were still running. The summary shows them as not applied. Run "conn3x plan" to see what remains.`,
+  );
+
+const unfinishedStageError = (shard: string): Diagnostic =>
+  errorDiagnostic(
+    "run-results-incomplete",
+    "Results of the run are incomplete",
+    `The shard ${shard} has started changes whose results were not reported, so the summary shows them as not applied. The state records those that finished. Run "conn3x plan" to see what remains. A command in that plan may already have run, in part or completely.`,
+  );
+
+const unknownResultsError = ({ id }: FleetRunRequest): Diagnostic =>
+  errorDiagnostic(
+    "run-results-incomplete",
+    "Results of the run are incomplete",
+    `The summary may show changes of the run ${id} as not applied although they were. When the backend is available again, run "conn3x plan" to see what remains.`,
+  );

@@ -1,0 +1,30 @@
+/** @module The options of a sharded run. They are part of the signed bundle, and never reach Temporal. */
+import type { Plan, RunFilterOptions } from "../../index.ts";
+import type { Shard } from "../shard.ts";
+
+/** Describes a run. It contains only JSON data. */
+export interface FleetRunRequest {
+  /** The ID of the run: 12 hexadecimal digits, as in the history. */
+  readonly id: string;
+  /** The user who started the run, as `USER@MACHINE`, for locks and the system logs of the hosts. */
+  readonly user: string;
+  readonly workspace: string;
+  /** Whether the run ends with its plan, or continues with an apply once the plan has been approved. */
+  readonly operation: "plan" | "apply";
+  /** Set if the plan compares the hosts with the last applied values, and takes no lease. */
+  readonly isDriftCheck?: true;
+  /** Set if the apply waits for a further approval after the first batch of each rollout. */
+  readonly confirmsCanary?: true;
+  readonly mode: Plan["mode"];
+  readonly refresh: boolean;
+  readonly replace: readonly string[];
+  readonly selection: RunFilterOptions;
+  /** The time to wait for a shard that another run has reserved, in milliseconds. */
+  readonly lockTimeout: number;
+  /** The maximum number of concurrent operations in each shard. */
+  readonly parallelism: number;
+  /** The value of `plantimestamp()` in all shards, in RFC 3339 format. */
+  readonly planTime: string;
+  /** The shards that the run opens. */
+  readonly shards: readonly Shard[];
+}

@@ -1,0 +1,143 @@
+/** @module Starts the runs of a configuration with a `fleet` block, on its workers or in this process. */
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { createRunAttribution } from "../../../host/ssh/index.ts";
+import { type Engine, type RunAwaitingApply, selectedWorkspace } from "../../index.ts";
+import { defaultParallelism } from "../../sharded-run/index.ts";
+import { createFailedRun } from "../../sharded-state/index.ts";
+import { BackendError } from "../../state/state-backend.ts";
+import { selectShards } from "../shards/select-shards.ts";
+import type { FleetStorage } from "../storage/fleet-storage.ts";
+import { openFleetStorage } from "../storage/open-fleet-storage.ts";
+import { reserveShards } from "./activity-context.ts";
+import { followRun } from "./follow-run.ts";
+import { startLocalRun } from "./local-run.ts";
+import type { RunHandle } from "./run-handle.ts";
+import type { FleetRunRequest } from "./run-request.ts";
+import { addToIndex, registerRun, removeRun } from "./run-retention.ts";
+
+type RunRequest = Parameters<Engine["startRun"]>[0];
+
+/** Implements `Engine.startRun`. */
+export function startFleetRun(request: RunRequest): Promise<RunAwaitingApply> {
+  const refusal = checkRunType(request);
+  return refusal === undefined ? start(request, false) : Promise.resolve(createFailedRun([refusal]));
+}
+
+/** Implements `Engine.detectDrift`. Like an ordinary drift check, it neither locks nor writes any state. */
+export const detectFleetDrift: Engine["detectDrift"] = async (request) => {
+  const settings = {
+    mode: "refresh-only",
+    refresh: true,
+    replace: [],
+    lockTimeout: 0,
+    operation: "OperationTypePlan",
+  } as const;
+  const run = await start({ ...request, ...settings, events: () => {} }, true);
+  return { plan: run.plan, diagnostics: [...run.diagnostics, ...(await run.close())] };
+};
+
+function checkRunType({ project, saves }: RunRequest): Diagnostic | undefined {
+  if (project.configuration.procedure !== undefined)
+    return errorDiagnostic(
+      "unsupported-in-fleet",
+      "Unsupported in a sharded configuration",
+      "Procedures cannot run in a configuration with a fleet block yet. Move the procedure and its hosts to a directory without that block.",
+    );
+  if (!saves) return undefined;
+  return errorDiagnostic(
+    "unsupported-in-fleet",
+    "Unsupported in a sharded configuration",
+    'The plan of a sharded configuration is stored in the backend, so it cannot be saved with -out. To review a plan before it is applied, start "conn3x apply". Another person can then approve it with "conn3x runs approve".',
+  );
+}
+
+async function start(options: RunRequest, isDriftCheck: boolean): Promise<RunAwaitingApply> {
+  let storage: FleetStorage | undefined;
+  try {
+    storage = await openFleetStorage(options.project, selectedWorkspace(process.env));
+    const { shards, diagnostics } = await selectShards(storage, options.project, options.selection);
+    if (!hasErrors(diagnostics)) {
+      const run = await startOnShards(options, storage, {
+        ...describeRun(options),
+        shards,
+        ...(isDriftCheck && { isDriftCheck }),
+      });
+      return { ...run, diagnostics: [...diagnostics, ...run.diagnostics] };
+    }
+    await storage.close();
+    return createFailedRun(diagnostics);
+  } catch (error) {
+    await storage?.close();
+    if (error instanceof BackendError) return createFailedRun([error.diagnostic]);
+    throw error;
+  }
+}
+
+function describeRun(options: RunRequest): Omit<FleetRunRequest, "shards"> {
+  const { mode, refresh, replace, selection, lockTimeout, parallelism = defaultParallelism } = options;
+  return {
+    ...(options.connections.sessions.attribution ?? createRunAttribution()),
+    ...{ mode, refresh, replace, selection, lockTimeout, parallelism },
+    workspace: selectedWorkspace(process.env),
+    operation: options.operation === "OperationTypePlan" ? "plan" : "apply",
+    planTime: new Date().toISOString(),
+    ...(options.fleet?.confirmsCanary && { confirmsCanary: true }),
+  };
+}
+
+/** Starts the run and waits for its plan. Closing the result closes the storage. */
+async function startOnShards(
+  options: RunRequest,
+  storage: FleetStorage,
+  request: FleetRunRequest,
+): Promise<RunAwaitingApply> {
+  const { project, events, connections, fleet = {} } = options;
+  const { signal, forceSignal } = connections;
+  const { objects } = storage;
+  const started = new Date(request.planTime);
+  const isLocal = fleet.isLocal === true || project.configuration.fleet!.temporal === undefined;
+  let handle: RunHandle;
+  try {
+    if (request.isDriftCheck) await addToIndex(objects, request.id, started);
+    else {
+      await reserveShards(storage, request, signal);
+      await registerRun(objects, request.id, started);
+    }
+    handle = isLocal
+      ? startLocalRun({
+          project,
+          request,
+          storage,
+          events,
+          forceSignal,
+          poolOptions: fleet.poolOptions ?? {},
+        })
+      : await startOnWorkers(options, storage, request);
+  } catch (error) {
+    await storage.releaseReservations(request.id).catch(() => undefined);
+    throw error;
+  }
+  const run = await followRun({ handle, storage, request, project, events, signal, forceSignal });
+  return {
+    ...run,
+    async close() {
+      const problems = await run.close();
+      await handle.close();
+      // Objects that cannot be deleted now expire later.
+      if (isLocal) await removeRun(objects, request.id, started).catch(() => undefined);
+      await storage.close();
+      return problems;
+    },
+  };
+}
+
+async function startOnWorkers(
+  { project, fleet = {} }: RunRequest,
+  storage: FleetStorage,
+  request: FleetRunRequest,
+): Promise<RunHandle> {
+  const { startWorkflowRun } = await import("../temporal/start-workflow-run.ts");
+  const handle = await startWorkflowRun({ project, request, storage, signingKey: fleet.signingKey });
+  fleet.onSubmitted?.(request.id);
+  return handle;
+}

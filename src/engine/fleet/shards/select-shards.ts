@@ -1,0 +1,146 @@
+/** @module Finds the shards that a run opens. */
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Project, RunFilterOptions } from "../../index.ts";
+import {
+  type FleetHosts,
+  hasShardedMarker,
+  listStateEntries,
+  loadFleetHosts,
+  type StateEntry,
+} from "../../sharded-state/index.ts";
+import { rootShardId, type Shard } from "../shard.ts";
+import type { FleetStorage } from "../storage/fleet-storage.ts";
+import {
+  type AssignmentRules,
+  assignHosts,
+  checkAssignment,
+  createAssignmentRules,
+} from "./host-assignment.ts";
+import { createRootShard, readShardMap, unfinishedOperationError, updateShardMap } from "./shard-map.ts";
+import { collectDiagnostics, readShardState, ShardCommandError, withShardSession } from "./shard-session.ts";
+
+type HostInputs = Pick<Project, "configuration" | "variables">;
+
+/** The hosts of a configuration, with the constraints on their shards. */
+export interface FleetLayout extends AssignmentRules {
+  readonly hosts: FleetHosts;
+}
+
+/**
+ * Assigns new hosts to shards, and returns the shards that a run needs. A workspace without instances on hosts becomes
+ * sharded on the first call.
+ *
+ * @returns the root shard, followed by the shards that contain a host which `-limit` selects. The list is empty after an
+ *   error.
+ */
+export async function selectShards(
+  storage: FleetStorage,
+  project: HostInputs,
+  { limit = [] }: RunFilterOptions,
+): Promise<{ readonly shards: readonly Shard[]; readonly diagnostics: readonly Diagnostic[] }> {
+  const { result = [], diagnostics } = await collectDiagnostics(async () => {
+    const layout = loadFleetLayout(project, limit.length > 0);
+    const shards = await prepareShards(storage, layout);
+    const { selected, problems } = layout.hosts.applyLimit(
+      limit,
+      shards.flatMap(({ hosts }) => hosts),
+    );
+    if (problems.length > 0) throw new ShardCommandError(...problems);
+    const names = new Set(selected);
+    const needed = [createRootShard([layout.rootZone])];
+    for (const shard of shards.filter(({ hosts }) => hosts.some((host) => names.has(host)))) {
+      // A zone whose hosts have all been destroyed and removed must not require a worker any longer.
+      const isNeeded =
+        shard.hosts.some((host) => layout.placements.has(host)) ||
+        (project.configuration.procedure === undefined && (await hasRecords(storage, shard.id)));
+      if (isNeeded) needed.push(shard);
+    }
+    return needed;
+  });
+  return { shards: result, diagnostics };
+}
+
+/**
+ * Evaluates the hosts of a configuration that has a `fleet` block.
+ * @throws ShardCommandError if the block is missing, or if the hosts are invalid
+ */
+export function loadFleetLayout(project: HostInputs, needsGroups = false): FleetLayout {
+  const { hosts, problems } = loadFleetHosts(project, needsGroups);
+  if (hosts === undefined) throw new ShardCommandError(...problems);
+  const { fleet } = project.configuration;
+  if (fleet === undefined) throw new ShardCommandError(missingFleetBlockError);
+  return { ...createAssignmentRules(hosts, fleet.shardSize), hosts };
+}
+
+/**
+ * Makes sure that the workspace is sharded and that every configured host has a valid shard.
+ * @returns all shards except the root shard
+ */
+export async function prepareShards(storage: FleetStorage, layout: FleetLayout): Promise<readonly Shard[]> {
+  const [stored, root] = await Promise.all([readShardMap(storage), readShardState(storage, rootShardId)]);
+  if (stored?.pending !== undefined) throw new ShardCommandError(unfinishedOperationError(stored.pending));
+  const isMarked = hasShardedMarker(root);
+  if (isMarked && stored === undefined && (await readShardMap(storage)) === undefined)
+    throw new ShardCommandError(missingShardMapError(storage));
+  if (!isMarked) await initialiseWorkspace(storage, layout, listStateEntries(root));
+  const assign = (shards: readonly Shard[]) => assignHosts(shards, layout.placements.keys(), layout);
+  const { shards } =
+    stored !== undefined && assign(stored.shards) === stored.shards
+      ? stored
+      : await updateShardMap(storage, (current) => {
+          if (current === undefined) throw new ShardCommandError(unsplitStateError);
+          if (current.pending !== undefined)
+            throw new ShardCommandError(unfinishedOperationError(current.pending));
+          const assigned = assign(current.shards);
+          return assigned === current.shards ? current : { shards: assigned };
+        });
+  const problems = checkAssignment(shards, layout);
+  if (problems.length > 0) throw new ShardCommandError(...problems);
+  return shards;
+}
+
+/** Stores an empty map and then marks the root state. After a kill between the two, the next run repeats both. */
+async function initialiseWorkspace(
+  storage: FleetStorage,
+  { hosts }: FleetLayout,
+  known: readonly StateEntry[],
+) {
+  const requireNoHosts = (entries: readonly StateEntry[]): void => {
+    if (entries.some(({ resource, key }) => hosts.findOwner(resource, key) !== undefined))
+      throw new ShardCommandError(unsplitStateError);
+  };
+  requireNoHosts(known);
+  await withShardSession(storage, { operation: "shards split", lockTimeout: 0 }, (session) =>
+    session.edit(rootShardId, async (store) => {
+      requireNoHosts(listStateEntries(store.state, store.begun));
+      await updateShardMap(storage, (current) => current ?? { shards: [] });
+      store.setSharded(true);
+    }),
+  );
+}
+
+/** Checks whether a shard has an instance or a journal. */
+async function hasRecords(storage: FleetStorage, shard: string): Promise<boolean> {
+  const backend = storage.openState(shard);
+  const journal = await backend.journal.read().finally(() => backend.close());
+  return journal !== undefined || (await readShardState(storage, shard)).resources.size > 0;
+}
+
+export const unsplitStateError = errorDiagnostic(
+  "state-not-sharded",
+  "State is not sharded",
+  'The configuration has a fleet block, but this workspace still has a single state. Run "conn3x shards split" to divide it into shards, or remove the block.',
+);
+
+export const missingShardMapError = ({ name }: FleetStorage): Diagnostic =>
+  errorDiagnostic(
+    "shard-map-missing",
+    "Missing shard map",
+    `The state is marked as sharded, but ${name} has no record of the shards. The backend may have been copied or restored incompletely. Run "conn3x shards split" to rebuild the record from the states of the shards.`,
+  );
+
+const missingFleetBlockError = errorDiagnostic(
+  "fleet-block-missing",
+  "Missing fleet block",
+  'This command needs a fleet block. Add "fleet {}" to a .circuit.hcl file of the root module.',
+);

@@ -1,0 +1,96 @@
+/** @module Executes a Temporal activity in a child process, and keeps the details of its failure out of Temporal. */
+import { version } from "../../../core/index.ts";
+import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
+import type { WorkerFailure } from "../temporal/workflow-contract.ts";
+import type { WorkerLibrary } from "./load-worker-package.ts";
+import type { ActivityCall, ActivityOutcome } from "./process-messages.ts";
+import type { ProcessPool } from "./process-pool.ts";
+import { logDiagnostic, type WorkerLog } from "./worker-log.ts";
+import type { WorkerMetrics } from "./worker-metrics.ts";
+
+export interface ActivityServices {
+  readonly library: WorkerLibrary;
+  readonly pool: Pick<ProcessPool, "execute">;
+  readonly metrics: WorkerMetrics;
+  readonly log: WorkerLog;
+  /** The name of the worker in Temporal. */
+  readonly identity: string;
+}
+
+export const heartbeatIntervalMs = 1000;
+
+/**
+ * Executes an activity and sends heartbeats meanwhile. Call it in the context of the activity.
+ * @param zone the zone of the task queue, or an empty string for the queue that all workers share
+ * @throws an `ApplicationFailure` that contains only a {@link WorkerFailure}, or a `CancelledFailure`
+ */
+export async function executeActivity(
+  call: ActivityCall,
+  zone: string,
+  services: ActivityServices,
+): Promise<unknown> {
+  const { library, log, metrics, identity } = services;
+  const context = library.Context.current();
+  const { run, shard, stage } = call.task;
+  const fields = { run: run.id, zone, activity: call.name, shard, stage, attempt: context.info.attempt };
+  const cancellation = new AbortController();
+  context.cancelled.catch((reason) => {
+    // An attempt that has timed out continues, and its retry waits for the lease. Stopping it would end the whole run.
+    if (!context.cancellationDetails?.cancelRequested || call.name === "verifyApproval") return;
+    cancellation.abort(reason);
+    log("info", "Activity is stopping", fields);
+  });
+  const heartbeat = setInterval(() => context.heartbeat(), heartbeatIntervalMs);
+  const end = metrics.startActivity(zone, call.name);
+  log("info", "Activity started", fields);
+  const outcome = await getOutcome(call, cancellation.signal, services).finally(() =>
+    clearInterval(heartbeat),
+  );
+  if (outcome === undefined) {
+    log("info", "Activity cancelled", { ...fields, seconds: end("cancelled") });
+    throw cancellation.signal.reason;
+  }
+  if ("result" in outcome) {
+    log("info", "Activity completed", { ...fields, seconds: end("completed") });
+    return outcome.result;
+  }
+  const { problem, isPermanent, key } = outcome;
+  logDiagnostic(log, problem, { ...fields, seconds: end(isPermanent ? "refused" : "failed") });
+  const failure: WorkerFailure = {
+    code: problem.code,
+    worker: identity,
+    version,
+    ...(key !== undefined && { key }),
+  };
+  const error = new library.ApplicationFailure(failure.code, failure.code, isPermanent, [failure]);
+  throw Object.assign(error, { stack: "" });
+}
+
+/** Returns undefined if the activity was cancelled before it started. */
+async function getOutcome(
+  call: ActivityCall,
+  cancelled: AbortSignal,
+  { pool }: ActivityServices,
+): Promise<ActivityOutcome | undefined> {
+  const { run } = call.task;
+  // A worker of any version may release a shard, or a refused run would keep the shards of the other zones.
+  if (run.version !== version && call.name !== "releaseReservation") {
+    const detail = `The run was started with Conn3x ${run.version}, but this worker runs ${version}.`;
+    return {
+      isPermanent: true,
+      problem: errorDiagnostic("incompatible-worker-version", "Incompatible worker version", detail),
+    };
+  }
+  try {
+    return await pool.execute(call, cancelled);
+  } catch (error) {
+    if (cancelled.aborted) return undefined;
+    const problem = errorDiagnostic(
+      "worker-process-not-started",
+      "Failed to start a worker process",
+      systemErrorSentence(error),
+    );
+    return { isPermanent: false, problem };
+  }
+}
