@@ -37,7 +37,7 @@ async function startPg(): Promise<FleetServer> {
   };
 }
 
-export const openTestBucket = (settings: BackendSettingValues) =>
+const openTestBucket = (settings: BackendSettingValues) =>
   createBucket(parseS3Settings(settings, {}, () => undefined)!);
 
 async function startS3(): Promise<FleetServer> {
