@@ -84,7 +84,12 @@ export async function planState(
       interruptedCreates: store.begun.resources,
       isUnsettled: (resource, key) => store.begun.isUpdating(resource, key),
       refresh: options.refresh,
-      selection: createSelection(options, loaded, start.state, mode),
+      selection: createSelection(
+        { ...options, listForeignDeletions: options.shard?.importDeletions },
+        loaded,
+        start.state,
+        mode,
+      ),
       replace: new Set(options.replace),
       drainedByProcedures,
       shard: options.shard,

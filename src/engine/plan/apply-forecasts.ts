@@ -28,14 +28,16 @@ import { objectName, type PlannedInstance } from "./planned-instance.ts";
  * @param instances the deletions, followed by the other instances in dependency order
  * @param shared the objects that stay on their host because another instance manages them
  * @param getSuccessor returns the address of the instance that takes over the old object of an instance
+ * @param foreign the changing steps of other shards that handlers may refer to
  */
 export function applyForecasts(
   instances: readonly PlannedInstance[],
   shared: ReadonlyMap<string, ObjectRetentionReason>,
   getSuccessor: (instance: PlannedInstance) => string | undefined,
   problems: DiagnosticCollector,
+  foreign: readonly PlannedInstance[] = [],
 ): (instance: PlannedInstance) => PlannedInstance {
-  const changing = instances.filter(({ decision }) => decision.action !== "none");
+  const changing = [...foreign, ...instances.filter(({ decision }) => decision.action !== "none")];
   const { idle, failing, blocked } = confirmForecasts(
     instances
       .filter(({ decision, type }) => decision.action !== "none" || amendsFile(type.name))
@@ -46,7 +48,10 @@ export function applyForecasts(
     for (const error of withoutSecrets(errors, config, marks))
       problems.escalate(withInstanceLocation(subject, loaded?.resource, error));
   }
-  const steps = [...idle].map(({ instance }) => instance);
+  const steps = [
+    ...foreign.filter(({ decision }) => decision.isIdle),
+    ...[...idle].map(({ instance }) => instance),
+  ];
   const pending = new Set(findPendingHandlers(changing, steps, getSuccessor));
   const marked = new Set([...steps, ...findIdleHandlers(changing, steps, pending)]);
   const staying = new Set([...blocked].map(({ instance }) => instance));

@@ -26,6 +26,7 @@ import { evaluateCheckBlocks, variableCheckResults } from "./checks/checks.ts";
 import { destroyCheckResults, listCheckables } from "./checks/configured-checks.ts";
 import { evaluateOutputConditions } from "./checks/output-conditions.ts";
 import { evaluateRefreshChecks } from "./checks/refresh-checks.ts";
+import { listForeignPendingRemovals } from "./foreign-instances.ts";
 import { createHostLimiter } from "./host-limiter.ts";
 import { buildHostSchedules } from "./host-schedules.ts";
 import { findDuplicateHosts } from "./objects/duplicate-hosts.ts";
@@ -106,7 +107,12 @@ export async function buildPlan(
   const hostSchedules = buildHostSchedules(planning, [...staying, ...deletes], problems);
   if (problems.failed) return undefined;
   const done = assemblePlan({ ...planning, neighbours }, deletes, outputs, hostSchedules, problems);
-  problems.reportAll(checkMissedNotifications(done.plan.changes, pendingRemovals(planning)));
+  problems.reportAll(
+    checkMissedNotifications(done.plan.changes, [
+      ...pendingRemovals(planning),
+      ...listForeignPendingRemovals(planning),
+    ]),
+  );
   if (problems.failed) return undefined;
   const diagnostics = [
     ...done.plan.diagnostics,

@@ -1,8 +1,13 @@
 /** @module Gives the planner of one shard a view of the instances in the whole fleet. */
+
 import type { InstanceKey } from "../../values/address.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
-import { type InstanceExpansion, listAllInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
+import {
+  hasKey,
+  type InstanceExpansion,
+  listAllInstanceKeys,
+} from "../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
@@ -44,3 +49,14 @@ export function listUnappliedForeignKeys(
       !selection.includes(resource.address, getInstanceSubject(resource, resource.address, key, expansion)),
   );
 }
+
+/** Returns the imported instances that are no longer configured, but that the run does not delete. */
+export const listForeignPendingRemovals = ({
+  shard,
+  expansions,
+}: Pick<PlannerWorkingState, "shard" | "expansions">) =>
+  [...expansions].flatMap(([resource, expansion]) =>
+    (shard?.findImported(resource) ?? [])
+      .filter(({ key }) => !hasKey(expansion, key))
+      .map(({ subject, planned }) => ({ ...subject, before: planned })),
+  );

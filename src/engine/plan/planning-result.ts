@@ -116,7 +116,13 @@ export function assemblePlan(
   });
   const getSuccessor = (instance: PlannedInstance) =>
     (shared.get(objectName(instance)) ?? getKeptParts(instance))?.retainedBy;
-  const markIdle = applyForecasts([...deletions, ...adjusted], shared, getSuccessor, problems);
+  const markIdle = applyForecasts(
+    [...deletions, ...adjusted],
+    shared,
+    getSuccessor,
+    problems,
+    planning.shard?.importNotifiers(adjusted),
+  );
   const [deletes, others] = [deletions.map(markIdle), adjusted.map(markIdle)];
   const staying = ending.flatMap((instance) => {
     const retention = shared.get(objectName(instance));

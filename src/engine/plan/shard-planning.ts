@@ -14,6 +14,10 @@ export interface ShardPlanning extends ShardBoundary {
   findImported(resource: string): readonly PlannedInstance[] | undefined;
   /** Returns the instances of other shards that may manage the same objects as the shard's own instances. */
   importNeighbours(own: readonly PlannedInstance[]): readonly PlannedInstance[];
+  /** Returns the changing steps of other shards that can notify a shared handler among the given instances. */
+  importNotifiers(own: readonly PlannedInstance[]): readonly PlannedInstance[];
+  /** Returns the instances that other shards delete. */
+  importDeletions(): readonly PlannedInstance[];
   /** Receives the instances of each resource as soon as they are planned, because a later error prevents the plan. */
   onResourcePlanned(instances: readonly PlannedInstance[]): void;
   /** Receives the errors for values of options such as `-target` that match nothing here. Another shard may match them. */

@@ -45,6 +45,9 @@ export interface InstanceSelection {
   narrow(plan: Plan): Plan;
 }
 
+/** Returns the instances that the run deletes in other shards. They can notify a shared handler of this shard. */
+type ForeignDeletionLister = () => readonly { readonly resource: string }[];
+
 const fullSelection: InstanceSelection = {
   isPartial: false,
   includes: () => true,
@@ -58,7 +61,7 @@ const fullSelection: InstanceSelection = {
  * @param known the hosts and their groups. By default, they are derived from the configuration.
  */
 export function createSelection(
-  options: RunFilterOptions,
+  options: RunFilterOptions & { readonly listForeignDeletions?: ForeignDeletionLister | undefined },
   loaded: LoadedConfiguration,
   state: StateResourcesByAddress,
   mode: Plan["mode"],
@@ -80,6 +83,7 @@ export function createSelection(
       destroys: mode === "destroy",
     },
     state,
+    options.listForeignDeletions,
   );
   const seen = new Map<string, SelectableInstance>();
   const coverage = () => ({
@@ -121,6 +125,7 @@ export function registerConfiguredInstances(selection: InstanceSelection, loaded
 function createSelectionPredicate(
   context: InstanceSelectionContext,
   state: StateResourcesByAddress,
+  listForeignDeletions: ForeignDeletionLister = () => [],
 ): SelectionFilter["matches"] {
   const { names, candidates, inventory } = context;
   const { target, circuit, step, tags, limit } = names;
@@ -149,7 +154,11 @@ function createSelectionPredicate(
     const isWithinLimit = (name: string | undefined) =>
       name !== undefined && isHostSelected(limit, name, inventory.groupsOf(name));
     const origins = subject.isShared && !context.destroys ? listOrigins(candidate, inventory, state) : [];
-    if (isLimited && ![host, ...origins].some(isWithinLimit)) return false;
+    const losesForeignHost = () =>
+      subject.isShared === true &&
+      !context.destroys &&
+      listForeignDeletions().some(({ resource }) => candidate.configured!.notifiers.includes(resource));
+    if (isLimited && ![host, ...origins].some(isWithinLimit) && !losesForeignHost()) return false;
     if (!isAllowed(candidate) || omitted.matches(candidate, subject)) return false;
     return dependencies.has(candidate, host) || named.matches(candidate, subject);
   };

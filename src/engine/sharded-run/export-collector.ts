@@ -40,7 +40,8 @@ export class ExportCollector {
 
   addPlan(shard: string, plan: ShardPlan): void {
     for (const change of listShardChanges(plan).map(withoutHostContent)) {
-      if (change.decision.action === "delete") this.#lists.get("deletions")?.push(change);
+      if (change.decision.action === "delete")
+        this.#lists.get("deletions")?.push({ ...change, claims: plan.claims.get(change.address)! });
       else this.#add(shard, change, plan.claims.get(change.address));
     }
   }

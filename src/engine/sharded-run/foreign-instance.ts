@@ -45,10 +45,10 @@ export function toForeignInstance(
         stored: { ...emptyStoredInstance, key, ...prior },
         before,
         object: before,
-        private: noBytes,
+        private: change.claims?.priorPrivate ?? noBytes,
         login: undefined,
         movedFrom: undefined,
-        unread: false,
+        unread: change.unread === true,
         changed: false,
       };
   return {
@@ -60,9 +60,9 @@ export function toForeignInstance(
     config: after,
     planned: after,
     priorPrivate: noBytes,
+    unsettled: false,
     ...change.claims,
     plannedPrivate: noBytes,
-    unsettled: false,
     self: {},
     accesses: [],
   };

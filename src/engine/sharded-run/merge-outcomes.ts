@@ -53,7 +53,7 @@ export function mergeOutcomes(
       ...summary,
       notDone: [...new Set([...summary.notDone, ...remaining.map(({ address }) => address)])],
       ...(unrecordedHandlers.length > 0 && { unrecordedHandlers }),
-      ...(confirmed.size > 0 && { confirmed }),
+      ...(shards.some(({ checkpoint }) => checkpoint.confirmed) && { confirmed }),
     },
     plan,
   );

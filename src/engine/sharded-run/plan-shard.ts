@@ -98,11 +98,10 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
     problems,
   );
   if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
-  const claims = listClaims(decided?.others ?? planned.flat());
+  const claims = listClaims(decided ? [...decided.deletes, ...decided.others] : planned.flat());
   const dataReads = indexResponses(connections.provider, data.calls());
   if (decided === undefined || problems.failed)
     return finish({ partial: planned.flat().map(toPartialChange), claims }, { dataReads });
-  imports.importNotifiers(decided.others, loaded);
   // A provisional plan is never shown or applied, and it could quote the secrets of the missing imports.
   const { isIncomplete, neighbours } = imports;
   const record = () => ({
@@ -199,9 +198,15 @@ const listRemovedSteps = ({ refreshed }: PlanningResult, loaded: LoadedConfigura
 
 const listClaims = (instances: readonly PlannedInstance[]): ShardPlan["claims"] =>
   new Map(
-    instances.map(({ subject, wanted, realNames, priorPrivate }) => [
+    instances.map(({ subject, wanted, realNames, priorPrivate, hasInterruptedCreate, unsettled }) => [
       subject.address,
-      { priorPrivate, ...(wanted && { wanted }), ...(realNames && { realNames }) },
+      {
+        priorPrivate,
+        ...(hasInterruptedCreate && { hasInterruptedCreate }),
+        ...(unsettled && { unsettled }),
+        ...(wanted && { wanted }),
+        ...(realNames && { realNames }),
+      },
     ]),
   );
 

@@ -79,6 +79,8 @@ export class ShardImports implements ShardBoundary {
         this.neighbours = this.#importNeighbours(own, loaded, importList);
         return this.neighbours;
       },
+      importNotifiers: (own) => this.importNotifiers(own, loaded),
+      importDeletions: () => importList("deletions"),
       onResourcePlanned,
       unmatched: this.unmatched,
     };

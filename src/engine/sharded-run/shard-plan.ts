@@ -8,8 +8,11 @@ import type { RecordedResponses } from "./recorded-responses.ts";
 
 /** A planned or stored instance as other shards see it. */
 export interface SharedChange extends PlannedChange {
-  /** The details that matter to other instances that manage the same object. */
-  readonly claims?: Pick<PlannedInstance, "wanted" | "realNames" | "priorPrivate">;
+  /** The details that matter to other instances that manage the same object, and to handlers. */
+  readonly claims?: Pick<
+    PlannedInstance,
+    "wanted" | "realNames" | "priorPrivate" | "hasInterruptedCreate"
+  > & { readonly unsettled?: true };
 }
 
 /**

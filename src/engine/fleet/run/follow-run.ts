@@ -142,8 +142,10 @@ async function readPlanErrors(
   const failed = planned.flatMap((shard) => (shard?.hasFailed ? shard : []));
   // If one shard fails without needing any import, the errors of the others may be due to their missing imports.
   const certain = failed.filter(({ needs }) => needs.imports.length === 0);
-  for (const { plan } of certain.length > 0 ? certain : failed)
-    found.push(...(await records.readBlob(plan)).diagnostics);
+  for (const shard of planned.filter((one) => one !== undefined)) {
+    const { diagnostics } = await records.readBlob(shard.plan);
+    if (certain.length === 0 || !shard.hasFailed || certain.includes(shard)) found.push(...diagnostics);
+  }
   for (const round of await records.list("errors"))
     found.push(...(await records.read("errors", round))!.record);
   return mergeDiagnostics(hasErrors(found) ? found : [...found, cancelledError(request)]);
