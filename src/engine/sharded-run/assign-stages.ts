@@ -81,17 +81,19 @@ export function assignStages(input: StageInput): StageAssignment {
 /**
  * Returns the shards that must check their hosts in a stage of their own. A host that has changed since the plan fails
  * its update of a resource, and that blocks the deletions that follow the resource, although they precede all updates.
+ * It also blocks the first half of a later replacement, which may take a host out of service.
  */
 function listEarlyCheckingShards(input: StageInput, deleteDependencies: DependenciesByNode): Set<string> {
   const prerequisites = new Set([...deleteDependencies.values()].flat());
   const deletions = new Set(listEarlyDeletions(input));
-  const updates = input.others.filter(
-    (one) =>
-      prerequisites.has(one.resource) &&
-      one.existing &&
-      one.decision.action !== "none" &&
-      !deletions.has(one),
+  const replaced = new Set(
+    [...deletions].filter(({ decision }) => decision.action === "replace").map(({ loaded }) => loaded!),
   );
+  const predecessors = new Set([...replaced].flatMap(({ allPredecessors }) => allPredecessors));
+  const mayBlock = (one: PlannedInstance): boolean =>
+    predecessors.has(one.resource) ||
+    (prerequisites.has(one.resource) && one.existing !== undefined && !deletions.has(one));
+  const updates = input.others.filter((one) => one.decision.action !== "none" && mayBlock(one));
   const involved = new Set([...updates, ...deletions].map(input.getShard));
   return new Set(involved.size > 1 ? updates.map(input.getShard) : []);
 }

@@ -140,6 +140,7 @@ export function describeResult({ plan, outcome, diagnostics, states }: RunResult
       ...outcome,
       diagnostics: undefined,
       failed: byAddress(outcome.failed),
+      confirmed: [...(outcome.confirmed ?? [])].sort(),
       notDone: outcome.notDone.toSorted(),
       unrecordedHandlers: outcome.unrecordedHandlers?.toSorted(),
     },
