@@ -12,13 +12,17 @@ import { getResourceAddress } from "../step-address.ts";
 /** The resource addresses in the order in which a plan lists their deletions, and their other changes. */
 export type ChangeOrder = Readonly<Record<"deletes" | "others", readonly string[]>>;
 
+/** Deposed objects follow the current objects of their resource. */
+const compareInstances = (a: PlannedChange, b: PlannedChange): number =>
+  Number(a.deposed !== undefined) - Number(b.deposed !== undefined) || compareKeys(a.key, b.key);
+
 /** Sorts changes by resource and key, with the deletions first. Resources without a position come last. */
 export function sortChanges(changes: readonly PlannedChange[], order: ChangeOrder): readonly PlannedChange[] {
   const sort = (isDelete: boolean, resources: readonly string[]) => {
     const selected = changes.filter(({ decision }) => (decision.action === "delete") === isDelete);
     const groups = groupBy(selected, getResourceAddress);
     return [...new Set([...resources, ...groups.keys()])].flatMap(
-      (resource) => groups.get(resource)?.toSorted((a, b) => compareKeys(a.key, b.key)) ?? [],
+      (resource) => groups.get(resource)?.toSorted(compareInstances) ?? [],
     );
   };
   return [...sort(true, order.deletes), ...sort(false, order.others)];
