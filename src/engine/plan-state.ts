@@ -7,7 +7,7 @@ import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
-import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
+import { ownsInstance, type ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
 import { buildPlan } from "./plan/build-plan.ts";
 import { type BypassedKeys, findBypassedKeys } from "./plan/bypass/find-bypassed-keys.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
@@ -108,8 +108,8 @@ async function prepareState(
   const { mode, provider } = options;
   const moved = applyMoves(options, loaded, store, problems);
   const isInShard = (resource: string, key: InstanceKey): boolean => {
-    const { host, isShared } = getInstanceSubject(loaded.resources.get(resource)?.resource, resource, key);
-    return options.shard?.ownsHost(isShared ? undefined : host) ?? true;
+    const subject = getInstanceSubject(loaded.resources.get(resource)?.resource, resource, key);
+    return options.shard === undefined || ownsInstance(options.shard, subject);
   };
   for (const [address, { from, to }] of moved.moves)
     if (!isInShard(resourceAddress(to), to.key))

@@ -16,6 +16,7 @@ import { type ChangePhase, withForeignSteps } from "../apply/shard-apply.ts";
 import { storeFinalResults, storeRefreshed } from "../apply/store-results.ts";
 import { buildTaskGroups } from "../apply/task-groups.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { ownsInstance } from "../evaluate/resources/shard-boundary.ts";
 import { type EventSink, now } from "../event.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { Plan } from "../plan.ts";
@@ -238,8 +239,7 @@ function selectTasks(
   // A shard deletes every obsolete instance in its state. The key of a removed shared handler names another shard's host.
   const deletions = new Set(context.decided.deletes);
   const isOwn = (instance: PlannedInstance) =>
-    deletions.has(instance) ||
-    context.shard!.ownsHost(instance.subject.isShared ? undefined : instance.subject.host);
+    deletions.has(instance) || ownsInstance(context.shard!, instance.subject);
   const isPending = (task: ApplyTask): boolean =>
     task.taskType !== "start_host_batch" &&
     isOwn(task.instance) &&

@@ -7,7 +7,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { getHostPlacements } from "../evaluate/hosts/host-zones.ts";
 import type { LoadedConfiguration, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
-import type { ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
+import { ownsInstance, type ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { ShardPlanning } from "../plan/shard-planning.ts";
 import { listInstanceMachines, toForeignInstance } from "./foreign-instance.ts";
@@ -32,7 +32,7 @@ export class ShardImports implements ShardBoundary {
 
   constructor(hosts: ShardHosts, lists: ShardImportLists) {
     this.#hosts = hosts === "root" ? hosts : new Set(hosts);
-    const isForeign = ({ host, isShared }: SharedChange) => !this.ownsHost(isShared ? undefined : host);
+    const isForeign = (change: SharedChange) => !ownsInstance(this, change);
     this.#lists = new Map([...lists].map(([name, changes]) => [name, changes.filter(isForeign)]));
   }
 

@@ -14,6 +14,12 @@ export interface ShardBoundary {
   readForeign(resource: string, key: InstanceKey): Value | undefined;
 }
 
+/** Checks whether a shard manages an instance. A shared handler belongs to no host, although its key names its target. */
+export const ownsInstance = (
+  shard: ShardBoundary,
+  { host, isShared }: { readonly host: string | undefined; readonly isShared?: true },
+): boolean => shard.ownsHost(isShared ? undefined : host);
+
 /** A resource in a run that may be restricted to one shard. */
 export type ResourceInShard = Resource & { readonly shard?: ShardBoundary };
 
