@@ -8,6 +8,7 @@ locals {
     formatlist("-zone=%s", var.zones),
     ["-allowed-signers=${local.directory}/allowed_signers", "-concurrency=${var.concurrency}", "-listen=${var.listen}:${var.port}"],
     var.require_second_approver ? ["-require-second-approver"] : [],
+    var.allow_unencrypted_state ? ["-allow-unencrypted-state"] : [],
   )
 }
 

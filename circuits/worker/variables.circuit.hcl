@@ -86,6 +86,13 @@ variable "require_second_approver" {
   nullable    = false
 }
 
+variable "allow_unencrypted_state" {
+  description = "Whether the worker starts without enforced state encryption. Everyone who can write to the backend can then run commands on its hosts."
+  type        = bool
+  default     = false
+  nullable    = false
+}
+
 variable "listen" {
   description = "The address on which the worker serves /healthz and /metrics without authentication, such as host.address."
   type        = string

@@ -852,6 +852,7 @@ export const diagnosticCodes: readonly string[] = [
   "wait-timeout",
   "waited-for-earlier-command",
   "weak-ssh-algorithms",
+  "worker-encryption-required",
   "worker-failed",
   "worker-process-ended",
   "worker-process-not-started",

@@ -18,6 +18,10 @@ export const workerOptions = [
       "Accept runs and approvals from the SSH keys in this file, which has the format of ssh-keygen (required)",
   },
   flag("require-second-approver", "Refuse an approval from the person who started the run"),
+  flag(
+    "allow-unencrypted-state",
+    "Start without enforced state encryption. Everyone who can write to the backend can then run commands on the hosts",
+  ),
   {
     kind: "value",
     name: "concurrency",

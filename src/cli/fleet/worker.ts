@@ -13,6 +13,7 @@ import {
   logDiagnostic,
   ProcessPool,
   readTemporalSettings,
+  requireEncryption,
   runWorker,
   startRunProcess,
   type WorkerLog,
@@ -72,10 +73,13 @@ async function checkDirectory({ options, engine }: CommandContext<WorkerOption>)
   const storage = await openDirectoryStorage(directory, engine.workspace());
   // Unlike a read of a missing object, a write needs the encryption key.
   const key = `worker-checks/${randomUUID()}`;
-  await storage.objects
-    .write(key, "")
-    .then(() => storage.objects.remove([key]))
-    .finally(storage.close);
+  try {
+    if (!options.flag("allow-unencrypted-state")) requireEncryption(directory.configuration);
+    await storage.objects.write(key, "");
+    await storage.objects.remove([key]);
+  } finally {
+    await storage.close();
+  }
   return temporal;
 }
 

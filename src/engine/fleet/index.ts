@@ -41,6 +41,7 @@ export type {
   PlainDiagnostic,
 } from "./worker/process-messages.ts";
 export { ProcessPool } from "./worker/process-pool.ts";
+export { requireEncryption } from "./worker/require-encryption.ts";
 export { startRunProcess } from "./worker/run-process.ts";
 export { configureSdk, runWorker } from "./worker/run-worker.ts";
 export { createWorkerLog, logDiagnostic, type WorkerLog } from "./worker/worker-log.ts";

@@ -53,7 +53,11 @@ const usageHook = `if (require("node:worker_threads").isMainThread) {
 /** @throws Error if a worker does not start, or if the command fails or lacks the expected output */
 export async function measureCommand(project: BenchProject, command: MeasuredCommand): Promise<CommandUsage> {
   const workers = Array.from({ length: command.workers }, () =>
-    startMeasured(project, command, "worker", ["worker", "-allowed-signers=../allowed_signers"]),
+    startMeasured(project, command, "worker", [
+      "worker",
+      "-allowed-signers=../allowed_signers",
+      "-allow-unencrypted-state",
+    ]),
   );
   try {
     await Promise.all(workers.map(waitForStart));

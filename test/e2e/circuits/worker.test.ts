@@ -15,7 +15,14 @@ import { hasFleetServers, patiently, useFleetServers } from "../fleet/worker-fix
 import { createLabProject, type LabProject, repositoryRoot } from "./lab-project.ts";
 
 const release = `${manifest.version}-linux-${process.arch}`;
+const passphrase = "HUSH passphrase of the state";
 const oddValue = 'HUSH "a" \\n $HOME `b` %h\nsecond line\\';
+
+/** Returns the blocks that the guide tells users to add. */
+function readEncryptionBlocks(): string {
+  const page = readFileSync(join(repositoryRoot, "docs/guides/workers.md"), "utf8");
+  return /^## Encrypt the state\n.*?^```hcl\n(.*?)^```/ms.exec(page)![1]!;
+}
 
 describeLab("the ready-made circuit for a worker", { timeout: 600_000, tags: ["exhaustive"] }, () => {
   describe.skipIf(!hasFleetServers)("with Temporal and PostgreSQL", () => {
@@ -44,7 +51,7 @@ describeLab("the ready-made circuit for a worker", { timeout: 600_000, tags: ["e
       const call = /^```hcl\n(.*?)^```/ms.exec(page)![1]!.replaceAll(/[\d.]+-linux-x64/g, release);
       installer.write(
         "main.circuit.hcl",
-        `${["worker_key", "backend_url", "odd"].map((name) => `variable "${name}" { ephemeral = true }\n`).join("")}
+        `${["worker_key", "backend_url", "passphrase", "odd"].map((name) => `variable "${name}" { ephemeral = true }\n`).join("")}
 circuit "web" {
   hosts = { web1 = { address = "${lab.hosts[0].address}", user = "deploy", become = true } }
 ${edit(call.replace("var.backend_url", "var.backend_url, ODD = var.odd"))}
@@ -58,6 +65,7 @@ ${edit(call.replace("var.backend_url", "var.backend_url, ODD = var.odd"))}
     async function applyThroughWorker(content: string) {
       const env = {
         HOME: root,
+        TF_VAR_passphrase: passphrase,
         PG_CONN_STR: servers.postgres.connection,
         TEMPORAL_ADDRESS: servers.temporal.address,
         CONN3X_SIGNING_KEY: join(root, "operator"),
@@ -92,13 +100,14 @@ circuit "app" {
       installer = createLabProject(root, lab.lab, {
         worker_key: readFileSync(lab.lab.keyFile, "utf8"),
         backend_url: postgres.connection.replace(`127.0.0.1:${postgres.port}`, await forward(postgres.port)),
+        passphrase,
         odd: oddValue,
       });
       const address = await forward(Number(temporal.address.split(":")[1]));
       installer.write("known_hosts", readFileSync(lab.lab.knownHostsFile, "utf8"));
       installer.write(
         "fleet-settings.hcl",
-        `terraform {\n backend "pg" {}\n}\nfleet {\n temporal {\n address = "${address}"\n }\n}\n`,
+        `${readEncryptionBlocks()}terraform {\n backend "pg" {}\n}\nfleet {\n temporal {\n address = "${address}"\n }\n}\n`,
       );
     }, 600_000);
 

@@ -101,7 +101,12 @@ fleet {
     variables: NodeJS.ProcessEnv = {},
   ): Promise<TestWorker> {
     const temporaryDirectory = mkdtempSync(join(root, "tmp-"));
-    const options = ["-allowed-signers=../allowed_signers", "-listen=127.0.0.1:0", ...args];
+    const options = [
+      "-allowed-signers=../allowed_signers",
+      "-allow-unencrypted-state",
+      "-listen=127.0.0.1:0",
+      ...args,
+    ];
     const child = spawn(process.execPath, [builtProgram.file, "worker", ...options], {
       cwd: join(root, "worker"),
       env: {
