@@ -262,6 +262,17 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     });
   });
 
+  test("does not describe a workflow whose memo names another run", async () => {
+    const [shown, signed] = ["a", "b"].map((digit) => digit.repeat(12));
+    const memo = { run: { id: signed, workspace: "forged", version, bundle: "bundle" }, zones: [] };
+    await temporal.request((client) =>
+      client.workflow.start("conn3xRun", { workflowId: `conn3x-${shown}`, taskQueue: "unserved", memo }),
+    );
+    await expect(describeWorkflow(temporal, shown!)).rejects.toMatchObject({
+      diagnostic: { code: "run-not-found" },
+    });
+  });
+
   test("refuses a run of another version", async () => {
     const run = await start({}, {}, "9.9.9");
     expect(await run.finished()).toMatchObject({
