@@ -4,13 +4,14 @@
  * which have not started, and which were interrupted.
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { isUnknown } from "../../values/value.ts";
 import type { ApplyContext } from "../apply/apply-context.ts";
 import type { OutcomeLogEntry } from "../apply/apply-outcome-collector.ts";
 import type { ChangePhase, ShardApply } from "../apply/shard-apply.ts";
 import { objectName, type PlannedInstance } from "../plan/planned-instance.ts";
+import { createLeaseLostError } from "../state/backend/reservation.ts";
 import { readJournal } from "../state/journal/journal.ts";
 import type { StateBackend } from "../state/state-backend.ts";
 import type { StateStore } from "../state/store.ts";
@@ -33,9 +34,7 @@ interface Note extends Pick<StageEffects, "failures" | "values" | "idleRevisions
 const nameOperation = (instance: PlannedInstance, phase: ChangePhase): string =>
   `${phase} ${objectName(instance)}`;
 
-const leaseLostError = errorDiagnostic(
-  "shard-lease-lost",
-  "Lost the lease on a shard",
+const { diagnostic: leaseLostError } = createLeaseLostError(
   "The lease could not be renewed in time, so no further changes were started. Check the connection to the backend, and apply again.",
 );
 

@@ -1,4 +1,5 @@
 /** @module The activity that applies one stage of one shard. */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import {
   applyStage,
@@ -8,6 +9,7 @@ import {
   type StageEffects,
   withFatalErrors,
 } from "../../sharded-run/index.ts";
+import { createLeaseLostError } from "../../state/backend/reservation.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import type { Shard } from "../shard.ts";
 import type { ShardLease } from "../storage/fleet-storage.ts";
@@ -94,12 +96,7 @@ async function applyUnderLease(
     const isSaved =
       (!hasNewEffects || (await records.write("effects", id, next.effects, effectsVersion))) &&
       (await records.write("checkpoints", id, next, stored?.version ?? null));
-    if (!isSaved)
-      throw new BackendError(
-        "shard-lease-lost",
-        "Lost the lease on a shard",
-        `Another worker has continued the shard ${id}.`,
-      );
+    if (!isSaved) throw createLeaseLostError(`Another worker has continued the shard ${id}.`);
   };
   return withShardOptions(context, { shard, imports: references.imports, phase: "apply", lease }, (options) =>
     applyStage({

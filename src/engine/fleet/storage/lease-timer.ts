@@ -1,5 +1,5 @@
 /** @module Renews a lease in the background, and detects when it has expired. */
-import { BackendError } from "../../state/state-backend.ts";
+import { createLeaseLostError } from "../../state/backend/reservation.ts";
 
 /**
  * The number of renewals per lease duration. With a duration of 30 seconds, the lease survives 24 seconds in which the
@@ -79,8 +79,7 @@ export class LeaseTimer {
   abort(reason = "was taken over by another process, or its reservation was released."): void {
     if (this.#isStopped) return;
     void this.stop();
-    const detail = `The lease on the shard "${this.#shard}" ${reason}`;
-    this.#controller.abort(new BackendError("shard-lease-lost", "Lost the lease on a shard", detail));
+    this.#controller.abort(createLeaseLostError(`The lease on the shard "${this.#shard}" ${reason}`));
   }
 
   #checkDeadline(): void {

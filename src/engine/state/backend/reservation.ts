@@ -19,11 +19,13 @@ export const describeReservation = ({ shard, run, info }: Reservation): LockConf
   remedy: `If you are sure that the run has ended, run "conn3x force-unlock ${run}".`,
 });
 
+/** Returns the error that ends an attempt whose lease has expired or has been taken over. */
+export const createLeaseLostError = (detail: string): BackendError =>
+  new BackendError("shard-lease-lost", "Lost the lease on a shard", detail);
+
 /** Returns the error for a write that the backend has rejected because of its fencing token. */
 export const createFencedError = (name: string): BackendError =>
-  new BackendError(
-    "shard-lease-lost",
-    "Lost the lease on a shard",
+  createLeaseLostError(
     `This process may no longer write ${name}, because its lease has ended or another process has taken it over.`,
   );
 
