@@ -31,6 +31,11 @@ export async function addToIndex(objects: ObjectStore, run: string, started: Dat
 export const removeRun = (objects: ObjectStore, run: string, started: Date): Promise<void> =>
   removeObjects(objects, run, getIndexKey(run, started));
 
+/** Deletes the objects of all runs. The caller must have reserved the root shard. */
+export async function removeAllRuns(objects: ObjectStore): Promise<void> {
+  for (const prefix of ["runs/", indexPrefix]) await objects.remove(await objects.list(prefix));
+}
+
 async function removeObjects(objects: ObjectStore, run: string, indexKey: string): Promise<void> {
   await objects.remove(await objects.list(getRunPrefix(run)));
   await objects.remove([indexKey]);

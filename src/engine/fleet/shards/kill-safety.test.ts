@@ -1,8 +1,10 @@
 /** Kills each command that writes to several shards before every one of its writes, and then repeats it. */
+
 import { describe, expect, test } from "vitest";
 import { formatState } from "../../index.ts";
 import { editState, prepareMoves, prepareRemoval, type StateStore } from "../../sharded-state/index.ts";
 import { storedInstance } from "../../testing/store-instances.ts";
+import { addToIndex } from "../run/run-retention.ts";
 import { editFleetState } from "../state/edit-fleet-state.ts";
 import { pushFleetState } from "../state/push-fleet-state.ts";
 import { combineStates, readShardStates } from "../state/read-fleet-state.ts";
@@ -278,4 +280,15 @@ test("a command that another one has taken over no longer changes the shard map"
   expect((await selectShards(storage, project, {})).diagnostics).toMatchObject([
     { code: "shard-operation-unfinished" },
   ]);
+});
+
+test.each([
+  ["sharded", createShardedState],
+  ["only planned", createMemoryData],
+])("a merge leaves no object of a run in a workspace that was %s", async (_title, create) => {
+  const { objects, ...storage } = connectMemoryStorage(await create());
+  await addToIndex(objects, "3f9a1c2b7d10", new Date());
+  await objects.write("runs/3f9a1c2b7d10/plans/1", "a plan");
+  await mergeShards({ ...storage, objects }, { lockTimeout: 0 });
+  expect(await objects.list("")).toEqual([]);
 });

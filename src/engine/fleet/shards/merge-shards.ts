@@ -1,5 +1,7 @@
 /** @module Implements `conn3x shards merge`. */
+
 import { hasShardedMarker, listStateEntries, putStateEntry } from "../../sharded-state/index.ts";
+import { removeAllRuns } from "../run/run-retention.ts";
 import { rootShardId } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { listStoredShards } from "./relocate-instances.ts";
@@ -9,7 +11,7 @@ import { readShardState, ShardCommandError, type ShardSession, withShardSession 
 const command = "conn3x shards merge";
 
 /**
- * Copies all instances to the root state, deletes the shards, and removes the marker and the shard map. The pending
+ * Copies all instances to the root state, deletes the shards and the data of runs, and removes the marker and the shard map. The pending
  * operation records when the copy is complete, so that a repeated command never reads a partly deleted shard.
  *
  * @param terms.providerSource the provider's address that the configuration declares, if any
@@ -25,7 +27,11 @@ export const mergeShards = (
 ): Promise<number | undefined> =>
   withShardSession(storage, { operation: "shards merge", lockTimeout }, async (session) => {
     const map = await readShardMap(storage);
-    if (map === undefined && !hasShardedMarker(await readShardState(storage, rootShardId))) return undefined;
+    if (map === undefined && !hasShardedMarker(await readShardState(storage, rootShardId))) {
+      // A plan stores a run without making the workspace sharded.
+      await removeAllRuns(session.storage.objects);
+      return undefined;
+    }
     const pending = map?.pending;
     if (pending !== undefined && pending.work !== "merge" && pending.work !== "delete")
       throw new ShardCommandError(unfinishedOperationError(pending));
@@ -45,6 +51,7 @@ export const mergeShards = (
         await backend.workspaces!.deleteCurrent();
       });
     }
+    await removeAllRuns(session.storage.objects);
     await session.edit(rootShardId, (store) => store.setSharded(false));
     await removeShardMap(session.storage);
     return shards.size;

@@ -1,6 +1,6 @@
 /**
  * @module Stores and opens the signed bundle of a run. A bundle is an SSH signature followed by a JSON manifest. The
- * manifest names the archive of files by its digest, so that runs with the same files share one archive.
+ * manifest names the archive of files by its digest. The archive is stored next to the bundle and is deleted with it.
  */
 import { createHash } from "node:crypto";
 import { realpathSync } from "node:fs";
@@ -85,7 +85,8 @@ const signatureEnd = "-----END SSH SIGNATURE-----\n";
 
 const computeDigest = (text: string): string => createHash("sha256").update(text).digest("hex");
 const getBundleKey = (run: string, digest: string): string => `runs/${run}/bundle-${digest}`;
-const getArchiveKey = (digest: string): string => `bundle-files/${digest}`;
+/** Keys are not encrypted, so the digest of the archive would let a reader test guesses for its content. */
+const getArchiveKey = (run: string, bundle: string): string => `${getBundleKey(run, bundle)}.files`;
 
 /**
  * Signs and stores everything that a worker needs for a run.
@@ -118,8 +119,7 @@ export async function storeBundle({
   const message = JSON.stringify(manifest);
   const bundle = (await signer.sign("bundle", message)) + message;
   const digest = computeDigest(bundle);
-  // An existing archive is replaced, because it may be damaged or encrypted with a key that has been retired.
-  await objects.write(getArchiveKey(manifest.files), archive);
+  await objects.write(getArchiveKey(request.id, digest), archive);
   await objects.write(getBundleKey(request.id, digest), bundle);
   return digest;
 }
@@ -143,7 +143,7 @@ export async function openBundle({
   if ("problem" in author) throw untrustedError(`The bundle of run ${run.id} was refused. ${author.problem}`);
   const manifest = parseManifest(message);
   checkManifest(manifest, run);
-  const archive = await readVerified(objects, getArchiveKey(manifest.files), manifest.files);
+  const archive = await readVerified(objects, getArchiveKey(run.id, run.bundle), manifest.files);
   const parent = realpathSync(directory);
   const [top, scratchDirectory] = [join(parent, "files"), join(parent, "variables")];
   for (const path of [top, scratchDirectory]) mkdirSync(path, { mode: 0o700 });

@@ -17,7 +17,7 @@ export function requireEncryption({ encryption = [] }: Configuration): void {
   throw new BackendError(
     "worker-encryption-required",
     "Worker requires enforced state encryption",
-    `The state contains commands that a worker runs on its hosts. Without enforced encryption, everyone who can write to the backend can change them. ${remedy}\n\nIf an unencrypted state already exists, encrypt it first, as described in docs/guides/workers.md. To accept the risk instead, start the worker with -allow-unencrypted-state.`,
+    `The state contains commands that a worker runs on its hosts. Without enforced encryption, everyone who can write to the backend can change them. ${remedy}\n\nIf an unencrypted state already exists, encrypt it first, as the guide "Run workers" describes. To accept the risk instead, start the worker with -allow-unencrypted-state.`,
   );
 }
 

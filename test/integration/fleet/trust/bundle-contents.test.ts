@@ -63,7 +63,7 @@ async function plan(project: Project) {
 /** Returns everything that the backend holds, decompressed. */
 const readBackend = (): string =>
   [...stored]
-    .map(([key, text]) => (key.startsWith("bundle-files/") ? gunzipSync(Buffer.from(text, "base64")) : text))
+    .map(([key, text]) => (key.endsWith(".files") ? gunzipSync(Buffer.from(text, "base64")) : text))
     .join("\n");
 
 const circuit = (...steps: readonly string[]): string =>

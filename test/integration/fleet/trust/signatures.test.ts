@@ -28,17 +28,19 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-const findKey = (prefix: string): string => [...stored.keys()].find((key) => key.startsWith(prefix))!;
+const getBundleKey = ({ id, bundle } = run): string => `runs/${id}/bundle-${bundle}`;
+const getArchiveKey = (reference = run): string => `${getBundleKey(reference)}.files`;
 
 function readBundle() {
-  const [signature = "", message = ""] = stored.get(findKey("runs/"))!.split(/(?<=END SSH SIGNATURE-----\n)/);
+  const [signature = "", message = ""] = stored.get(getBundleKey())!.split(/(?<=END SSH SIGNATURE-----\n)/);
   return { signature, message };
 }
 
-/** Stores a bundle under its correct digest. */
-function forge(text: string, id = run.id): RunReference {
-  stored.set(`runs/${id}/bundle-${sha256(text)}`, text);
-  return { ...run, id, bundle: sha256(text) };
+/** Stores a bundle under its correct digest, together with an archive. */
+function forge(text: string, id = run.id, archive = stored.get(getArchiveKey())!): RunReference {
+  const forged = { ...run, id, bundle: sha256(text) };
+  stored.set(getBundleKey(forged), text).set(getArchiveKey(forged), archive);
+  return forged;
 }
 
 const signAsAlice = (namespace: string, message: string): string =>
@@ -68,20 +70,20 @@ describe("a bundle", () => {
       "a modified manifest",
       "bundle-modified",
       () => {
-        stored.set(findKey("runs/"), stored.get(findKey("runs/"))!.replace('"normal"', '"destroy"'));
+        stored.set(getBundleKey(), stored.get(getBundleKey())!.replace('"normal"', '"destroy"'));
         return run;
       },
     ],
     [
       "a modified manifest with a matching digest",
       "bundle-not-trusted",
-      () => forge(stored.get(findKey("runs/"))!.replace('"normal"', '"destroy"')),
+      () => forge(stored.get(getBundleKey())!.replace('"normal"', '"destroy"')),
     ],
     [
       "modified files",
       "bundle-modified",
       () => {
-        stored.set(findKey("bundle-files/"), gzipSync('[["main.tf","file",0]]\n').toString("base64"));
+        stored.set(getArchiveKey(), gzipSync('[["main.tf","file",0]]\n').toString("base64"));
         return run;
       },
     ],
@@ -92,7 +94,7 @@ describe("a bundle", () => {
       "bundle-not-trusted",
       () => forge(signAsAlice("git", readBundle().message) + readBundle().message),
     ],
-    ["another run's ID", "bundle-of-another-run", () => forge(stored.get(findKey("runs/"))!, "000000000000")],
+    ["another run's ID", "bundle-of-another-run", () => forge(stored.get(getBundleKey())!, "000000000000")],
     ["another workspace", "bundle-of-another-run", () => ({ ...run, workspace: "default" })],
     ["another version", "bundle-of-another-run", () => ({ ...run, version: "1.2.4" })],
     ["the empty digest of a local run", "bundle-not-trusted", () => ({ ...run, bundle: "" })],
@@ -131,22 +133,19 @@ describe("a bundle", () => {
     expect(await getRefusal(open(expired, signers))).toMatch(/^bundle-not-trusted:/);
   });
 
-  test("shares its files with other runs, and repairs them", async () => {
-    stored.set(findKey("bundle-files/"), "poisoned");
-    const second = await storeWith(bob.path);
-    expect(second.bundle).not.toBe(run.bundle);
-    expect(await fixture.objects.list("bundle-files/")).toHaveLength(1);
-    expect(await getRefusal(open(run))).toBe("accepted");
+  test("keeps its files under its run, in a name that does not reveal their digest", () => {
+    const keys = [...stored.keys()];
+    expect(keys.filter((key) => !key.startsWith(`runs/${run.id}/`))).toEqual([]);
+    expect(keys.join()).not.toContain(sha256(stored.get(getArchiveKey())!));
   });
 });
 
 describe("a hostile bundle from an allowed signer", () => {
   function signArchive(bytes: Buffer, changes: object = {}): RunReference {
     const archive = bytes.toString("base64");
-    stored.set(`bundle-files/${sha256(archive)}`, archive);
     const manifest = { ...JSON.parse(readBundle().message), files: sha256(archive), base: "", ...changes };
     const message = JSON.stringify(manifest);
-    return forge(signAsAlice("conn3x-bundle", message) + message);
+    return forge(signAsAlice("conn3x-bundle", message) + message, run.id, archive);
   }
   const pack = (...index: readonly unknown[]): Buffer => gzipSync(`${JSON.stringify(index)}\ncontent`);
   const outside = fixture.makeDirectory();
