@@ -14,6 +14,8 @@ export interface ShardReference {
 export interface Shard extends ShardReference {
   /** The host names in ascending order, including removed hosts that may still have instances. */
   readonly hosts: readonly string[];
+  /** The hosts that a plan has assigned to the shard without storing that. It is set if the stored map is incomplete. */
+  readonly provisionalHosts?: readonly string[];
 }
 
 /** The ID of the shard that has no hosts. Its state holds the outputs and the resources that belong to no host. */

@@ -103,7 +103,8 @@ async function collectExports(
 ): Promise<void> {
   const isLimited = (request.selection.limit ?? []).length > 0;
   // Every run reserves the root shard, so no other run can change the shards that this one has not opened.
-  for (const { id } of isLimited ? await readShards(storage) : request.shards) {
+  const stored = isLimited ? await readShards(storage) : [];
+  for (const id of new Set([...stored, ...request.shards].map((shard) => shard.id))) {
     const planned = shards.get(id);
     const plan = planned && (await records.readBlob(planned.plan));
     if (plan !== undefined) exports.addPlan(id, plan);

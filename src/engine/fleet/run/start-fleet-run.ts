@@ -55,7 +55,13 @@ async function start(options: RunRequest, isDriftCheck: boolean): Promise<RunAwa
   let storage: FleetStorage | undefined;
   try {
     storage = await openFleetStorage(options.project, selectedWorkspace(process.env));
-    const { shards, diagnostics } = await selectShards(storage, options.project, options.selection);
+    const isReadOnly = options.operation === "OperationTypePlan";
+    const { shards, diagnostics } = await selectShards(
+      storage,
+      options.project,
+      options.selection,
+      isReadOnly,
+    );
     if (!hasErrors(diagnostics)) {
       const run = await startOnShards(options, storage, {
         ...describeRun(options),

@@ -99,6 +99,22 @@ describe("the assignment", () => {
     expect(await select(renamed)).toEqual(["root: default", "default-1: a b z"]);
   });
 
+  test.each([
+    ["an empty workspace", []],
+    ["a sharded workspace", ["a"]],
+  ])("writes nothing for a plan in %s, and selects the shards of the apply", async (_title, earlier) => {
+    if (earlier.length > 0) await select(web(...earlier));
+    const before = structuredClone(data);
+    const text = web("a", "b", "c@dmz");
+    const { shards } = await selectShards(storage, compileFleetProject(text), {}, true);
+    expect(data).toEqual(before);
+    expect(await findStaleShards(storage, shards)).toEqual([]);
+    expect(await select(text)).toEqual(summarize(shards));
+    expect(await findStaleShards(storage, shards)).toEqual([]);
+    await move(text, ["b"], "new");
+    expect(await findStaleShards(storage, shards)).toEqual(["default-1"]);
+  });
+
   test("keeps the hosts that two clients add at the same time", async () => {
     await select(web("a"));
     await Promise.all([select(web("a", "b")), select(web("a", "c"))]);

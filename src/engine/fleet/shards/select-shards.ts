@@ -16,7 +16,13 @@ import {
   checkAssignment,
   createAssignmentRules,
 } from "./host-assignment.ts";
-import { createRootShard, readShardMap, unfinishedOperationError, updateShardMap } from "./shard-map.ts";
+import {
+  createRootShard,
+  indexByHost,
+  readShardMap,
+  unfinishedOperationError,
+  updateShardMap,
+} from "./shard-map.ts";
 import { collectDiagnostics, readShardState, ShardCommandError, withShardSession } from "./shard-session.ts";
 
 type HostInputs = Pick<Project, "configuration" | "variables">;
@@ -30,6 +36,7 @@ export interface FleetLayout extends AssignmentRules {
  * Assigns new hosts to shards, and returns the shards that a run needs. A workspace without instances on hosts becomes
  * sharded on the first call.
  *
+ * @param isReadOnly whether to write nothing, so that the hosts of a configuration that is never applied leave no trace
  * @returns the root shard, followed by the shards that contain a host which `-limit` selects. The list is empty after an
  *   error.
  */
@@ -37,17 +44,20 @@ export async function selectShards(
   storage: FleetStorage,
   project: HostInputs,
   { limit = [] }: RunFilterOptions,
+  isReadOnly = false,
 ): Promise<{ readonly shards: readonly Shard[]; readonly diagnostics: readonly Diagnostic[] }> {
   const { result = [], diagnostics } = await collectDiagnostics(async () => {
     const layout = loadFleetLayout(project, limit.length > 0);
-    const shards = await prepareShards(storage, layout);
+    const shards = await (isReadOnly ? previewShards : prepareShards)(storage, layout);
     const { selected, problems } = layout.hosts.applyLimit(
       limit,
       shards.flatMap(({ hosts }) => hosts),
     );
     if (problems.length > 0) throw new ShardCommandError(...problems);
     const names = new Set(selected);
-    const needed = [createRootShard([layout.rootZone])];
+    const needed: Shard[] = [
+      { ...createRootShard([layout.rootZone]), ...(isReadOnly && { provisionalHosts: [] }) },
+    ];
     for (const shard of shards.filter(({ hosts }) => hosts.some((host) => names.has(host)))) {
       // A zone whose hosts have all been destroyed and removed must not require a worker any longer.
       const isNeeded =
@@ -77,12 +87,8 @@ export function loadFleetLayout(project: HostInputs, needsGroups = false): Fleet
  * @returns all shards except the root shard
  */
 export async function prepareShards(storage: FleetStorage, layout: FleetLayout): Promise<readonly Shard[]> {
-  const [stored, root] = await Promise.all([readShardMap(storage), readShardState(storage, rootShardId)]);
-  if (stored?.pending !== undefined) throw new ShardCommandError(unfinishedOperationError(stored.pending));
-  const isMarked = hasShardedMarker(root);
-  if (isMarked && stored === undefined && (await readShardMap(storage)) === undefined)
-    throw new ShardCommandError(missingShardMapError(storage));
-  if (!isMarked) await initialiseWorkspace(storage, layout, listStateEntries(root));
+  const { stored, isMarked } = await readAssignment(storage, layout);
+  if (!isMarked) await initialiseWorkspace(storage, layout);
   const assign = (shards: readonly Shard[]) => assignHosts(shards, layout.placements.keys(), layout);
   const { shards } =
     stored !== undefined && assign(stored.shards) === stored.shards
@@ -94,25 +100,46 @@ export async function prepareShards(storage: FleetStorage, layout: FleetLayout):
           const assigned = assign(current.shards);
           return assigned === current.shards ? current : { shards: assigned };
         });
+  return requireValidAssignment(shards, layout);
+}
+
+/** Returns the shards that {@link prepareShards} would return, and writes nothing. */
+async function previewShards(storage: FleetStorage, layout: FleetLayout): Promise<readonly Shard[]> {
+  const known = (await readAssignment(storage, layout)).stored?.shards ?? [];
+  const assigned = indexByHost(known);
+  return requireValidAssignment(assignHosts(known, layout.placements.keys(), layout), layout).map((shard) => {
+    const provisionalHosts = shard.hosts.filter((host) => !assigned.has(host));
+    return provisionalHosts.length === 0 ? shard : { ...shard, provisionalHosts };
+  });
+}
+
+/** Reads the shard map and the marker of the root state, and checks that a run may use the workspace. */
+async function readAssignment(storage: FleetStorage, layout: FleetLayout) {
+  const [stored, root] = await Promise.all([readShardMap(storage), readShardState(storage, rootShardId)]);
+  if (stored?.pending !== undefined) throw new ShardCommandError(unfinishedOperationError(stored.pending));
+  const isMarked = hasShardedMarker(root);
+  if (isMarked && stored === undefined && (await readShardMap(storage)) === undefined)
+    throw new ShardCommandError(missingShardMapError(storage));
+  if (!isMarked) requireNoHosts(layout, listStateEntries(root));
+  return { stored, isMarked };
+}
+
+function requireValidAssignment(shards: readonly Shard[], layout: FleetLayout): readonly Shard[] {
   const problems = checkAssignment(shards, layout);
   if (problems.length > 0) throw new ShardCommandError(...problems);
   return shards;
 }
 
+function requireNoHosts({ hosts }: FleetLayout, entries: readonly StateEntry[]): void {
+  if (entries.some(({ resource, key }) => hosts.findOwner(resource, key) !== undefined))
+    throw new ShardCommandError(unsplitStateError);
+}
+
 /** Stores an empty map and then marks the root state. After a kill between the two, the next run repeats both. */
-async function initialiseWorkspace(
-  storage: FleetStorage,
-  { hosts }: FleetLayout,
-  known: readonly StateEntry[],
-) {
-  const requireNoHosts = (entries: readonly StateEntry[]): void => {
-    if (entries.some(({ resource, key }) => hosts.findOwner(resource, key) !== undefined))
-      throw new ShardCommandError(unsplitStateError);
-  };
-  requireNoHosts(known);
+async function initialiseWorkspace(storage: FleetStorage, layout: FleetLayout) {
   await withShardSession(storage, { operation: "shards split", lockTimeout: 0 }, (session) =>
     session.edit(rootShardId, async (store) => {
-      requireNoHosts(listStateEntries(store.state, store.begun));
+      requireNoHosts(layout, listStateEntries(store.state, store.begun));
       await updateShardMap(storage, (current) => current ?? { shards: [] });
       store.setSharded(true);
     }),

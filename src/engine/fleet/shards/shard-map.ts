@@ -82,12 +82,15 @@ export async function findStaleShards(
   shards: readonly Shard[],
 ): Promise<readonly string[]> {
   const map = await readShardMap(storage);
-  const isStale = ({ id, zone, hosts }: Shard): boolean => {
-    if (map === undefined || map.pending !== undefined) return true;
-    if (id === rootShardId) return hosts.length > 0;
-    const stored = map.shards.find((shard) => shard.id === id);
-    const current = new Set(stored?.hosts);
-    return stored?.zone !== zone || hosts.some((host) => !current.has(host));
+  const assigned = indexByHost(map?.shards ?? []);
+  const isStale = ({ id, hosts, provisionalHosts }: Shard): boolean => {
+    if (map?.pending !== undefined) return true;
+    const exists = id === rootShardId ? map !== undefined : map?.shards.some((shard) => shard.id === id);
+    if (!exists && provisionalHosts === undefined) return true;
+    const provisional = new Set(provisionalHosts);
+    return hosts.some((host) =>
+      assigned.has(host) ? assigned.get(host)!.id !== id : !provisional.has(host),
+    );
   };
   return shards.filter(isStale).map(({ id }) => id);
 }
