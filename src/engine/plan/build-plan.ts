@@ -84,7 +84,7 @@ export async function buildPlan(
     const { refreshed, deposed, bypassed } = found;
     return { ...emptyPlanResult, plan, moves, refreshed, deposed, bypassed };
   }
-  const planning = createPlanningState(options, found, problems, unmatched);
+  const planning = createPlanningState(options, found, problems);
   recordUnselected(planning);
   const results = mode === "normal" ? await planConfigured(planning, problems) : destroyCheckResults(loaded);
   if (problems.failed) registerConfiguredInstances(selection, loaded);
@@ -230,7 +230,6 @@ function createPlanningState(
   options: PlanningOptions,
   found: RefreshResult,
   problems: DiagnosticCollector,
-  unmatched: DiagnosticCollector,
 ): PlannerWorkingState {
   const values = new ResourceValueStore();
   const scopes = createScopeFactory(options.loaded.evalContext, values, (problem) =>
@@ -239,7 +238,7 @@ function createPlanningState(
   return {
     ...options,
     ...found,
-    replace: resolveReplaceOption(options, found.refreshed, unmatched),
+    replace: resolveReplaceOption(options, found.refreshed, problems),
     values,
     scopes,
     evaluator: new SharedEvaluator(scopes),
@@ -299,7 +298,7 @@ function reportUnplannedImports(
 
 /** Returns the addresses for `-replace`, in which step names have been converted to the selected stored instances. */
 function resolveReplaceOption(
-  { replace, selection }: PlanningOptions,
+  { replace, selection, shard }: PlanningOptions,
   refreshed: RefreshedInstances,
   problems: DiagnosticCollector,
 ): ReadonlySet<string> {
@@ -307,9 +306,14 @@ function resolveReplaceOption(
   const stored = [...refreshed].flatMap(([resource, instances]) =>
     [...instances.values()].map(({ subject }) => ({ ...subject, resource })),
   );
-  const resolved = resolveReplacements(replace, stored, (one) => selection.includes(one.resource, one));
-  problems.reportAll(resolved.problems);
-  return new Set(resolved.addresses);
+  const addresses = [...replace].flatMap((value) => {
+    const resolved = resolveReplacements([value], stored, (one) => selection.includes(one.resource, one));
+    const [problem] = resolved.problems;
+    if (problem !== undefined && shard !== undefined) shard.unresolvedReplacements.set(value, problem);
+    else problems.reportAll(resolved.problems);
+    return resolved.addresses;
+  });
+  return new Set(addresses);
 }
 
 /** Reports `-replace` addresses that are not in the state. */

@@ -1,4 +1,5 @@
 /** @module The interface through which the planner of one shard learns about the other shards. */
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
@@ -22,6 +23,8 @@ export interface ShardPlanning extends ShardBoundary {
   onResourcePlanned(instances: readonly PlannedInstance[]): void;
   /** Receives the errors for values of options such as `-target` that match nothing here. Another shard may match them. */
   readonly unmatched: DiagnosticCollector;
+  /** Receives the error for each step name in `-replace` that selects nothing here. */
+  readonly unresolvedReplacements: Map<string, Diagnostic>;
 }
 
 /** Checks whether a run evaluates the outputs and `check` blocks. In a fleet, only the shard without hosts does. */

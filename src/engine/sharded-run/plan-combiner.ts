@@ -55,6 +55,7 @@ export class PlanCombiner {
   readonly #coverage = new CoverageCounter();
   readonly #folder: HostFolder;
   #unmatched: readonly Diagnostic[] | undefined;
+  readonly #unresolvedReplacements: ShardPlan["unresolvedReplacements"][] = [];
 
   constructor(loaded: LoadedConfiguration, settings: FleetRunSettings) {
     this.#loaded = loaded;
@@ -66,7 +67,7 @@ export class PlanCombiner {
   add(
     id: string,
     isRoot: boolean,
-    { plan, reads, families, savesState, unmatched, removedSteps }: ShardPlan,
+    { plan, reads, families, savesState, unmatched, unresolvedReplacements, removedSteps }: ShardPlan,
     needs: ShardNeeds,
   ): void {
     const imported = needs.imports.flatMap((name) => /^resource (.*)/s.exec(name)?.[1] ?? []);
@@ -81,6 +82,7 @@ export class PlanCombiner {
     // An option value is unknown only if it matches nothing in any shard.
     const earlier = new Set((this.#unmatched ?? unmatched).map(getUnmatchedKey));
     this.#unmatched = unmatched.filter((one) => earlier.has(getUnmatchedKey(one)));
+    this.#unresolvedReplacements.push(unresolvedReplacements);
     const unchangedHosts = new Set<string>();
     const keep = (list: PlannedChange[], changes: readonly PlannedChange[]): void => {
       const needed = changes.filter((change) => this.#register(change, families, unchangedHosts));
@@ -120,7 +122,9 @@ export class PlanCombiner {
     const loaded = this.#loaded;
     const { mode, selection } = this.#settings;
     const problems = new DiagnosticCollector();
-    problems.reportAll(this.#unmatched ?? []);
+    const unmatched = [...(this.#unmatched ?? []), ...this.#listReplacementErrors()];
+    const isLimited = (selection.limit ?? []).length > 0;
+    problems.reportAll(isLimited ? unmatched.map(withLimitNote) : unmatched);
     const shardOf = new Map<PlannedInstance, string>();
     const convert = (change: PlannedChange): PlannedInstance => {
       const instance = toForeignInstance(change, loaded);
@@ -185,6 +189,15 @@ export class PlanCombiner {
     return { combined, diagnostics: problems.all };
   }
 
+  /** Returns an error for each step name in `-replace` that no shard resolves. A shard that has the step explains it best. */
+  #listReplacementErrors(): readonly Diagnostic[] {
+    return this.#settings.replace.flatMap((value) => {
+      const errors = this.#unresolvedReplacements.flatMap((shard) => shard?.get(value) ?? []);
+      if (errors.length < this.#unresolvedReplacements.length) return [];
+      return errors.find(({ code }) => code !== "step-not-found") ?? errors.at(-1) ?? [];
+    });
+  }
+
   /** Adds the shards that must save their state although they have no task, or none in the last stage. */
   #addSavingStages(stages: readonly StageWork[]): readonly StageWork[] {
     const [first = createStageWork(), ...later] = stages;
@@ -201,3 +214,8 @@ export class PlanCombiner {
 /** Identifies the option value that an error is about. Its suggestions differ between shards. */
 const getUnmatchedKey = ({ code, summary, detail }: Diagnostic): string =>
   code === "undeclared-reference" ? summary : `${summary} ${detail.split(". ")[0]}`;
+
+const withLimitNote = (error: Diagnostic): Diagnostic =>
+  error.code === "step-not-found" || error.code === "replace-address-not-found"
+    ? { ...error, detail: `${error.detail} Only the shards of the hosts that -limit selects were searched.` }
+    : error;

@@ -57,7 +57,13 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   const imports = new ShardImports(options.hosts, options.imports);
   const problems = new DiagnosticCollector();
   const finish = (parts: Partial<ShardPlan>, more: Partial<PlanShardResult> = {}): PlanShardResult => ({
-    plan: { ...emptyShardPlan, diagnostics: problems.all, unmatched: imports.unmatched.all, ...parts },
+    plan: {
+      ...emptyShardPlan,
+      diagnostics: problems.all,
+      unmatched: imports.unmatched.all,
+      unresolvedReplacements: imports.unresolvedReplacements,
+      ...parts,
+    },
     needs: imports.needs,
     dataReads: new Map(),
     ...more,

@@ -22,6 +22,7 @@ export type ImportedValueReader = (change: SharedChange) => Value | undefined;
 /** The boundary of one shard, with the imports that are available to it. */
 export class ShardImports implements ShardBoundary {
   readonly unmatched = new DiagnosticCollector();
+  readonly unresolvedReplacements: ShardPlanning["unresolvedReplacements"] = new Map();
   readValue: ImportedValueReader = ({ after }) => after;
   /** The instances of other shards that the planner has found on the machines that this shard changes. */
   neighbours: readonly PlannedInstance[] = [];
@@ -83,6 +84,7 @@ export class ShardImports implements ShardBoundary {
       importDeletions: () => importList("deletions"),
       onResourcePlanned,
       unmatched: this.unmatched,
+      unresolvedReplacements: this.unresolvedReplacements,
     };
   }
 

@@ -46,6 +46,8 @@ export interface ShardPlan {
   readonly diagnostics: readonly Diagnostic[];
   /** The errors for values of options such as `-target` that match nothing in this shard. */
   readonly unmatched: readonly Diagnostic[];
+  /** The error for each step name in `-replace` that selects nothing in this shard. */
+  readonly unresolvedReplacements?: ReadonlyMap<string, Diagnostic>;
   /** Whether an apply writes the state even if the plan has no action, for example to save the refresh. */
   readonly savesState: boolean;
   /** The resources of the steps that are only in the state. A partial plan omits them unless they are selected. */
