@@ -35,12 +35,12 @@ export const runRunsList = (
     return 0;
   });
 
-const summarizeRun = ({ run, startTime, operation, zones, status }: RunDescription) => ({
+const summarizeRun = ({ run, startTime, operation, command, zones, status }: RunDescription) => ({
   id: run.id,
   started: startTime,
-  operation,
-  status: getStatusName(status),
-  stages: status.stages ?? null,
+  operation: command ?? operation,
+  status: command === "drift" && status.result === "planned" ? "checked" : getStatusName(status),
+  stages: operation === "plan" ? null : (status.stages ?? null),
   completed_stages: status.completedStages,
   zones,
 });

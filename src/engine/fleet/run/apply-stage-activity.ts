@@ -48,13 +48,24 @@ export async function runApplyStage(
       applyUnderLease(context, { shard, stage, plan, lease }),
     );
     if (!checkpoint.isFatal) await context.records.write("finished", `${stage}/${id}`, true);
-    return { isFatal: checkpoint.isFatal, failedHosts: countFailedHosts(checkpoint, plan.combined.schedule) };
+    return {
+      isFatal: checkpoint.isFatal,
+      failedHosts: countFailedHosts(checkpoint, plan.combined.schedule),
+      ...(isIncomplete(checkpoint) && { isIncomplete: true }),
+    };
   } catch (error) {
     if (error instanceof BackendError && permanentCodes.has(error.diagnostic.code))
       return stopRun(context.records, id, error.diagnostic);
     throw error;
   }
 }
+
+const isIncomplete = ({ outcome }: StageCheckpoint): boolean =>
+  outcome.some((entry) =>
+    entry.kind === "diagnostic"
+      ? entry.diagnostic.severity === "error"
+      : entry.kind === "failure" || entry.kind === "skip",
+  );
 
 async function stopRun(records: RunRecords, id: string, error: Diagnostic): Promise<StageResult> {
   const stored = await records.read("checkpoints", id);

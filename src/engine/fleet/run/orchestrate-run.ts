@@ -109,7 +109,8 @@ async function applyStages(
     report({ completedStages: index + 1 });
     if ([...latest.values()].some(({ isFatal }) => isFatal)) return "failed";
   }
-  return (await environment.mayContinue()) ? "applied" : "cancelled";
+  if (!(await environment.mayContinue())) return "cancelled";
+  return [...latest.values()].some(({ isIncomplete }) => isIncomplete) ? "incomplete" : "applied";
 }
 
 /** Plans in rounds until every shard has the values that it needs from the others. Returns undefined if cancelled. */

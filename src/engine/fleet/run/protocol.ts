@@ -88,6 +88,8 @@ export interface StageResult {
   readonly isFatal: boolean;
   /** For each rollout, the number of the shard's hosts that have failed in this or an earlier stage. */
   readonly failedHosts: readonly number[];
+  /** Set if a change of the shard has failed or was not applied, in this or an earlier stage. */
+  readonly isIncomplete?: true;
 }
 
 /** The progress of a run. */
@@ -99,8 +101,8 @@ export interface RunStatus {
   /** The number of stages, once the plan exists. */
   readonly stages?: number;
   readonly completedStages: number;
-  /** How the run ended. With `applied`, individual hosts may still have failed. */
-  readonly result?: "planned" | "applied" | "failed" | "cancelled";
+  /** How the run ended. With `incomplete`, all stages have run, but some changes have failed or were not applied. */
+  readonly result?: "planned" | "applied" | "incomplete" | "failed" | "cancelled";
 }
 
 /** The data from which an apply can continue between two stages. */

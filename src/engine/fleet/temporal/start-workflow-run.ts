@@ -1,4 +1,5 @@
 /** @module Starts a run on the workers. */
+
 import { version } from "../../../core/index.ts";
 import { isExecutionForbidden } from "../../../platform/process/start.ts";
 import type { Project } from "../../index.ts";
@@ -14,6 +15,7 @@ import { rethrowTrustError } from "./rethrow-trust-error.ts";
 import { startWorkflow } from "./start-workflow.ts";
 import { connectToTemporal } from "./temporal-client.ts";
 import { readTemporalSettings } from "./temporal-settings.ts";
+import type { RunMemo } from "./workflow-contract.ts";
 import { WorkflowRunHandle } from "./workflow-run-handle.ts";
 
 export interface WorkflowRunStart {
@@ -50,16 +52,26 @@ export async function startWorkflowRun({
     const run = { id: request.id, workspace: request.workspace, version, bundle };
     const shards = request.shards.map(({ id, zone }) => ({ id, zone }));
     const coordinatingZone = (shards.find(({ id }) => id === rootShardId) ?? shards[0])?.zone ?? defaultZone;
-    const { zones } = await startWorkflow(temporal, {
-      run,
-      operation: request.operation,
-      shards,
-      coordinatingZone,
-    });
+    const { zones } = await startWorkflow(
+      temporal,
+      {
+        run,
+        operation: request.operation,
+        shards,
+        coordinatingZone,
+      },
+      getCommand(request),
+    );
     const sign = (plan: string) => signApproval(signer, run, plan).catch(rethrowTrustError);
     return new WorkflowRunHandle({ temporal, run, zones, storage, sign });
   } catch (error) {
     await temporal.close();
     return rethrowTrustError(error);
   }
+}
+
+function getCommand({ isDriftCheck, operation, mode }: FleetRunRequest): RunMemo["command"] {
+  if (isDriftCheck) return "drift";
+  if (operation === "plan" || mode === "normal") return undefined;
+  return mode === "destroy" ? "destroy" : "refresh";
 }

@@ -24,10 +24,17 @@ const maxHistoryEvents = 2000;
 export async function startWorkflow(
   temporal: TemporalClient,
   input: RunInput & Partial<WorkflowInput>,
+  command?: RunMemo["command"],
 ): Promise<RunMemo> {
   const { run, operation, shards } = input;
   const zones = [...new Set(shards.map(({ zone }) => zone))];
-  const memo = { run, operation, zones, startTime: new Date().toISOString() } satisfies RunMemo;
+  const memo = {
+    run,
+    operation,
+    ...(command && { command }),
+    zones,
+    startTime: new Date().toISOString(),
+  } satisfies RunMemo;
   await temporal.request((client) =>
     client.workflow.start(workflowType, {
       workflowId: workflowIdPrefix + run.id,

@@ -42,6 +42,8 @@ export interface WorkflowInput extends RunInput {
 export interface RunMemo {
   readonly run: RunReference;
   readonly operation: RunInput["operation"];
+  /** The command that has started the run, if it is not the operation. */
+  readonly command?: "drift" | "destroy" | "refresh";
   /** The zones of the shards. */
   readonly zones: readonly string[];
   /** The start of the run in RFC 3339 format. A continue-as-new resets Temporal's own start time. */
