@@ -16,7 +16,6 @@ import {
   type OpenedBundle,
   openBundle,
   type PlainDiagnostic,
-  type RunActivities,
   TrustError,
   verifyApproval,
 } from "../../engine/fleet/index.ts";
@@ -64,7 +63,7 @@ class RunExecutor {
   /** Is opened first, because it needs the worker's directory. */
   readonly #storage: Promise<FleetStorage>;
   #bundle: Promise<OpenedBundle> | undefined;
-  #activities: Promise<RunActivities> | undefined;
+  #activities: Promise<ReturnType<typeof createRunActivities>> | undefined;
 
   constructor(context: CommandContext<WorkerOption>, start: StartMessage) {
     this.#context = context;
@@ -94,23 +93,29 @@ class RunExecutor {
 
   async #dispatch({ name, task }: ActivityCall): Promise<unknown> {
     const { run, settings, directory } = this.#start;
-    const { allowedSigners, requireSecondApprover: requiresSecondPerson } = settings;
+    const { allowedSigners, requireSecondApprover } = settings;
     const storage = await this.#storage;
     // This request is not signed, so it must not end the reservations of a state command, whose ID has another form.
     if (name === "releaseReservation")
       return void (/^[\da-f]{12}$/.test(run.id) && (await storage.releaseReservations(run.id, task.shard)));
     this.#bundle ??= openBundle({ objects: storage.objects, run, allowedSigners, directory });
     const bundle = await this.#bundle;
+    const loadActivities = () => (this.#activities ??= this.#loadActivities(bundle, storage));
     if (name === "verifyApproval" || name === "applyStage") {
       const { approval } = task as unknown as { readonly approval: Approval };
+      // An apply without changes only saves the state. Each stage checks that again for the plan that it executes.
+      const requiresSecondPerson = async () =>
+        requireSecondApprover && (await loadActivities()).hasChanges(approval.plan, task.shard);
       await verifyApproval({ approval, run, allowedSigners, author: bundle.author, requiresSecondPerson });
     }
     if (name === "verifyApproval") return undefined;
-    this.#activities ??= this.#loadActivities(bundle, storage);
-    return (await this.#activities)[name](task as never);
+    return (await loadActivities())[name](task as never);
   }
 
-  async #loadActivities(bundle: OpenedBundle, storage: FleetStorage): Promise<RunActivities> {
+  async #loadActivities(
+    bundle: OpenedBundle,
+    storage: FleetStorage,
+  ): Promise<ReturnType<typeof createRunActivities>> {
     const { options, terminal, engine } = this.#context;
     const { settings, directory } = this.#start;
     process.chdir(bundle.configurationDirectory);

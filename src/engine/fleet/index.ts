@@ -7,7 +7,7 @@ export { BackendError } from "../state/state-backend.ts";
 export { fleetEngine } from "./fleet-engine.ts";
 export { createRunActivities } from "./run/create-run-activities.ts";
 export { followRun } from "./run/follow-run.ts";
-export type { Approval, RunActivities } from "./run/protocol.ts";
+export type { Approval } from "./run/protocol.ts";
 export type { RunHandle } from "./run/run-handle.ts";
 export { defaultZone, getShardWorkspace, type Shard } from "./shard.ts";
 export { mergeShards } from "./shards/merge-shards.ts";

@@ -147,6 +147,7 @@ describeLab("workers", () => {
           expect(output).toContain("Apply complete");
         expect(await readServed()).toEqual([secret, secret]);
         expect(await run(`runs cancel ${id}`, 1)).toContain("Run has already ended");
+        expect(await run(apply)).toContain("No changes");
         expect(await run("runs attach 000000000000", 1)).toContain("Run not found");
       },
     );

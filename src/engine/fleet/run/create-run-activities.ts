@@ -1,8 +1,9 @@
 /** @module Implements the activities of a run for a worker, or for the CLI with `-local`. */
+
 import { setMaxListeners } from "node:events";
 import { createProvider } from "../../../core/index.ts";
 import { createSessionPool, type SessionPoolOptions, sharePoolOptions } from "../../../host/ssh/index.ts";
-import { listSecretVariableStrings } from "../../index.ts";
+import { listSecretVariableStrings, planHasChanges } from "../../index.ts";
 import type { ShardLease } from "../storage/fleet-storage.ts";
 import type { ActivityConnections, ActivityContext } from "./activity-context.ts";
 import { runApplyStage } from "./apply-stage-activity.ts";
@@ -20,8 +21,13 @@ export interface RunActivityOptions extends Omit<ActivityContext, "records" | "c
   readonly connect?: ActivityContext["connect"] | undefined;
 }
 
+interface WorkerActivities extends RunActivities {
+  /** Checks whether the plan with this digest has a change in one shard or, by default, in any shard. */
+  hasChanges(plan: string, shard?: string): Promise<boolean>;
+}
+
 /** Creates the activities of one run. They keep nothing in memory between calls. */
-export function createRunActivities(options: RunActivityOptions): RunActivities {
+export function createRunActivities(options: RunActivityOptions): WorkerActivities {
   const { storage, request, project } = options;
   // Every running activity listens to the signals.
   for (const signal of [options.signal, options.forceSignal])
@@ -36,6 +42,12 @@ export function createRunActivities(options: RunActivityOptions): RunActivities 
     planShard: ({ shard, round }) => runPlanShard(context, shard, round),
     combinePlans: ({ round }) => runCombinePlans(context, round),
     applyStage: ({ shard, stage, approval }) => runApplyStage(context, shard, stage, approval),
+    async hasChanges(digest, shard) {
+      const { records } = context;
+      for (const [id, { plan }] of (await records.readPlan(digest)).shards)
+        if ((shard ?? id) === id && planHasChanges((await records.readBlob(plan)).plan!)) return true;
+      return false;
+    },
     async releaseShard({ shard }) {
       await storage.releaseReservations(request.id, shard);
     },

@@ -12,8 +12,8 @@ export interface ApprovalVerification {
   readonly allowedSigners: string;
   /** The signer of the run's bundle. */
   readonly author: SignerIdentity;
-  /** Whether the approver must share neither the key nor a principal with the author. */
-  readonly requiresSecondPerson: boolean;
+  /** Whether the approver must share neither the key nor a principal with the author. A function is called only for a self-approval. */
+  readonly requiresSecondPerson: boolean | (() => Promise<boolean>);
 }
 
 const formatApproval = (
@@ -63,7 +63,10 @@ export async function verifyApproval({
       "Approval is not trusted",
       `The approval of run ${run.id} was refused. ${approver.problem} An approval is valid for only one plan of one run, and must be signed with an allowed key.`,
     );
-  if (requiresSecondPerson && isSamePerson(author, approver))
+  if (
+    isSamePerson(author, approver) &&
+    (typeof requiresSecondPerson === "function" ? await requiresSecondPerson() : requiresSecondPerson)
+  )
     throw new TrustError(
       "self-approval",
       "Run must be approved by a second person",
