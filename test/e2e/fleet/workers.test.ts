@@ -133,6 +133,7 @@ describeLab("workers", () => {
         expect(await run(approve("reviewer"), 1, { input: "no\n" })).toMatch(/gate.*Approval cancelled/);
         expect(await run("runs list")).toMatch(new RegExp(`${id} .* apply awaiting approval`));
 
+        expect(await run(apply, 1)).toMatch(new RegExp(`runs attach ${id}.*runs cancel ${id}.*force-unlock`));
         await run(`runs pause ${id}`);
         const approved = run(approve("reviewer"), 0, { input: "yes\n" });
         await expect

@@ -11,12 +11,18 @@ export interface Reservation {
   readonly info: Partial<LockInfo> | undefined;
 }
 
+/** A state command has a longer ID than a run, and never uses workers. */
+const suggestRunCommands = (run: string): string =>
+  /^[\da-f]{12}$/.test(run)
+    ? `If the run uses workers, follow it with "conn3x runs attach ${run}", and continue or end it with "conn3x runs approve ${run}" or "conn3x runs cancel ${run}". `
+    : "";
+
 export const describeReservation = ({ shard, run, info }: Reservation): LockConflict => ({
   lines: [
     ...formatLockInfo({ ...info, ID: run }, "", `The shard "${shard}" is reserved by another run:`),
     "A run keeps its reservations while it waits for an approval or a worker, and also if its process is killed.",
   ],
-  remedy: `If you are sure that the run has ended, run "conn3x force-unlock ${run}".`,
+  remedy: `${suggestRunCommands(run)}If you are sure that the run has ended, run "conn3x force-unlock ${run}".`,
 });
 
 /** Returns the error that ends an attempt whose lease has expired or has been taken over. */
