@@ -20,6 +20,7 @@ import {
   stateEngine,
   variableOptions,
 } from "./command-line/shared-options.ts";
+import { scheduleCommands } from "./fleet/schedule-commands.ts";
 import { workerCommands } from "./fleet/worker-commands.ts";
 import { historyCommands } from "./history/history-commands.ts";
 import { hostCommands } from "./host-commands.ts";
@@ -322,6 +323,7 @@ const groups: readonly CommandGroup[] = [
   { name: "shards", summary: "Divide the state of a fleet into shards, or combine them" },
   { name: "history", summary: "List the recorded runs, or show one of them", defaultCommand: "list" },
   { name: "runs", summary: "Follow and control the runs that workers execute" },
+  { name: "schedules", summary: "Let workers check a fleet for drift at regular times" },
   { name: "circuits", summary: "List, show or copy the ready-made circuits" },
   { name: "plugin", summary: "Create and test a custom step kind" },
 ];
@@ -334,6 +336,7 @@ export const commandSet: CommandRegistry = {
     ...stateAccessCommands,
     ...historyCommands,
     ...workerCommands,
+    ...scheduleCommands,
     ...pluginCommands,
     ...otherCommands,
   ],

@@ -20,6 +20,7 @@ import type {
 } from "./command-line/shared-options.ts";
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
 import { collectVariables } from "./configuration/variables.ts";
+import { readHistoryPolicy } from "./history/describe-run.ts";
 import { withSessions } from "./ssh-sessions.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
@@ -107,6 +108,7 @@ export const getFleetOptions = (
   signingKey: options.value("signing-key"),
   confirmsCanary: confirmsCanary(options),
   poolOptions,
+  readHistoryPolicy,
   onSubmitted: (run) =>
     terminal.err(
       `Started run ${run} on the workers. To follow it from another machine, run: conn3x runs attach ${run}\n`,

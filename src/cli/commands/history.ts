@@ -34,7 +34,7 @@ const defaultCount = 20;
 /** Runs `conn3x history list`, which prints the newest runs that match the filters. */
 export function runHistoryList(
   context: CommandContext<
-    HistoryOption | SingleValueOptionSpec<"since" | "until" | "last"> | BooleanOptionSpec<"all">
+    HistoryOption | SingleValueOptionSpec<"operation" | "since" | "until" | "last"> | BooleanOptionSpec<"all">
   >,
 ): Promise<ExitCode> {
   const { terminal, options } = context;
@@ -42,6 +42,7 @@ export function runHistoryList(
     parseTimeArgument(options.value(name) ?? "", bound, Date.now());
   const query = {
     ...readFilter(options),
+    operation: options.value("operation"),
     since: readTime("since", "start") ?? -Infinity,
     until: readTime("until", "end") ?? Infinity,
     count: options.flag("all") ? Infinity : Number(options.value("last") ?? defaultCount),

@@ -6,10 +6,12 @@ import {
   BackendError,
   connectToTemporal,
   type FleetStorage,
+  missingFleetBlockError,
   openFleetStorage,
   readTemporalSettings,
   type TemporalClient,
   type TrustError,
+  withStorage,
 } from "../../engine/fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import {
@@ -29,13 +31,33 @@ export function openDirectoryStorage(
   return openFleetStorage(directory, workspace);
 }
 
-/** Connects to Temporal for the duration of `callback`. Reports a `BackendError`, and then returns 1. */
+/** Opens the storage of the selected workspace for the duration of `callback`. Reports an expected error, and then returns 1. */
+export async function withDirectoryStorage(
+  { options, terminal }: CommandContext,
+  callback: (storage: FleetStorage, directory: ConfigurationWithVariables) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const directory = await readConfigurationWithOptionalSecrets(options);
+  const errors = directory.diagnostics.filter(({ severity }) => severity === "error");
+  if (errors.length === 0 && directory.configuration.fleet === undefined) errors.push(missingFleetBlockError);
+  const { result = 1, diagnostics } =
+    errors.length > 0
+      ? { diagnostics: errors }
+      : await withStorage(directory, (storage) => callback(storage, directory));
+  terminal.report(diagnostics);
+  return result;
+}
+
+/**
+ * Connects to Temporal for the duration of `callback`. Reports a `BackendError`, and then returns 1.
+ * @param loaded the configuration if the caller has read it, because a variables file may be a pipe
+ */
 export async function withTemporal(
   { options, terminal }: CommandContext,
   callback: (temporal: TemporalClient, directory: ConfigurationWithVariables) => Promise<ExitCode>,
+  loaded?: ConfigurationWithVariables,
 ): Promise<ExitCode> {
   try {
-    const directory = await readConfigurationWithOptionalSecrets(options);
+    const directory = loaded ?? (await readConfigurationWithOptionalSecrets(options));
     // An error elsewhere in the configuration must not prevent the cancellation of a run.
     if (directory.configuration.fleet === undefined) throwFirstError(directory.diagnostics);
     const temporal = await connectToTemporal(readTemporalSettings(directory.configuration, process.env));

@@ -1,4 +1,5 @@
 /** @module The child process of a worker. It verifies and loads the bundle of one run, and executes its activities. */
+
 import { randomUUID } from "node:crypto";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
@@ -8,17 +9,30 @@ import {
   type ActivityOutcome,
   type Approval,
   BackendError,
+  createActivityContext,
+  createCheckActivities,
   createRunActivities,
   type FleetStorage,
+  finishApply,
+  finishCheck,
   getFailureKey,
   type MessageToProcess,
   type MessageToWorker,
   type OpenedBundle,
   openBundle,
   type PlainDiagnostic,
+  type RunActivityOptions,
+  readWebhookUrl,
+  recordRun,
+  type ShardFailures,
+  startCheck,
+  storeCheckFailure,
   TrustError,
   verifyApproval,
+  verifyCheck,
+  type ZoneCheckActivities,
 } from "../../engine/fleet/index.ts";
+import { type HistoryStore, openHistory } from "../../engine/history/index.ts";
 import { confineFiles, grantAccess } from "../../platform/files/file-access-boundary.ts";
 import type { CommandContext } from "../command.ts";
 import type { ParsedOptions } from "../command-line/option.ts";
@@ -47,6 +61,15 @@ export function serveActivities(context: CommandContext<WorkerOption>): Promise<
 
 const send = (message: MessageToWorker): void => void process.send?.(message, () => {});
 
+const warn = (warning: Diagnostic): void => send({ kind: "diagnostic", diagnostic: toPlain(warning) });
+
+const unexpectedActivityError = (name: string): TrustError =>
+  new TrustError(
+    "bundle-of-another-run",
+    "Bundle belongs to another run",
+    `The activity ${name} is not part of this type of run. Check who can start workflows in Temporal.`,
+  );
+
 /** The errors of the backend that are due to the worker's settings, so that another attempt cannot succeed. */
 const settingsErrorCodes = new Set([
   "missing-variable-value",
@@ -63,17 +86,23 @@ class RunExecutor {
   /** Is opened first, because it needs the worker's directory. */
   readonly #storage: Promise<FleetStorage>;
   #bundle: Promise<OpenedBundle> | undefined;
-  #activities: Promise<ReturnType<typeof createRunActivities>> | undefined;
+  /** Like the storage, it is located before the process changes to the bundle's directory. */
+  readonly #history: Promise<HistoryStore>;
+  #options: Promise<RunActivityOptions> | undefined;
+  #activities: ReturnType<typeof createRunActivities> | undefined;
+  #checkActivities: ZoneCheckActivities | undefined;
 
   constructor(context: CommandContext<WorkerOption>, start: StartMessage) {
     this.#context = context;
     this.#start = start;
     grantAccess(start.directory, "write", "directory");
-    this.#storage = readConfigurationWithOptionalSecrets(start.settings).then((directory) =>
-      openDirectoryStorage(directory, start.run.workspace),
+    const directory = readConfigurationWithOptionalSecrets(start.settings);
+    this.#storage = directory.then((read) => openDirectoryStorage(read, start.run.workspace));
+    this.#history = directory.then((read) =>
+      openHistory({ project: { ...read, statePath: undefined }, engine: context.engine, settings: {} }),
     );
-    // Each activity reports this error.
-    this.#storage.catch(() => {});
+    // Each activity reports these errors.
+    for (const opening of [this.#storage, this.#history]) opening.catch(() => {});
   }
 
   cancel(): void {
@@ -82,11 +111,12 @@ class RunExecutor {
 
   async execute(call: ActivityCall): Promise<ActivityOutcome> {
     try {
-      return { result: (await this.#dispatch(call)) ?? null };
+      const isCheck = this.#start.run.schedule !== undefined;
+      return { result: (await (isCheck ? this.#dispatchCheck(call) : this.#dispatch(call))) ?? null };
     } catch (error) {
       const { diagnostic, isPermanent } = classifyError(error);
       const problem = toPlain(diagnostic);
-      const key = await this.#storeProblem(problem);
+      const key = await this.#storeProblem(problem, call);
       return { problem, isPermanent, ...(key !== undefined && { key }) };
     }
   }
@@ -100,7 +130,9 @@ class RunExecutor {
       return void (/^[\da-f]{12}$/.test(run.id) && (await storage.releaseReservations(run.id, task.shard)));
     this.#bundle ??= openBundle({ objects: storage.objects, run, allowedSigners, directory });
     const bundle = await this.#bundle;
-    const loadActivities = () => (this.#activities ??= this.#loadActivities(bundle, storage));
+    const load = () => (this.#options ??= this.#load(bundle, storage));
+    const loadActivities = () =>
+      load().then((options) => (this.#activities ??= createRunActivities(options)));
     if (name === "verifyApproval" || name === "applyStage") {
       const { approval } = task as unknown as { readonly approval: Approval };
       // An apply without changes only saves the state. Each stage checks that again for the plan that it executes.
@@ -109,15 +141,41 @@ class RunExecutor {
       await verifyApproval({ approval, run, allowedSigners, author: bundle.author, requiresSecondPerson });
     }
     if (name === "verifyApproval") return undefined;
+    if (name === "finishRun") {
+      await finishApply(storage.objects, run.id);
+      return recordRun(createActivityContext(await load()), await this.#history, task as never);
+    }
+    if (name === "startCheck" || name === "finishCheck" || name === "checkShard" || name === "combineChecks")
+      throw unexpectedActivityError(name);
     return (await loadActivities())[name](task as never);
   }
 
-  async #loadActivities(
-    bundle: OpenedBundle,
-    storage: FleetStorage,
-  ): Promise<ReturnType<typeof createRunActivities>> {
+  /** Executes an activity of a scheduled check. This process never plans, applies or releases a shard. */
+  async #dispatchCheck({ name, task }: ActivityCall): Promise<unknown> {
+    const { run, settings, directory } = this.#start;
+    const storage = await this.#storage;
+    if (name === "startCheck") return startCheck(storage, run.schedule!);
+    if (name === "finishCheck") {
+      const recipients = {
+        storage,
+        history: await this.#history,
+        webhook: readWebhookUrl(process.env),
+        warn,
+      };
+      return finishCheck(recipients, run, (task as unknown as { readonly failures: ShardFailures }).failures);
+    }
+    if (name !== "checkShard" && name !== "combineChecks") throw unexpectedActivityError(name);
+    const extract = await verifyCheck(storage, run, settings.allowedSigners);
+    this.#options ??= extract(directory).then((bundle) => this.#load(bundle, storage));
+    const options = await this.#options;
+    this.#checkActivities ??= createCheckActivities(options);
+    return this.#checkActivities[name](task as never);
+  }
+
+  async #load(bundle: OpenedBundle, storage: FleetStorage): Promise<RunActivityOptions> {
     const { options, terminal, engine } = this.#context;
     const { settings, directory } = this.#start;
+    await this.#history.catch(() => {});
     process.chdir(bundle.configurationDirectory);
     if (options.flag("no-exec")) {
       confineFiles({ isUntrusted: false, writesInCheckout: false });
@@ -130,7 +188,7 @@ class RunExecutor {
     );
     throwFirstError(diagnostics, TrustError);
     const report = (warnings: readonly Diagnostic[]): void => {
-      for (const warning of warnings) send({ kind: "diagnostic", diagnostic: toPlain(warning) });
+      for (const warning of warnings) warn(warning);
     };
     const connectionOptions: ParsedOptions<HostConnectionOption> = {
       ...options,
@@ -143,20 +201,22 @@ class RunExecutor {
       report,
     );
     if ("problem" in prepared) throwFirstError([prepared.problem], TrustError);
-    return createRunActivities({
+    return {
       project,
       request: bundle.request,
       storage,
       zones: settings.zones,
       poolOptions: { ...createWarningHandler(report), ...("pool" in prepared && prepared.pool) },
       signal: this.#cancellation.signal,
-    });
+    };
   }
 
   /** Stores a problem for the client, and returns its key. Returns undefined if the backend is unavailable. */
-  async #storeProblem(problem: PlainDiagnostic): Promise<string | undefined> {
+  async #storeProblem(problem: PlainDiagnostic, { name, task }: ActivityCall): Promise<string | undefined> {
     const key = getFailureKey(this.#start.run.id, randomUUID());
     try {
+      if (task.run.schedule !== undefined)
+        return void (name !== "finishCheck" && (await storeCheckFailure(await this.#storage, task, problem)));
       await (await this.#storage).objects.write(key, JSON.stringify(problem));
       return key;
     } catch {

@@ -13,6 +13,7 @@ import {
   logDiagnostic,
   ProcessPool,
   readTemporalSettings,
+  readWebhookUrl,
   requireEncryption,
   runWorker,
   startRunProcess,
@@ -20,8 +21,12 @@ import {
 } from "../../engine/fleet/index.ts";
 import { keepHeapSmallWhileWaiting } from "../../platform/v8/flags.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";
+import {
+  type ConfigurationWithVariables,
+  readConfigurationWithOptionalSecrets,
+} from "../configuration/configuration.ts";
 import { openDirectoryStorage } from "./fleet-directory.ts";
+import { FleetMetricsReader } from "./fleet-metrics-reader.ts";
 import type { WorkerOption } from "./worker-options.ts";
 
 export async function runWorkerCommand(context: CommandContext<WorkerOption>): Promise<ExitCode> {
@@ -54,11 +59,17 @@ async function serve(context: CommandContext<WorkerOption>, log: WorkerLog): Pro
   const args = [join(__dirname, "conn3x.cjs"), "worker", "-child-process", ...flags];
   try {
     const library = loadWorkerPackage(__dirname);
-    const temporal = await checkDirectory(context);
+    const directory = await readConfigurationWithOptionalSecrets(options);
+    const temporal = await checkDirectory(context, directory);
+    readWebhookUrl(process.env);
     configureSdk(library, log);
     const pool = new ProcessPool(concurrency, (run) => startRunProcess(run, { args, settings, log }));
     const listen = options.value("listen");
-    await runWorker({ library, temporal, zones, concurrency, pool, listen, log, signal: listenForStop(log) });
+    const metrics = new FleetMetricsReader(context, directory, log);
+    const services = { pool, log, readFleetMetrics: () => metrics.read(), signal: listenForStop(log) };
+    await runWorker({ library, temporal, zones, concurrency, listen, ...services }).finally(() =>
+      metrics.close(),
+    );
     return undefined;
   } catch (error) {
     if (error instanceof BackendError) return error.diagnostic;
@@ -67,8 +78,10 @@ async function serve(context: CommandContext<WorkerOption>, log: WorkerLog): Pro
 }
 
 /** Checks that the backend is usable, so that a misconfigured worker never accepts work. Returns the Temporal settings. */
-async function checkDirectory({ options, engine }: CommandContext<WorkerOption>) {
-  const directory = await readConfigurationWithOptionalSecrets(options);
+async function checkDirectory(
+  { options, engine }: CommandContext<WorkerOption>,
+  directory: ConfigurationWithVariables,
+) {
   const temporal = readTemporalSettings(directory.configuration, process.env);
   const storage = await openDirectoryStorage(directory, engine.workspace());
   // Unlike a read of a missing object, a write needs the encryption key.

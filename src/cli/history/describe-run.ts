@@ -9,6 +9,14 @@ export const locateHistory = (
   project: HistoryLocation["project"],
 ): HistoryLocation => ({ project, engine, settings: readHistorySettings(".") });
 
+/** Returns the settings with which workers record runs, or undefined if the history is disabled or not in the backend. */
+export function readHistoryPolicy(): { readonly retentionDays: number | undefined } | undefined {
+  const { enabled = true, directory, retention_days: retentionDays } = readHistorySettings(".");
+  return enabled && !process.env.CONN3X_HISTORY_DIR && directory === undefined
+    ? { retentionDays }
+    : undefined;
+}
+
 /** Returns the description of the current command that `startRecording` requires. */
 export const describeRun = <Run extends Pick<RunDescription, "id" | "approval">>(
   context: Pick<CommandContext, "engine" | "commandLine">,

@@ -35,6 +35,12 @@ export const historyCommands: readonly CommandDefinition[] = [
       ...filterOptions,
       {
         kind: "value",
+        name: "operation",
+        value: "NAME",
+        description: "List only runs of this operation, such as apply, procedure or drift",
+      },
+      {
+        kind: "value",
         name: "since",
         value: "TIME",
         check: checkTimeArgument,

@@ -46,6 +46,7 @@ const approvalTexts: Readonly<Record<RunSummary["approval"], string>> = {
   "auto-approve": "-auto-approve",
   "saved-plan": "saved plan",
   api: "applied by a program",
+  signature: "signed with conn3x runs approve",
   none: "not required",
 };
 

@@ -5,7 +5,7 @@
 
 import type { Colors } from "picocolors/types";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
-import type { Plan, PlannedChange } from "../../engine/index.ts";
+import { getDriftType, type Plan, type PlannedChange } from "../../engine/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -45,12 +45,10 @@ export interface DriftedInstance {
 /** Returns the drifted instances among the changes of a `refresh-only` plan. */
 export const findDriftedInstances = (changes: readonly PlannedChange[]): readonly DriftedInstance[] =>
   changes.flatMap((change) => {
-    const gone = change.decision.reasons.some(({ kind }) => kind === "gone");
-    const missing = change.decision.reasons.some(({ kind }) => kind === "create" || kind === "maintenance");
-    const { drift } = change.decision;
-    return gone || missing || drift.length > 0
-      ? [{ change, gone, missing, mode: getDriftMode(change), changes: drift }]
-      : [];
+    const type = getDriftType(change);
+    if (type === undefined) return [];
+    const [gone, missing] = [type === "deleted", type === "missing" || type === "maintenance"];
+    return [{ change, gone, missing, mode: getDriftMode(change), changes: change.decision.drift }];
   });
 
 /** Checks whether an entry of a drift report is an `after` action of a host that is in maintenance. */

@@ -44,8 +44,7 @@ export async function withDocument(
 ): Promise<ExitCode> {
   const format = options.value("format");
   const file = saves ? undefined : options.value("out");
-  const refusal =
-    checkDocumentOptions(options, file) ?? (file === undefined ? undefined : checkWritable(file));
+  const refusal = checkDocumentOutput(options, file);
   if (refusal !== undefined) return reportFailure(terminal, refusal);
   if (!isDocument(format)) return run(terminal, () => {});
   const diagnostics: Diagnostic[] = [];
@@ -58,6 +57,23 @@ export async function withDocument(
     format === "html"
       ? (await import("../render/html/report-html.ts")).reportHtml(report(), diagnostics, new Date())
       : escapeCiCommands(reportMarkdown(report(), diagnostics));
+  return writeDocument(terminal, text, file, code);
+}
+
+/** Returns an error if the options for a report conflict, or if its file is not writable. */
+export const checkDocumentOutput = (
+  options: ReportFormatOptions,
+  file: string | undefined,
+): Diagnostic | undefined =>
+  checkDocumentOptions(options, file) ?? (file === undefined ? undefined : checkWritable(file));
+
+/** Writes a report to a file or to standard output. Returns `code`, or 1 if the file cannot be written. */
+export async function writeDocument(
+  terminal: Terminal,
+  text: string,
+  file: string | undefined,
+  code: ExitCode,
+): Promise<ExitCode> {
   if (file === undefined) {
     terminal.data(text);
     return code;

@@ -4,15 +4,36 @@
  */
 
 export { BackendError } from "../state/state-backend.ts";
+export { createCheckActivities, storeCheckFailure, verifyCheck } from "./check/check-activities.ts";
+export type { ShardFailures, ZoneCheckActivities } from "./check/check-protocol.ts";
+export {
+  CheckStore,
+  hasSameSelection,
+  listScheduleNames,
+  type Schedule,
+  type ScheduleTiming,
+} from "./check/check-store.ts";
+export { countHosts, type Finding } from "./check/check-summary.ts";
+export { finishCheck } from "./check/finish-check.ts";
+export { formatFleetMetrics, type WorkspaceStatuses } from "./check/fleet-metrics.ts";
+export { type CheckStatus, readFleetStatus } from "./check/fleet-status.ts";
+export { readWebhookUrl } from "./check/notify-webhook.ts";
+export { finishApply, signSchedule } from "./check/sign-schedule.ts";
+export { startCheck } from "./check/start-check.ts";
 export { fleetEngine } from "./fleet-engine.ts";
-export { createRunActivities } from "./run/create-run-activities.ts";
+export {
+  createActivityContext,
+  createRunActivities,
+  type RunActivityOptions,
+} from "./run/create-run-activities.ts";
 export { followRun } from "./run/follow-run.ts";
 export type { Approval } from "./run/protocol.ts";
+export { recordRun } from "./run/record-run-activity.ts";
 export type { RunHandle } from "./run/run-handle.ts";
 export { defaultZone, getShardWorkspace, type Shard } from "./shard.ts";
 export { mergeShards } from "./shards/merge-shards.ts";
 export { moveHosts } from "./shards/move-hosts.ts";
-export { loadFleetLayout } from "./shards/select-shards.ts";
+export { loadFleetLayout, missingFleetBlockError } from "./shards/select-shards.ts";
 export { readShardMap, readShards } from "./shards/shard-map.ts";
 export { ShardCommandError } from "./shards/shard-session.ts";
 export { splitState } from "./shards/split-state.ts";
@@ -23,8 +44,9 @@ export { describeFailure, getFailureKey } from "./temporal/describe-failure.ts";
 export { describeWorkflow, listWorkflows, type RunDescription } from "./temporal/describe-workflow.ts";
 export { rethrowTrustError } from "./temporal/rethrow-trust-error.ts";
 export { connectToTemporal, type TemporalClient } from "./temporal/temporal-client.ts";
+export { TemporalSchedule } from "./temporal/temporal-schedule.ts";
 export { readTemporalSettings } from "./temporal/temporal-settings.ts";
-export { messageNames, workflowIdPrefix } from "./temporal/workflow-contract.ts";
+export { messageNames, workflowIdPrefix, workflowQueue } from "./temporal/workflow-contract.ts";
 export { WorkflowRunHandle } from "./temporal/workflow-run-handle.ts";
 export { signApproval, verifyApproval } from "./trust/approval.ts";
 export { type BundledInputs, type OpenedBundle, openBundle, readBundledRequest } from "./trust/bundle.ts";

@@ -20,7 +20,7 @@ export type ApplyDescription = Omit<RunDescription, "operation"> & { readonly op
 
 const operations = { normal: "apply", destroy: "destroy", "refresh-only": "refresh" } as const;
 
-const getOperation = ({ mode, procedure }: Plan): string =>
+export const getApplyOperation = ({ mode, procedure }: Plan): string =>
   procedure === undefined ? operations[mode] : `procedure ${procedure}`;
 
 /** Applies one plan and records it in the history. */
@@ -51,8 +51,8 @@ export function createApplyRecorder(): ApplyRecorder {
       const { plan } = run;
       if (plan === undefined || !planHasChanges(plan)) return run.apply();
       let outcome: ApplyOutcome | undefined;
-      const started = await startRecording({ operation: getOperation(plan), ...description }, () =>
-        listChanges(plan, events, outcome),
+      const started = await startRecording({ operation: getApplyOperation(plan), ...description }, () =>
+        listAppliedChanges(plan, events, outcome),
       );
       recording = started;
       try {
@@ -96,7 +96,7 @@ const results: Readonly<Record<ChangeApplyStatus, ChangeResult>> = {
 };
 
 /** Lists the changes of a plan with their results. `outcome` is undefined while the apply is running. */
-function listChanges(
+export function listAppliedChanges(
   plan: Plan,
   events: ApplyEventRecorder,
   outcome: ApplyOutcome | undefined,

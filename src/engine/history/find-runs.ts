@@ -17,6 +17,8 @@ export interface RunQuery extends ChangeFilter {
   /** The earliest and the latest start time, in milliseconds since the epoch. Both are inclusive. */
   readonly since: number;
   readonly until: number;
+  /** The operation, or its first words, as in `state` for `state rm`. */
+  readonly operation?: string | undefined;
   /** The maximum number of runs. */
   readonly count: number;
 }
@@ -59,8 +61,11 @@ export async function findRuns(store: HistoryStore, query: RunQuery): Promise<Fo
     if (started.getTime() < query.since || started.getTime() > query.until) continue;
     try {
       if (!(await hasMatchingChange(store, key, matcher))) continue;
+      const { operation } = query;
+      const summary = operation === undefined ? undefined : await readPart(store, key, "summary");
+      if (summary !== undefined && !`${summary.operation} `.startsWith(`${operation} `)) continue;
       if (runs.length === query.count) return { runs, hasMore: true, unreadable };
-      runs.push(await readPart(store, key, "summary"));
+      runs.push(summary ?? (await readPart(store, key, "summary")));
     } catch (error) {
       if (!(error instanceof UnreadableRecordError)) throw error;
       unreadable.push(error.record);

@@ -4,8 +4,11 @@ import type { Reason } from "../../revision/plan-decision.ts";
 /** The outcome of a run. A run is `incomplete` until it finishes, so a killed run keeps that status. */
 export type RunStatus = "succeeded" | "failed" | "interrupted" | "incomplete";
 
-/** How a run was approved. `none` is for commands that need no approval, such as `state rm`. */
-export type RunApproval = "prompt" | "auto-approve" | "saved-plan" | "api" | "none";
+/**
+ * How a run was approved. `none` is for commands that need no approval, such as `state rm`. `signature` is for a
+ * run that only a worker has recorded.
+ */
+export type RunApproval = "prompt" | "auto-approve" | "saved-plan" | "api" | "signature" | "none";
 
 /**
  * The result of one change.
@@ -14,8 +17,17 @@ export type RunApproval = "prompt" | "auto-approve" | "saved-plan" | "api" | "no
  * - `ignored`: the change failed, but its step sets `ignore_errors`.
  * - `skipped`: the change was not started, because of an earlier failure or an interrupt.
  * - `unknown`: the change had not finished when the record was last saved.
+ * - `drifted` and `unreachable`: the findings of a scheduled drift check, which changes nothing.
  */
-export type ChangeResult = "succeeded" | "unchanged" | "failed" | "ignored" | "skipped" | "unknown";
+export type ChangeResult =
+  | "succeeded"
+  | "unchanged"
+  | "failed"
+  | "ignored"
+  | "skipped"
+  | "unknown"
+  | "drifted"
+  | "unreachable";
 
 /** The part of a record that a list of runs shows. Its size does not depend on the number of hosts. */
 export interface RunSummary {
@@ -81,13 +93,19 @@ export interface RunIndex {
 export const mayHaveStarted = ({ result }: Pick<RecordedChange, "result">): boolean => result !== "skipped";
 
 /** Groups the changes that differ only in their host, in the order of their first occurrence. */
-export function groupChanges(changes: readonly RecordedChange[]): readonly ChangeGroup[] {
+export const groupChanges = (changes: readonly RecordedChange[]): readonly ChangeGroup[] =>
+  mergeChangeGroups(
+    changes.map(({ host, ...change }) => ({ ...change, hosts: host === undefined ? [] : [host] })),
+  );
+
+/** Merges the groups that differ only in their hosts, in the order of their first occurrence. */
+export function mergeChangeGroups(parts: readonly ChangeGroup[]): readonly ChangeGroup[] {
   const groups = new Map<string, ChangeGroup & { readonly hosts: string[] }>();
-  for (const { host, ...change } of changes) {
+  for (const { hosts, ...change } of parts) {
     const key = JSON.stringify(change);
     const group = groups.get(key) ?? { ...change, hosts: [] };
     groups.set(key, group);
-    if (host !== undefined) group.hosts.push(host);
+    for (const host of hosts) group.hosts.push(host);
   }
   return [...groups.values()];
 }

@@ -14,8 +14,9 @@ import { listSecretVariableStrings } from "../static-evaluation.ts";
 import { readGitStatus } from "./git-status.ts";
 import { formatRecordKey, type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";
 import { type HistoryLocation, openHistory } from "./open-history.ts";
-import { describeStoreError, formatPart } from "./record-format.ts";
+import { describeStoreError, formatPart, parsePart } from "./record-format.ts";
 import {
+  type ChangeGroup,
   groupChanges,
   mayHaveStarted,
   type RecordedChange,
@@ -69,7 +70,11 @@ async function startSaving(
   store: HistoryStore,
   listChanges: () => readonly RecordedChange[],
 ): Promise<RunRecording> {
-  const started = new Date();
+  // A worker has already recorded the run if another person approved it while the prompt was open.
+  const earlier =
+    run.project.configuration.fleet &&
+    (await withTimeout(findRecordSummary(store, run.id)).catch(() => undefined));
+  const started = new Date(earlier?.started ?? Date.now());
   const key = formatRecordKey(run.id, started);
   const header = await describeRun(run, started);
   const saved = new Map<RecordPart, string>();
@@ -78,7 +83,7 @@ async function startSaving(
   let timer: NodeJS.Timeout | undefined;
   const write = async (end: RunEnd): Promise<void> => {
     const began = performance.now();
-    for (const [part, text] of formatRecord({ ...header, ...end }, listChanges())) {
+    for (const [part, text] of formatRecord({ ...header, ...end }, groupChanges(listChanges()))) {
       if (saved.get(part) !== text) await withTimeout(store.write(key, part, text));
       saved.set(part, text);
     }
@@ -99,11 +104,10 @@ async function startSaving(
     },
     async finish(status, diagnostics = []) {
       clearTimeout(timer);
-      const titles = diagnostics.flatMap(({ severity, summary }) => (severity === "error" ? [summary] : []));
-      const errors = maskSecrets([...new Set(titles)].slice(0, maxErrors), run);
+      const errors = listErrorTitles(diagnostics, run.project);
       try {
         await save({ status, finished: new Date().toISOString(), errors });
-        return await withTimeout(removeExpired(store, run, started)).then(
+        return await withTimeout(removeExpiredRecords(store, run.settings.retention_days, started)).then(
           () => [],
           (error: unknown) => [notPrunedWarning(error, store.name)],
         );
@@ -125,23 +129,54 @@ async function describeRun(run: RunDescription, started: Date) {
   const git = await readGitStatus(project.configuration.directory);
   return {
     ...{ id, operation, started: started.toISOString(), user, machine: hostname() },
-    command: maskSecrets(run.command, run),
+    command: maskSecrets(run.command, project),
     ...{ engine: engine.name, workspace: selectedWorkspace(process.env), version, approval },
     ...(approver !== undefined && { approver }),
     ...(git && { git }),
   };
 }
 
+/**
+ * Writes the record of a run that has ended. It replaces a record with the same ID and start time.
+ * @throws BackendError or a system error
+ */
+export async function saveRecord(
+  store: HistoryStore,
+  header: RecordHeader,
+  groups: readonly ChangeGroup[],
+): Promise<void> {
+  const key = formatRecordKey(header.id, new Date(header.started));
+  for (const [part, text] of formatRecord(header, groups)) await withTimeout(store.write(key, part, text));
+}
+
+/** Returns the summary of the run with this ID, or undefined if it has no readable record. */
+export async function findRecordSummary(store: HistoryStore, id: string): Promise<RunSummary | undefined> {
+  const found = (await listRecordKeys(store)).find((record) => record.id === id);
+  return found && parsePart("summary", (await store.read(found.key, "summary")) ?? "");
+}
+
+/** Returns the distinct titles of the first errors, with secrets masked. */
+export function listErrorTitles(
+  diagnostics: readonly Diagnostic[],
+  project: RecordedProject,
+): readonly string[] {
+  const titles = diagnostics.flatMap(({ severity, summary }) => (severity === "error" ? [summary] : []));
+  return maskSecrets([...new Set(titles)].slice(0, maxErrors), project);
+}
+
+type RecordHeader = Omit<RunSummary, "hosts" | "results">;
+type RecordedProject = Pick<RunDescription["project"], "configuration" | "variables">;
+
 /** Formats the parts of a record. The summary is last, so that it never reports more than the other parts contain. */
 function formatRecord(
-  header: Omit<RunSummary, "hosts" | "results">,
-  changes: readonly RecordedChange[],
+  header: RecordHeader,
+  groups: readonly ChangeGroup[],
 ): readonly (readonly [RecordPart, string])[] {
-  const groups = groupChanges(changes);
   const started = groups.filter(mayHaveStarted);
   const hosts = [...new Set(started.flatMap((group) => group.hosts))];
   const results: Partial<Record<RecordedChange["result"], number>> = {};
-  for (const { result } of changes) results[result] = (results[result] ?? 0) + 1;
+  for (const group of groups)
+    results[group.result] = (results[group.result] ?? 0) + (group.hosts.length || 1);
   return [
     ["index", formatPart("index", { hosts, steps: [...new Set(started.map(({ step }) => step))] })],
     ["changes", formatPart("changes", groups)],
@@ -149,7 +184,7 @@ function formatRecord(
   ];
 }
 
-function maskSecrets(strings: readonly string[], { project }: RunDescription): readonly string[] {
+function maskSecrets(strings: readonly string[], project: RecordedProject): readonly string[] {
   if (strings.length === 0) return strings;
   const { add, conceal } = createRedactor("(sensitive value)");
   for (const secret of listSecretVariableStrings(project.configuration, project.variables)) add(secret);
@@ -157,8 +192,13 @@ function maskSecrets(strings: readonly string[], { project }: RunDescription): r
   return strings.map((text) => conceal(text));
 }
 
-async function removeExpired(store: HistoryStore, { settings }: RunDescription, now: Date): Promise<void> {
-  const { retention_days: days = defaultRetentionDays } = settings;
+/** Deletes the records that are older than the retention in days, which defaults to 365. With 0, all records are kept. */
+export async function removeExpiredRecords(
+  store: HistoryStore,
+  retention: number | undefined,
+  now: Date,
+): Promise<void> {
+  const days = retention ?? defaultRetentionDays;
   if (days === 0) return;
   const oldest = now.getTime() - days * 86_400_000;
   const expired = (await listRecordKeys(store)).filter(({ started }) => started.getTime() < oldest);

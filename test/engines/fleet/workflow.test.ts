@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { version } from "../../../src/core/index.ts";
 import { errorDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
@@ -18,7 +19,7 @@ import {
   type TemporalClient,
 } from "../../../src/engine/fleet/temporal/temporal-client.ts";
 import type { TemporalSettings } from "../../../src/engine/fleet/temporal/temporal-settings.ts";
-import type { WorkflowInput } from "../../../src/engine/fleet/temporal/workflow-contract.ts";
+import { type WorkflowInput, workflowQueue } from "../../../src/engine/fleet/temporal/workflow-contract.ts";
 import { WorkflowRunHandle } from "../../../src/engine/fleet/temporal/workflow-run-handle.ts";
 import type { WorkerLibrary } from "../../../src/engine/fleet/worker/load-worker-package.ts";
 import type { ActivityCall, ActivityOutcome } from "../../../src/engine/fleet/worker/process-messages.ts";
@@ -31,7 +32,7 @@ const program = findTestProgram("temporal");
 const library: WorkerLibrary = createRequire(import.meta.url)(
   join(dirname(builtProgram.file), "worker/index.cjs"),
 );
-const recordedHistory = join(import.meta.dirname, "fixtures/conn3x-runs-v1.json");
+const getHistoryPath = (name: string): string => join(import.meta.dirname, `fixtures/conn3x-${name}.json`);
 const exhaustive = { tags: ["exhaustive"] };
 
 interface Script {
@@ -44,7 +45,11 @@ const scripts = new Map<string, Script & { readonly calls: string[] }>();
 
 async function execute(call: ActivityCall, cancelled: AbortSignal): Promise<ActivityOutcome> {
   const { name, task } = call;
-  const { calls, stages = [{ shards: [0, 1] }], execute: override } = scripts.get(task.run.id)!;
+  const {
+    calls,
+    stages = [{ shards: [0, 1] }],
+    execute: override,
+  } = scripts.get(task.run.schedule ?? task.run.id)!;
   calls.push([name, task.shard, task.stage].filter((part) => part !== undefined).join(" "));
   const outcome = await override?.(call, cancelled);
   if (outcome !== undefined) return outcome;
@@ -59,23 +64,31 @@ const refuse = (isPermanent: boolean): ActivityOutcome => ({
   problem: errorDiagnostic("test-problem", "Problem with hunter2", "hunter2"),
 });
 
-/** Saves a history without the names and paths of this machine. Record a new one only for a new `workflowQueue`. */
-function recordHistory(history: string): void {
+/**
+ * Saves a history without the names and paths of this machine, if `CONN3X_RECORD_HISTORY` lists its name. Replace an existing
+ * one only for a new `workflowQueue`.
+ */
+function recordHistory(name: string, history: string): void {
+  if (!process.env.CONN3X_RECORD_HISTORY?.split(",").includes(name)) return;
   const anonymize = (text: string) => text.replaceAll(`@${hostname()}`, "@worker");
   const json = JSON.stringify(JSON.parse(anonymize(history)), (key, value) => {
     if (key === "data") return btoa(anonymize(atob(value)));
     return key === "stackTrace" ? undefined : value;
   });
-  writeFileSync(recordedHistory, `${json}\n`);
+  writeFileSync(getHistoryPath(name), `${json}\n`);
 }
 
 beforeAll(() => configureSdk(library, () => {}));
 
-test("replays the recorded history of a run", async () => {
+test.each([
+  ["runs-v1", "applyStage"],
+  ["runs-v1-without-client", "finishRun"],
+  ["runs-v1-check", "combineChecks"],
+])("replays the recorded history %s", async (name, activity) => {
   const options = { workflowBundle: { codePath: library.workflowPath }, reuseV8Context: false };
-  const history = JSON.parse(readFileSync(recordedHistory, "utf8"));
+  const history = JSON.parse(readFileSync(getHistoryPath(name), "utf8"));
   await library.Worker.runReplayHistory(options, history);
-  const changed = JSON.parse(JSON.stringify(history).replace('"name":"applyStage"', '"name":"planShard"'));
+  const changed = JSON.parse(JSON.stringify(history).replace(`"name":"${activity}"`, '"name":"planShard"'));
   await expect(library.Worker.runReplayHistory(options, changed)).rejects.toThrow(/Nondeterminism/i);
 });
 
@@ -179,7 +192,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     const history = await run.readHistory();
     expect(decodeHistory(history)).toContain('"code":"test-problem"');
     expect(decodeHistory(history)).not.toContain("hunter2");
-    if (process.env.CONN3X_RECORD_HISTORY === "1") recordHistory(history);
+    recordHistory("runs-v1", history);
   });
 
   test("passes a cancellation to a running activity, and releases the shards after it has ended", async () => {
@@ -272,6 +285,59 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
       diagnostic: { code: "run-not-found" },
     });
   });
+
+  test("lets a worker record an apply unless its client has done so", exhaustive, async () => {
+    const runs = await Promise.all([start({}), start({})]);
+    for (const run of runs) {
+      await run.planned();
+      await run.handle.approve("digest");
+      await run.finished();
+      if (run === runs[0]) await run.handle.confirmRecorded();
+    }
+    for (const { id } of runs)
+      await temporal.request((client) => client.workflow.getHandle(`conn3x-${id}`).result(), 60_000);
+    expect(runs.map((run) => run.listCalls("finishRun"))).toEqual([[], ["finishRun"]]);
+    recordHistory("runs-v1-without-client", await runs[1].readHistory());
+  });
+
+  test(
+    "checks all shards of a busy zone, and fails only the shards that are refused or have no worker",
+    exhaustive,
+    async () => {
+      const schedule = "hourly";
+      const run = { id: "3f9a1c2b7d10", workspace: "default", version, bundle: "bundle", schedule };
+      // The worker has four slots, so the last shard of the zone "a" waits for longer than the timeout.
+      const ids = ["a-1", "a-2", "a-3", "a-4", "a-5", "b-1", "dmz-1"];
+      const shards = ids.map((id) => ({ id, zone: id.split("-")[0] }));
+      const [calls, reported]: [string[], unknown[]] = [[], []];
+      scripts.set(schedule, {
+        calls,
+        async execute({ name, task }) {
+          const { round, failures } = task as { readonly round?: number; readonly failures?: unknown[] };
+          if (name === "startCheck") return { result: { run, shards } };
+          if (name === "finishCheck") return { result: reported.push(...failures!) };
+          if (task.shard === "b-1") return refuse(true);
+          if (name === "checkShard" && round === 0 && calls.length <= 6) await delay(4000);
+          return { result: { status: round === 0 ? "incomplete" : "planned", hasUnmatched: false } };
+        },
+      });
+      const args = [{ workspace: "default", schedule, workerTimeout: 2500 }];
+      await temporal.request(
+        (client) =>
+          client.workflow.execute("conn3xCheck", { workflowId: "check", taskQueue: workflowQueue, args }),
+        60_000,
+      );
+      expect(reported.sort()).toEqual([
+        ["b-1", "test-problem"],
+        ["dmz-1", "zone-without-worker"],
+      ]);
+      expect(calls.filter((call) => call.startsWith("checkShard a"))).toHaveLength(10);
+      recordHistory(
+        "runs-v1-check",
+        await server.run("workflow", "show", "--workflow-id=check", "--output=json"),
+      );
+    },
+  );
 
   test("refuses a run of another version", async () => {
     const run = await start({}, {}, "9.9.9");

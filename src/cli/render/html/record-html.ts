@@ -15,34 +15,44 @@ const resultClasses: ReadonlyMap<string, string> = new Map([
   ["failed", "red"],
   ["ignored", "yellow"],
   ["unknown", "yellow"],
+  ["drifted", "yellow"],
+  ["unreachable", "magenta"],
 ]);
 
 export function recordHtml({ summary, changes }: RunRecord): string {
-  const title = escapeHtml(`Conn3x run ${summary.id}`);
-  const formatTime = (time: string): string =>
-    `${new Date(time).toISOString().slice(0, 19).replace("T", " ")} UTC`;
-  const details = listRunDetails(summary, formatTime).map(
+  const title = `Conn3x run ${summary.id}`;
+  const details = listRunDetails(summary, formatUtcTime).map(
     ([name, text]) => `<tr><th scope="row">${name}</th><td>${escapeHtml(text)}</td></tr>`,
   );
+  const header = `<h1>${escapeHtml(title)}</h1>
+<p id="summary"><strong>${escapeHtml(`${summary.operation}: ${summary.status}`)}</strong></p>`;
+  const main = `<table>
+${details.join("\n")}
+</table>
+${changes === undefined ? '<p class="notice yellow">The changes of this run cannot be read.</p>' : changesHtml(changes)}`;
+  return staticPageHtml(title, header, main);
+}
+
+export const formatUtcTime = (time: string): string =>
+  `${new Date(time).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+
+/** Renders a page without a script. `title` is text, and the other arguments are HTML. */
+export function staticPageHtml(title: string, header: string, main: string): string {
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src ${toCspHash(style)}; base-uri 'none'; form-action 'none'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${title}</title>
+<title>${escapeHtml(title)}</title>
 <style>${style}</style>
 </head>
 <body>
 <header>
-<h1>${title}</h1>
-<p id="summary"><strong>${escapeHtml(`${summary.operation}: ${summary.status}`)}</strong></p>
+${header}
 </header>
 <main>
-<table>
-${details.join("\n")}
-</table>
-${changes === undefined ? '<p class="notice yellow">The changes of this run cannot be read.</p>' : changesHtml(changes)}
+${main}
 </main>
 </body>
 </html>
@@ -67,9 +77,10 @@ function changesHtml(changes: readonly ChangeGroup[]): string {
   return `<section><h2>Changes</h2><table>\n<tr>${headings.join("")}</tr>\n${rows.join("\n")}\n</table></section>`;
 }
 
-function hostsHtml(hosts: readonly string[]): string {
+/** Renders an abbreviated list of hosts. If it is expandable, a click shows all of them. */
+export function hostsHtml(hosts: readonly string[], isExpandable = true): string {
   const short = escapeHtml(formatNameList(hosts));
-  return hosts.length <= 4
+  return hosts.length <= 4 || !isExpandable
     ? short
     : `<details><summary>${short}</summary>${escapeHtml(hosts.join(", "))}</details>`;
 }

@@ -97,7 +97,8 @@ export async function withShardOptions<Result>(
 ): Promise<Result> {
   const lists = await context.records.readImports(imports);
   const connections = context.connect(lease);
-  const writer = context.events === undefined ? createEventWriter(context.records, phase) : undefined;
+  const writer =
+    context.events === undefined ? createEventWriter(context.records, phase, shard.id) : undefined;
   // Planning only reads, so a cancellation can end it at once.
   const stopReading = () => void connections.sessions.close();
   if (phase === "plan") context.signal?.addEventListener("abort", stopReading);

@@ -1,6 +1,7 @@
 /** @module The activity that applies one stage of one shard. */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { planHasChanges } from "../../index.ts";
 import {
   applyStage,
   countFailedHosts,
@@ -14,6 +15,7 @@ import { BackendError } from "../../state/state-backend.ts";
 import type { Shard } from "../shard.ts";
 import type { ShardLease } from "../storage/fleet-storage.ts";
 import { type ActivityContext, getShard, withLease, withShardOptions } from "./activity-context.ts";
+import { markApplyStage } from "./apply-marker.ts";
 import { checkApprovalStage, listApprovalStages } from "./approval-stages.ts";
 import { checkShardZone } from "./plan-shard-activity.ts";
 import type { Approval, StageResult } from "./protocol.ts";
@@ -102,6 +104,7 @@ async function applyUnderLease(
     foreignEffects: await readForeignEffects(records, id),
     applyTime: await agreeOnApplyTime(records),
   };
+  if (planHasChanges(inputs.approved)) await markApplyStage(records.objects, request.id);
   const saveCheckpoint = async (next: StageCheckpoint): Promise<void> => {
     const hasNewEffects = next.effects.length > checkpoint.effects.length;
     const isSaved =

@@ -101,7 +101,8 @@ async function collectExports(
   exports: ExportCollector,
   source: ExportSource,
 ): Promise<void> {
-  const isLimited = (request.selection.limit ?? []).length > 0;
+  // A scheduled check continues without the shards that no worker has accepted.
+  const isLimited = (request.selection.limit ?? []).length > 0 || request.schedule !== undefined;
   // Every run reserves the root shard, so no other run can change the shards that this one has not opened.
   const stored = isLimited ? await readShards(storage) : [];
   for (const id of new Set([...stored, ...request.shards].map((shard) => shard.id))) {

@@ -26,18 +26,23 @@ interface WorkerActivities extends RunActivities {
   hasChanges(plan: string, shard?: string): Promise<boolean>;
 }
 
-/** Creates the activities of one run. They keep nothing in memory between calls. */
-export function createRunActivities(options: RunActivityOptions): WorkerActivities {
+export function createActivityContext(options: RunActivityOptions): ActivityContext {
   const { storage, request, project } = options;
   // Every running activity listens to the signals.
   for (const signal of [options.signal, options.forceSignal])
     if (signal !== undefined) setMaxListeners(0, signal);
   const poolOptions = sharePoolOptions(options.poolOptions);
-  const context: ActivityContext = {
+  return {
     ...options,
     records: new RunRecords(storage.objects, request.id, project.configuration),
     connect: options.connect ?? ((lease) => connect({ ...options, poolOptions }, lease)),
   };
+}
+
+/** Creates the activities of one run. They keep nothing in memory between calls. */
+export function createRunActivities(options: RunActivityOptions): WorkerActivities {
+  const { storage, request } = options;
+  const context = createActivityContext(options);
   return {
     planShard: ({ shard, round }) => runPlanShard(context, shard, round),
     combinePlans: ({ round }) => runCombinePlans(context, round),

@@ -20,7 +20,7 @@ export interface EventWriter {
 }
 
 /** Creates the writer for one activity. Events only report progress, so a chunk that cannot be stored is dropped. */
-export function createEventWriter(records: RunRecords, phase: RunPhase): EventWriter {
+export function createEventWriter(records: RunRecords, phase: RunPhase, shard: string): EventWriter {
   let pending: Event[] = [];
   let timer: NodeJS.Timeout | undefined;
   let writing: Promise<unknown> = Promise.resolve();
@@ -30,7 +30,10 @@ export function createEventWriter(records: RunRecords, phase: RunPhase): EventWr
     timer = undefined;
     if (pending.length === 0) return;
     time = Math.max(time + 1, Date.now());
-    const [key, text] = [`${records.prefix}events/${phase}/${time}-${randomUUID()}`, encodeGraph(pending)];
+    const [key, text] = [
+      `${records.prefix}events/${phase}/${time}-${randomUUID()}.${shard}`,
+      encodeGraph(pending),
+    ];
     pending = [];
     writing = writing.then(() => records.objects.write(key, text)).catch(() => undefined);
   };
@@ -49,15 +52,19 @@ export function createEventWriter(records: RunRecords, phase: RunPhase): EventWr
 /**
  * Returns a function that forwards the events that have been stored since its previous call. It throws a `BackendError`
  * if the backend is unavailable, and continues at the same place in the next call.
+ *
+ * @param shard the shard whose events are read. The default is all shards.
  */
 export function createEventReader(
   records: RunRecords,
   phase: RunPhase,
   events: EventSink,
+  shard?: string,
 ): () => Promise<void> {
   const seen = new Set<string>();
   return async () => {
     for (const key of await records.objects.list(`${records.prefix}events/${phase}/`)) {
+      if (shard !== undefined && !key.endsWith(`.${shard}`)) continue;
       const chunk = seen.has(key) ? undefined : await records.objects.read(key);
       seen.add(key);
       for (const event of chunk === undefined ? [] : records.decode<readonly Event[]>(chunk.text))

@@ -32,6 +32,8 @@ export interface FollowRunOptions {
   readonly signal?: AbortSignal | undefined;
   /** Stops waiting for the run. */
   readonly forceSignal?: AbortSignal | undefined;
+  /** Is called if this client has followed the apply to its end. It may throw a `BackendError`. */
+  readonly onApplyFinished?: () => Promise<void>;
 }
 
 /** The plan of a run as a client has read it. */
@@ -79,7 +81,10 @@ export async function followRun(options: FollowRunOptions): Promise<RunAwaitingA
     isSubmitted = true;
     const ended = await catchBackendError(async () => {
       if (!signal?.aborted) await handle.approve(planned.digest).catch(ignoreEarlierApproval);
-      return explainEnd(request, await waitFor("apply", hasFinished), signal);
+      const status = await waitFor("apply", hasFinished);
+      // A failure here does not affect the apply. A worker repeats the work, or the status reports it.
+      if (hasFinished(status)) await catchBackendError(async () => options.onApplyFinished?.());
+      return explainEnd(request, status, signal);
     });
     return readOutcome(records, options, planned, [ended].flat());
   };

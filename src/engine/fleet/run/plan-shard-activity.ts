@@ -11,11 +11,15 @@ import { type ActivityContext, getShard, withLease, withShardOptions } from "./a
 import type { ShardPlanResult } from "./protocol.ts";
 import type { PlannedShard } from "./run-records.ts";
 
-/** Plans a shard and stores the result. After the first round, it does so only if the shard's imports have changed. */
+/**
+ * Plans a shard and stores the result. After the first round, it does so only if the shard's imports have changed.
+ * @param onPlanned receives the plan while it is in memory
+ */
 export async function runPlanShard(
   context: ActivityContext,
   id: string,
   round: number,
+  onPlanned?: (plan: PlanShardResult["plan"]) => Promise<void>,
 ): Promise<ShardPlanResult> {
   const { records, request } = context;
   const shard = getShard(context, id);
@@ -43,6 +47,7 @@ export async function runPlanShard(
     plan: await records.writeBlob(result.plan),
     recording: needsApply(context, shard, result) ? await records.writeBlob(result.record!()) : undefined,
   };
+  await onPlanned?.(result.plan);
   await records.write("planned", id, planned);
   // An error may only be the consequence of a missing import.
   if (needs.imports.length > 0) return { status: "incomplete" };

@@ -12,6 +12,8 @@ export interface RunReference {
   readonly version: string;
   /** The digest of the signed bundle. It is empty in a run with `-local`. */
   readonly bundle: string;
+  /** The name of the schedule, if the run is one of its drift checks. */
+  readonly schedule?: string;
 }
 
 /** The argument of the orchestrator. */

@@ -10,6 +10,8 @@ export interface RunHandle {
   approve(plan: string): Promise<void>;
   /** Lets running operations finish, and starts no new ones. */
   cancel(): Promise<void>;
+  /** Reports that this client has recorded the end of the apply, so that no worker has to. */
+  confirmRecorded?(): Promise<void>;
   /** Disconnects from the run, which continues if it runs on workers. */
   close(): Promise<void>;
 }

@@ -80,9 +80,9 @@ export class RunRecords {
   readonly #files: ReadonlyMap<string, SourceFile>;
 
   /** @param configuration supplies the source files that stored diagnostics refer to */
-  constructor(objects: ObjectStore, run: string, configuration: Configuration) {
+  constructor(objects: ObjectStore, run: string, configuration: Configuration, prefix = getRunPrefix(run)) {
     this.objects = objects;
-    this.prefix = getRunPrefix(run);
+    this.prefix = prefix;
     this.#files = listSourceFiles(configuration);
   }
 

@@ -13,6 +13,10 @@ export interface FleetRunRequest {
   readonly operation: "plan" | "apply";
   /** Set if the plan compares the hosts with the last applied values, and takes no lease. */
   readonly isDriftCheck?: true;
+  /** The name of the schedule whose drift checks the bundle permits. Such a bundle permits no other run. */
+  readonly schedule?: string;
+  /** Set if workers record the apply in the backend's history when its client does not. */
+  readonly history?: HistoryPolicy | undefined;
   /** Set if the apply waits for a further approval after the first batch of each rollout. */
   readonly confirmsCanary?: true;
   readonly mode: Plan["mode"];
@@ -27,4 +31,15 @@ export interface FleetRunRequest {
   readonly planTime: string;
   /** The shards that the run opens. */
   readonly shards: readonly Shard[];
+}
+
+export interface HistoryPolicy {
+  /** See `retention_days` in the history's settings. */
+  readonly retentionDays?: number | undefined;
+}
+
+/** Splits `USER@MACHINE` into the fields of a history record. */
+export function splitUser(text: string): { readonly user: string; readonly machine: string } {
+  const separator = text.lastIndexOf("@");
+  return { user: text.slice(0, separator), machine: text.slice(separator + 1) };
 }

@@ -1,14 +1,20 @@
 /** @module Starts the runs of a configuration with a `fleet` block, on its workers or in this process. */
+
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { createRunAttribution } from "../../../host/ssh/index.ts";
+import { isExecutionForbidden } from "../../../platform/process/start.ts";
 import { type Engine, type RunAwaitingApply, selectedWorkspace } from "../../index.ts";
 import { defaultParallelism } from "../../sharded-run/index.ts";
 import { createFailedRun } from "../../sharded-state/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
+import { finishApply, prepareRenewals } from "../check/sign-schedule.ts";
+import { storeManualCheck } from "../check/store-manual-check.ts";
 import { selectShards } from "../shards/select-shards.ts";
+import { collectDiagnostics } from "../shards/shard-session.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { openFleetStorage } from "../storage/open-fleet-storage.ts";
 import { reserveShards } from "./activity-context.ts";
+import { readApplyMarker } from "./apply-marker.ts";
 import { followRun } from "./follow-run.ts";
 import { startLocalRun } from "./local-run.ts";
 import type { RunHandle } from "./run-handle.ts";
@@ -87,6 +93,7 @@ function describeRun(options: RunRequest): Omit<FleetRunRequest, "shards"> {
     workspace: selectedWorkspace(process.env),
     operation: options.operation === "OperationTypePlan" ? "plan" : "apply",
     planTime: new Date().toISOString(),
+    history: options.fleet?.readHistoryPolicy?.(),
     ...(options.fleet?.confirmsCanary && { confirmsCanary: true }),
   };
 }
@@ -102,6 +109,7 @@ async function startOnShards(
   const { objects } = storage;
   const started = new Date(request.planTime);
   const isLocal = fleet.isLocal === true || project.configuration.fleet!.temporal === undefined;
+  const lastApply = request.isDriftCheck && (await readApplyMarker(objects));
   let handle: RunHandle;
   try {
     if (request.isDriftCheck) await addToIndex(objects, request.id, started);
@@ -123,11 +131,42 @@ async function startOnShards(
     await storage.releaseReservations(request.id).catch(() => undefined);
     throw error;
   }
-  const run = await followRun({ handle, storage, request, project, events, signal, forceSignal });
+  let isFinished = false;
+  const onApplyFinished = async (): Promise<void> => {
+    await finishApply(objects, request.id);
+    isFinished = true;
+  };
+  const run = await followRun({
+    handle,
+    storage,
+    request,
+    project,
+    events,
+    signal,
+    forceSignal,
+    onApplyFinished,
+  });
+  if (request.isDriftCheck && run.plan !== undefined && !signal?.aborted && !isExecutionForbidden()) {
+    const check = {
+      id: request.id,
+      started: request.planTime,
+      selection: request.selection,
+      apply: lastApply,
+    };
+    // The report is complete even if the status cannot be updated, and the status shows the age of its result.
+    await collectDiagnostics(() => storeManualCheck(objects, check, run.plan!));
+  }
   return {
     ...run,
+    async apply() {
+      const author = { storage, project, signingKey: fleet.signingKey, history: request.history };
+      const warnings = await prepareRenewals(author, request.id);
+      const outcome = await run.apply();
+      return { ...outcome, diagnostics: [...outcome.diagnostics, ...warnings] };
+    },
     async close() {
       const problems = await run.close();
+      if (isFinished) await handle.confirmRecorded?.().catch(() => undefined);
       await handle.close();
       // Objects that cannot be deleted now expire later.
       if (isLocal) await removeRun(objects, request.id, started).catch(() => undefined);

@@ -166,7 +166,7 @@ export const missingShardMapError = ({ name }: FleetStorage): Diagnostic =>
     `The state is marked as sharded, but ${name} has no record of the shards. The backend may have been copied or restored incompletely. Run "conn3x shards split" to rebuild the record from the states of the shards.`,
   );
 
-const missingFleetBlockError = errorDiagnostic(
+export const missingFleetBlockError = errorDiagnostic(
   "fleet-block-missing",
   "Missing fleet block",
   'This command needs a fleet block. Add "fleet {}" to a .circuit.hcl file of the root module.',

@@ -3,5 +3,6 @@ export {
   ApplicationFailure,
   Client,
   Connection,
+  ScheduleNotFoundError,
   WorkflowNotFoundError,
 } from "@temporalio/client";

@@ -9,6 +9,7 @@ import {
   defineSignal,
   defineUpdate,
   makeContinueAsNewFunc,
+  patched,
   scheduleActivity,
   setHandler,
   TemporalFailure,
@@ -30,6 +31,8 @@ import {
   type ZoneActivities,
 } from "./workflow-contract.ts";
 
+export { conn3xCheck } from "./check-workflow.ts";
+
 const activityOptions: ActivityOptions = {
   scheduleToStartTimeout: maxWaitMs,
   // A stage has no time limit of its own. The heartbeat detects a lost worker.
@@ -42,6 +45,9 @@ const activityOptions: ActivityOptions = {
 
 /** The time after which any worker releases a shard, if no worker of its zone has started to. */
 const releaseTimeout = "10 seconds";
+
+/** The time for which the client of an apply may record its end, before a worker does so. */
+const recordTimeout = "15 seconds";
 
 /** Runs a plan or an apply. It fails if an activity has failed permanently, and reports the cause in its memo. */
 export async function conn3xRun(input: WorkflowInput): Promise<WorkflowStatus> {
@@ -56,9 +62,12 @@ class RunWorkflow implements RunEnvironment {
   #approval: Approval | undefined;
   #suspendedAt: RunProgress | undefined;
   #activityCount = 0;
+  /** Whether the run has been approved, and its client has not recorded its end. */
+  #needsRecord: boolean;
 
   constructor(input: WorkflowInput) {
     this.#input = input;
+    this.#needsRecord = input.progress !== undefined;
     this.#status = (workflowInfo().memo as unknown as RunMemo).status ?? {
       phase: "planning",
       completedStages: 0,
@@ -71,6 +80,9 @@ class RunWorkflow implements RunEnvironment {
     setHandler(defineSignal<[boolean]>(messageNames.pause), (isPaused) =>
       this.report({ isPaused: isPaused === true }),
     );
+    setHandler(defineSignal(messageNames.recorded), () => {
+      this.#needsRecord = false;
+    });
     setHandler(defineUpdate<void, [Approval]>(messageNames.approve), (approval) => this.#approve(approval), {
       validator: (approval) => this.#checkApproval(approval),
     });
@@ -88,6 +100,7 @@ class RunWorkflow implements RunEnvironment {
       } finally {
         this.#stopActivities();
         await condition(allHandlersFinished);
+        if (this.#status.phase === "finished") await this.#ensureRecord();
       }
       if (this.#suspendedAt === undefined) return this.#status;
       // By default, the next execution gets the memo from this one's start, which lacks a later pause or cancellation.
@@ -166,6 +179,19 @@ class RunWorkflow implements RunEnvironment {
       this.#checkApproval(approval);
     }
     this.#approval = approval;
+    this.#needsRecord = true;
+  }
+
+  /** Lets a worker record the end of an apply if its client has gone. Clients already see the run as finished. */
+  async #ensureRecord(): Promise<void> {
+    if (!this.#needsRecord || !patched("record-without-client")) return;
+    if (await condition(() => !this.#needsRecord, recordTimeout)) return;
+    const { run, coordinatingZone } = this.#input;
+    const { plan, result } = this.#status;
+    // A problem with the history never fails a run. The worker logs it.
+    await scheduleActivity("finishRun", [{ run, plan, result }], this.#getOptions(coordinatingZone)).catch(
+      () => {},
+    );
   }
 
   /** Runs an activity on a worker of the zone, and returns `ifCancelled` if a cancellation prevents its result. */

@@ -24,7 +24,12 @@ export const getZoneQueue = (zone: string): string => `conn3x-zone-${zone}`;
 export const workflowIdPrefix = "conn3x-";
 
 /** The names of the update that approves a plan, and of the signals. The signal `pause` has a boolean argument. */
-export const messageNames = { approve: "approve", pause: "pause", cancel: "cancel" } as const;
+export const messageNames = {
+  approve: "approve",
+  pause: "pause",
+  cancel: "cancel",
+  recorded: "recorded",
+} as const;
 
 /** The time in milliseconds after which a run ends if it is not approved, or if no worker accepts an activity. */
 export const maxWaitMs = 24 * 3_600_000;
@@ -76,6 +81,8 @@ export interface WorkerFailure {
 export interface ZoneActivities extends RunActivities {
   /** Rejects if the worker does not accept the approval. */
   verifyApproval(task: { readonly run: RunReference; readonly approval: Approval }): Promise<void>;
+  /** Completes the history record of an apply, and renews the schedules, in place of its client. */
+  finishRun(task: { readonly run: RunReference } & Pick<RunStatus, "plan" | "result">): Promise<void>;
 }
 
 /** The activities on {@link workflowQueue}. */

@@ -84,6 +84,10 @@ export class WorkflowRunHandle implements RunHandle {
     await this.#signal(messageNames.cancel);
   }
 
+  confirmRecorded(): Promise<void> {
+    return this.#signal(messageNames.recorded);
+  }
+
   /** Stops the run before its next stage, or lets it continue. */
   setPaused(isPaused: boolean): Promise<void> {
     return this.#signal(messageNames.pause, isPaused);

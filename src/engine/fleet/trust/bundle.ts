@@ -95,13 +95,18 @@ const getArchiveKey = (run: string, bundle: string): string => `${getBundleKey(r
  *   history cannot use it to test guesses for the variables.
  * @throws TrustError, or the `BackendError` of the object store
  */
-export async function storeBundle({
-  objects,
-  project,
-  request,
-  version,
-  signer,
-}: BundleToStore): Promise<string> {
+export async function storeBundle({ objects, ...contents }: BundleToStore): Promise<string> {
+  const { bundle, digest, archive } = await createBundle(contents);
+  await objects.write(getArchiveKey(contents.request.id, digest), archive);
+  await objects.write(getBundleKey(contents.request.id, digest), bundle);
+  return digest;
+}
+
+/**
+ * Returns a signed bundle, its digest and the archive of its files.
+ * @throws TrustError
+ */
+export async function createBundle({ project, request, version, signer }: Omit<BundleToStore, "objects">) {
   const variables = bundleVariables(project);
   const { base, configurationDirectory, entries, coverage } = collectFiles(project);
   const archive = await packArchive(entries);
@@ -118,10 +123,7 @@ export async function storeBundle({
   };
   const message = JSON.stringify(manifest);
   const bundle = (await signer.sign("bundle", message)) + message;
-  const digest = computeDigest(bundle);
-  await objects.write(getArchiveKey(request.id, digest), archive);
-  await objects.write(getBundleKey(request.id, digest), bundle);
-  return digest;
+  return { bundle, digest: computeDigest(bundle), archive };
 }
 
 /**
@@ -137,13 +139,45 @@ export async function openBundle({
   if (!matches(run.id, /^[0-9a-f]{12}$/) || !matches(run.bundle, /^[0-9a-f]{64}$/))
     throw untrustedError("The run has no valid ID or no bundle digest.");
   const bundle = await readVerified(objects, getBundleKey(run.id, run.bundle), run.bundle);
+  const verified = await verifyBundle(bundle, allowedSigners, (problem) =>
+    untrustedError(`The bundle of run ${run.id} was refused. ${problem}`),
+  );
+  const { manifest } = verified;
+  checkManifest(manifest, run);
+  return extractBundle(
+    verified,
+    await readVerified(objects, getArchiveKey(run.id, run.bundle), manifest.files),
+    directory,
+  );
+}
+
+interface VerifiedBundle {
+  readonly manifest: Manifest;
+  readonly author: SignerIdentity;
+}
+
+/**
+ * Verifies the signature of a bundle. The caller must check that its manifest permits the requested run.
+ * @param refuse creates the error for a signature that is not trusted
+ */
+export async function verifyBundle(
+  bundle: string,
+  allowedSigners: string,
+  refuse: (problem: string) => TrustError,
+): Promise<VerifiedBundle> {
   const start = bundle.indexOf(signatureEnd) + signatureEnd.length;
   const [signature, message] = [bundle.slice(0, start), bundle.slice(start)];
   const author = await verifySignature({ purpose: "bundle", message, signature, allowedSigners });
-  if ("problem" in author) throw untrustedError(`The bundle of run ${run.id} was refused. ${author.problem}`);
-  const manifest = parseManifest(message);
-  checkManifest(manifest, run);
-  const archive = await readVerified(objects, getArchiveKey(run.id, run.bundle), manifest.files);
+  if ("problem" in author) throw refuse(author.problem);
+  return { manifest: parseManifest(message), author };
+}
+
+/** Extracts the files of a bundle. The archive must match the manifest's digest. */
+export async function extractBundle(
+  { manifest, author }: VerifiedBundle,
+  archive: string,
+  directory: string,
+): Promise<OpenedBundle> {
   const parent = realpathSync(directory);
   const [top, scratchDirectory] = [join(parent, "files"), join(parent, "variables")];
   for (const path of [top, scratchDirectory]) mkdirSync(path, { mode: 0o700 });
@@ -174,7 +208,8 @@ export async function readBundledRequest(objects: ObjectStore, run: RunReference
 const matches = (value: unknown, pattern: RegExp): boolean =>
   typeof value === "string" && pattern.test(value);
 
-async function readVerified(objects: ObjectStore, key: string, digest: string): Promise<string> {
+/** Returns an object that has this digest, or throws a `TrustError`. */
+export async function readVerified(objects: ObjectStore, key: string, digest: string): Promise<string> {
   const stored = await objects.read(key);
   if (stored === undefined)
     throw new TrustError(
@@ -206,6 +241,8 @@ function parseManifest(message: string): Manifest {
 }
 
 function checkManifest({ request, version, created }: Manifest, run: RunReference): void {
+  if (request.schedule !== undefined)
+    throw untrustedError("The bundle permits only the checks of a schedule.");
   if (request.id !== run.id || request.workspace !== run.workspace || version !== run.version)
     throw new TrustError(
       "bundle-of-another-run",

@@ -4,7 +4,7 @@ import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import type { WorkerFailure } from "../temporal/workflow-contract.ts";
 import type { WorkerLibrary } from "./load-worker-package.ts";
-import type { ActivityCall, ActivityOutcome } from "./process-messages.ts";
+import { type ActivityCall, type ActivityOutcome, sharedActivities } from "./process-messages.ts";
 import type { ProcessPool } from "./process-pool.ts";
 import { logDiagnostic, type WorkerLog } from "./worker-log.ts";
 import type { WorkerMetrics } from "./worker-metrics.ts";
@@ -33,7 +33,15 @@ export async function executeActivity(
   const { library, log, metrics, identity } = services;
   const context = library.Context.current();
   const { run, shard, stage } = call.task;
-  const fields = { run: run.id, zone, activity: call.name, shard, stage, attempt: context.info.attempt };
+  const fields = {
+    run: run.id,
+    schedule: run.schedule,
+    zone,
+    activity: call.name,
+    shard,
+    stage,
+    attempt: context.info.attempt,
+  };
   const cancellation = new AbortController();
   context.cancelled.catch((reason) => {
     // An attempt that has timed out continues, and its retry waits for the lease. Stopping it would end the whole run.
@@ -75,7 +83,8 @@ async function getOutcome(
 ): Promise<ActivityOutcome | undefined> {
   const { run } = call.task;
   // A worker of any version may release a shard, or a refused run would keep the shards of the other zones.
-  if (run.version !== version && call.name !== "releaseReservation") {
+  // A check takes the version of the worker that starts it.
+  if (run.version !== version && !sharedActivities.includes(call.name)) {
     const detail = `The run was started with Conn3x ${run.version}, but this worker runs ${version}.`;
     return {
       isPermanent: true,

@@ -1,9 +1,17 @@
 /** @module The messages between a worker and the child processes that execute its activities. */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { SharedCheckActivities, ZoneCheckActivities } from "../check/check-protocol.ts";
 import type { RunReference } from "../run/protocol.ts";
 import type { SharedActivities, ZoneActivities } from "../temporal/workflow-contract.ts";
 
-export type ActivityName = keyof ZoneActivities | keyof SharedActivities;
+export type ActivityName = keyof (ZoneActivities &
+  SharedActivities &
+  ZoneCheckActivities &
+  SharedCheckActivities);
+
+/** The activities that every worker serves. They are short, and load no bundle. */
+export const sharedActivities: readonly ActivityName[] = ["releaseReservation", "startCheck", "finishCheck"];
 
 /** An activity and its argument. */
 export interface ActivityCall {

@@ -1,6 +1,11 @@
 /** @module Assigns activities to child processes, and limits the number of both. */
 import type { RunReference } from "../run/protocol.ts";
-import type { ActivityCall, ActivityName, ActivityOutcome } from "./process-messages.ts";
+import {
+  type ActivityCall,
+  type ActivityName,
+  type ActivityOutcome,
+  sharedActivities,
+} from "./process-messages.ts";
 import type { RunProcess } from "./run-process.ts";
 
 interface PoolEntry {
@@ -15,7 +20,7 @@ interface PoolEntry {
 /** The times in milliseconds for which an idle process is kept, during a run and after it has released a shard. */
 const idleMs = { running: 60_000, ending: 1000 };
 
-const releasingActivities: readonly ActivityName[] = ["releaseShard", "releaseReservation"];
+const releasingActivities: readonly ActivityName[] = ["releaseShard", "finishRun", ...sharedActivities];
 
 /** Keeps one process per run, because a process has loaded the run's configuration and plug-ins. */
 export class ProcessPool {
@@ -42,8 +47,8 @@ export class ProcessPool {
    * @throws the signal's reason if it is aborted before the activity starts, or an error of `start`
    */
   async execute(call: ActivityCall, cancelled: AbortSignal): Promise<ActivityOutcome> {
-    // This activity is the fallback for zones that are busy, so it must not wait for them.
-    if (call.name === "releaseReservation") return this.#call(call, cancelled);
+    // These activities must work while the zones are busy, so they do not wait for them.
+    if (sharedActivities.includes(call.name)) return this.#call(call, cancelled);
     await this.#takeSlot(cancelled);
     try {
       return await this.#call(call, cancelled);
@@ -95,7 +100,7 @@ export class ProcessPool {
   }
 
   #findOrStart(run: RunReference): PoolEntry {
-    const key = JSON.stringify([run.id, run.workspace, run.bundle]);
+    const key = JSON.stringify([run.id, run.workspace, run.bundle, run.schedule]);
     const existing = [...this.#entries].find((entry) => entry.key === key && !entry.isRetired);
     if (existing !== undefined) return existing;
     for (const entry of this.#entries)

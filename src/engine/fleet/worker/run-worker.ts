@@ -6,7 +6,7 @@ import type { TemporalSettings } from "../temporal/temporal-settings.ts";
 import { getZoneQueue, workflowQueue } from "../temporal/workflow-contract.ts";
 import { type ActivityServices, executeActivity, heartbeatIntervalMs } from "./execute-activity.ts";
 import type { WorkerLibrary } from "./load-worker-package.ts";
-import type { ActivityCall, ActivityName } from "./process-messages.ts";
+import { type ActivityCall, type ActivityName, sharedActivities } from "./process-messages.ts";
 import type { ProcessPool } from "./process-pool.ts";
 import { startStatusServer } from "./status-server.ts";
 import type { WorkerLog } from "./worker-log.ts";
@@ -21,6 +21,8 @@ export interface WorkerOptions {
   readonly pool: Pick<ProcessPool, "execute" | "close" | "size">;
   /** The address of the health and metrics endpoints, as `HOST:PORT`. */
   readonly listen?: string | undefined;
+  /** Returns further lines for `/metrics`. It must not reject. */
+  readonly readFleetMetrics?: () => Promise<readonly string[]>;
   readonly log: WorkerLog;
   /** Makes the worker finish its running activities and stop. */
   readonly signal: AbortSignal;
@@ -35,6 +37,9 @@ const zoneActivities: readonly ActivityName[] = [
   "verifyApproval",
   "applyStage",
   "releaseShard",
+  "finishRun",
+  "checkShard",
+  "combineChecks",
 ];
 
 /**
@@ -54,7 +59,11 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       ? undefined
       : await startStatusServer(listen, {
           checkHealth: async () => (signal.aborted ? "stopping" : checkConnection(connection)),
-          formatMetrics: () => metrics.format({ concurrency, processes: pool.size }),
+          formatMetrics: async () =>
+            [
+              ...((await options.readFleetMetrics?.()) ?? []),
+              metrics.format({ concurrency, processes: pool.size }),
+            ].join("\n"),
         });
   try {
     const workers = await createSdkWorkers(connection, options, {
@@ -144,7 +153,7 @@ async function createSdkWorkers(
       maxCachedWorkflows: 10,
       maxConcurrentWorkflowTaskExecutions: 4,
       stickyQueueScheduleToStartTimeout: "2 seconds",
-      activities: bindActivities(["releaseReservation"], ""),
+      activities: bindActivities(sharedActivities, ""),
       maxConcurrentActivityTaskExecutions: 1,
     }),
   ];

@@ -8,7 +8,7 @@ import { BackendError } from "../../state/state-backend.ts";
 export interface StatusSource {
   /** Resolves with `ok`, or with the reason why the worker accepts no work. */
   checkHealth(): Promise<string>;
-  formatMetrics(): string;
+  formatMetrics(): Promise<string>;
 }
 
 /**
@@ -25,7 +25,7 @@ export async function startStatusServer(
       void response.writeHead(status, { "content-type": `${type}; charset=utf-8` }).end(text);
     const [path] = url.split("?");
     if (path === "/metrics")
-      return respond(200, source.formatMetrics(), "application/openmetrics-text; version=1.0.0");
+      return respond(200, await source.formatMetrics(), "application/openmetrics-text; version=1.0.0");
     if (path !== "/healthz") return respond(404, "Use /healthz or /metrics.\n");
     const health = await source.checkHealth();
     respond(health === "ok" ? 200 : 503, `${health}\n`);

@@ -31,20 +31,24 @@ export class WorkerMetrics {
 
   format({ concurrency, processes }: { readonly concurrency: number; readonly processes: number }): string {
     return [
-      ...formatFamily("build", "info", "The version of the worker.", [[formatLabels({ version }), 1]]),
-      ...formatFamily("concurrency", "gauge", "The maximum number of concurrent activities.", [
+      ...formatFamily("conn3x_worker_build", "info", "The version of the worker.", [
+        [formatLabels({ version }), 1],
+      ]),
+      ...formatFamily("conn3x_worker_concurrency", "gauge", "The maximum number of concurrent activities.", [
         ["", concurrency],
       ]),
-      ...formatFamily("processes", "gauge", "The number of child processes.", [["", processes]]),
+      ...formatFamily("conn3x_worker_processes", "gauge", "The number of child processes.", [
+        ["", processes],
+      ]),
       ...formatFamily(
-        "running_activities",
+        "conn3x_worker_running_activities",
         "gauge",
         "The number of accepted activities that have not ended.",
         this.#running,
       ),
-      ...formatFamily("activities", "counter", "The number of ended activities.", this.#ended),
+      ...formatFamily("conn3x_worker_activities", "counter", "The number of ended activities.", this.#ended),
       ...formatFamily(
-        "activity_seconds",
+        "conn3x_worker_activity_seconds",
         "counter",
         "The total duration of the ended activities.",
         this.#seconds,
@@ -61,20 +65,21 @@ function add(samples: Map<string, number>, labels: Labels, amount: number): void
   samples.set(key, (samples.get(key) ?? 0) + amount);
 }
 
-const formatLabels = (labels: Labels): string =>
+export const formatLabels = (labels: Labels): string =>
   `{${Object.entries(labels)
     .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
     .join(",")}}`;
 
 const sampleSuffixes = { info: "_info", gauge: "", counter: "_total" };
 
-const formatFamily = (
+/** Returns the lines of a metric family. Each sample consists of its formatted labels and its value. */
+export const formatFamily = (
   name: string,
   type: keyof typeof sampleSuffixes,
   help: string,
   samples: Iterable<readonly [string, number]>,
 ): readonly string[] => [
-  `# TYPE conn3x_worker_${name} ${type}`,
-  `# HELP conn3x_worker_${name} ${help}`,
-  ...[...samples].map(([labels, value]) => `conn3x_worker_${name}${sampleSuffixes[type]}${labels} ${value}`),
+  `# TYPE ${name} ${type}`,
+  `# HELP ${name} ${help}`,
+  ...[...samples].map(([labels, value]) => `${name}${sampleSuffixes[type]}${labels} ${value}`),
 ];

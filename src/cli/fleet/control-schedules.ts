@@ -1,0 +1,148 @@
+/** @module Implements the `conn3x schedules` subcommands. */
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import {
+  BackendError,
+  CheckStore,
+  hasSameSelection,
+  listScheduleNames,
+  readFleetStatus,
+  type ScheduleTiming,
+  signSchedule,
+  TemporalSchedule,
+  workflowQueue,
+} from "../../engine/fleet/index.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import { type BooleanOptionSpec, parseDuration } from "../command-line/option.ts";
+import { getSelectionNames } from "../engine-requests.ts";
+import { readHistoryPolicy } from "../history/describe-run.ts";
+import { formatLocalTime, renderTable } from "../history/record-text.ts";
+import { withDirectoryStorage, withTemporal } from "./fleet-directory.ts";
+import type { ScheduleSetOption } from "./schedule-commands.ts";
+import { scheduleJson } from "./status-json.ts";
+import { formatSelection, formatTiming } from "./status-text.ts";
+
+export async function runSchedulesSet(context: CommandContext<ScheduleSetOption>): Promise<ExitCode> {
+  const { options, terminal, args } = context;
+  const [name, every, cron] = [args[0]!, options.value("every"), options.value("cron")];
+  if ((every === undefined) === (cron === undefined) || cron?.trim() === "") {
+    const detail = 'Set either -every, as in -every=1h, or -cron, as in -cron="0 6 * * *".';
+    terminal.report([errorDiagnostic("invalid-schedule", "Invalid schedule", detail)]);
+    return 1;
+  }
+  const timing: ScheduleTiming = cron === undefined ? { every: parseDuration(every!)! } : { cron };
+  const selection = getSelectionNames(options);
+  return withDirectoryStorage(context, async (storage, directory) => {
+    const project = { ...directory, variableOptions: [], statePath: undefined };
+    const { schedule, archive } = await signSchedule(
+      { storage, project, signingKey: options.value("signing-key"), history: readHistoryPolicy() },
+      { name, timing, selection, queue: workflowQueue, created: new Date().toISOString() },
+    );
+    return withTemporal(
+      context,
+      async (temporal) => {
+        const handle = new TemporalSchedule(temporal, storage.workspace, name);
+        // Temporal comes first, because it validates the timing. It starts no check without the stored schedule.
+        await handle.set(timing, parseDuration(options.value("worker-timeout") ?? "2m")!);
+        const store = new CheckStore(storage.objects, name);
+        const previous = await store.read("schedule");
+        if (previous && !hasSameSelection(previous.selection, selection))
+          await store.remove("result", "progress");
+        await store.replaceSchedule(schedule, archive);
+        await handle.trigger();
+        terminal.out(
+          `The schedule "${name}" checks for drift ${formatTiming(timing)}. Its first check starts now. To see the result, run: conn3x status\n`,
+        );
+        return 0;
+      },
+      directory,
+    );
+  });
+}
+
+export const runSchedulesList = (context: CommandContext<BooleanOptionSpec<"json">>): Promise<ExitCode> =>
+  withDirectoryStorage(context, (storage, directory) =>
+    withTemporal(
+      context,
+      async (temporal) => {
+        const { terminal, options } = context;
+        const entries = [];
+        for (const { name, schedule, progress, isOutdated } of await readFleetStatus(storage)) {
+          if (schedule === undefined) continue;
+          const found = await new TemporalSchedule(temporal, storage.workspace, name).describe();
+          const state = getScheduleState(found, isOutdated);
+          const next = found?.isPaused ? undefined : found?.next?.toISOString();
+          entries.push({ schedule, state, last: progress.lastCheck, next });
+        }
+        const json = entries.map(({ schedule, state, last, next }) => ({
+          name: schedule.name,
+          ...scheduleJson(schedule),
+          ...{ state, last_check: last ?? null, next_check: next ?? null },
+        }));
+        const rows = entries.map(({ schedule, state, last, next }) => [
+          ...[schedule.name, formatTiming(schedule.timing), state],
+          ...[last, next].map((time) => (time === undefined ? "-" : formatLocalTime(time))),
+          formatSelection(schedule.selection) || "-",
+        ]);
+        if (options.flag("json")) terminal.json(`${JSON.stringify(json, undefined, 2)}\n`);
+        else if (rows.length === 0) terminal.out(`The workspace "${storage.workspace}" has no schedules.\n`);
+        else
+          terminal.out(
+            renderTable([["NAME", "TIMES", "STATE", "LAST CHECK", "NEXT CHECK", "SELECTION"], ...rows]),
+          );
+        return 0;
+      },
+      directory,
+    ),
+  );
+
+function getScheduleState(
+  found: Awaited<ReturnType<TemporalSchedule["describe"]>>,
+  isOutdated: boolean,
+): string {
+  if (found === undefined) return "missing";
+  if (found.isPaused) return "paused";
+  if (isOutdated) return "outdated";
+  return found.isRunning ? "checking" : "active";
+}
+
+export const runSchedulesTrigger = (context: CommandContext): Promise<ExitCode> =>
+  withTemporal(context, async (temporal) => {
+    const [name, workspace] = [context.args[0]!, context.engine.workspace()];
+    if (!(await new TemporalSchedule(temporal, workspace, name).trigger()))
+      throw notFoundError(name, workspace);
+    context.terminal.out(
+      `Requested a check of the schedule "${name}". To see the result, run: conn3x status\n`,
+    );
+    return 0;
+  });
+
+export const runSchedulesDelete = (context: CommandContext): Promise<ExitCode> =>
+  withDirectoryStorage(context, async ({ objects, workspace }, directory) => {
+    const { terminal, args } = context;
+    const name = args[0]!;
+    const wasStored = (await listScheduleNames(objects)).includes(name);
+    // The backend comes first, so that the bundle loses its validity even while Temporal is unavailable.
+    await new CheckStore(objects, name).removeAll();
+    const code = await withTemporal(
+      context,
+      async (temporal) => {
+        const existed = await new TemporalSchedule(temporal, workspace, name).delete();
+        if (!existed && !wasStored) throw notFoundError(name, workspace);
+        return 0;
+      },
+      directory,
+    );
+    if (code === 0) terminal.out(`Deleted the schedule "${name}".\n`);
+    else if (wasStored)
+      terminal.err(
+        `The schedule "${name}" no longer checks any host. Repeat this command to delete it from Temporal.\n`,
+      );
+    return code;
+  });
+
+const notFoundError = (name: string, workspace: string): BackendError =>
+  new BackendError(
+    "schedule-not-found",
+    "Schedule not found",
+    `Temporal has no schedule "${name}" for the workspace "${workspace}". Use "conn3x schedules list" to list the schedules, or "conn3x schedules set" to create one.`,
+  );

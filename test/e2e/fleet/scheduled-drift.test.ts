@@ -1,0 +1,212 @@
+/** Runs scheduled drift checks through Temporal on real workers, with the state in PostgreSQL and two lab hosts. */
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { text as readText } from "node:stream/consumers";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { decodeHistory } from "../../support/temporal.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
+import { createWorkerFixture, hasFleetServers, useFleetServers } from "./worker-fixture.ts";
+
+const secret = "correct-horse-battery";
+const exhaustive = { tags: ["exhaustive"], timeout: 900_000 };
+/** Each attempt starts the CLI, so attempts are rare. */
+const slowly = { timeout: 200_000, interval: 2000 };
+
+const renderFile = (name: string): string =>
+  `step "${name}" {\nfile {\npath = "/srv/${name}"\ncontent = "${secret}"\n}\n}\n`;
+
+/** Starts a webhook that refuses its first request. */
+async function startWebhook() {
+  const requests: string[] = [];
+  const server = createServer(async (request, response) => {
+    response.writeHead(requests.push(await readText(request)) === 1 ? 500 : 200).end();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return { requests, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook-token` };
+}
+
+describeLab("scheduled drift checks", () => {
+  describe.skipIf(!hasFleetServers)("with two shards", () => {
+    const lab = labHosts(2);
+    const servers = useFleetServers();
+
+    async function prepare(edit = (circuit: string) => circuit) {
+      await Promise.all(lab.hosts.map((host) => host.must("rm -f /srv/one /srv/two /srv/open /srv/waiting")));
+      const circuit = `circuit "web" {\n${renderHostBlocks(lab.lab, lab.hosts)}${renderFile("one")}}\n`;
+      const fixture = await createWorkerFixture(servers, edit(circuit));
+      const file = join(fixture.root, "client/main.circuit.hcl");
+      const readCheck = async () => JSON.parse(await fixture.run("status -json")).checks[0];
+      return {
+        ...fixture,
+        readCheck,
+        replace: (old: string, text: string) =>
+          writeFileSync(file, readFileSync(file, "utf8").replace(old, text)),
+        /** Runs a command that starts a check, and returns the status once that check has ended. */
+        async check(command: string) {
+          const previous = (await readCheck())?.result?.id;
+          await fixture.run(command);
+          await expect.poll(async () => (await readCheck()).result?.id, slowly).not.toBe(previous);
+          return readCheck();
+        },
+      };
+    }
+
+    test("report drift in the status, the history, the metrics and the webhook, without values", {
+      timeout: 400_000,
+    }, async () => {
+      const [{ run, startWorker, readCheck }, webhook] = await Promise.all([prepare(), startWebhook()]);
+      const [worker] = await Promise.all([
+        startWorker(["-concurrency=2"], { CONN3X_WEBHOOK_URL: webhook.url }),
+        run("apply -auto-approve -local"),
+      ]);
+      const { name } = lab.hosts[1]!;
+      await lab.hosts[1]!.must("echo tampered > /srv/one");
+      await run("schedules set daily -every=24h");
+      const finished = expect.objectContaining({ message: "Activity completed", activity: "finishCheck" });
+      await expect.poll(() => worker.log, { ...slowly, interval: 100 }).toContainEqual(finished);
+
+      const { result, diagnostics } = await readCheck();
+      expect(diagnostics).toEqual([]);
+      expect(result).toMatchObject({
+        counts: { hosts: 2, ok: 1, drifted: 1, unreachable: 0, failed: 0 },
+        findings: [{ state: "drifted", step: "web/one", hosts: [name] }],
+      });
+      const record = await run(`history show ${result.id}`);
+      expect(record).toMatch(new RegExp(`drift daily Status: succeeded .* web/one ${name} check drifted`));
+      const metrics = await (await worker.request("/metrics")).text();
+      expect(metrics).toContain(
+        'conn3x_drift_drifted_hosts{workspace="default",schedule="daily",circuit="web"} 1\n',
+      );
+      expect(metrics).toMatch(/^conn3x_drift_last_success_age_seconds\{.*\} \d\d?$/m);
+      expect(webhook.requests).toHaveLength(2);
+      expect(JSON.parse(webhook.requests[1]!).changes.drifted).toEqual({ added: [name], removed: [] });
+      const [{ execution }] = JSON.parse(
+        await servers.temporal.run("workflow", "list", '--query=WorkflowType="conn3xCheck"', "--output=json"),
+      );
+      const history = decodeHistory(
+        await servers.temporal.run(
+          "workflow",
+          "show",
+          `--workflow-id=${execution.workflowId}`,
+          "--output=json",
+        ),
+      );
+      expect(history).toContain('"shard":"default-2"');
+      expect(JSON.stringify([result, record, metrics, webhook.requests, history, worker.log])).not.toMatch(
+        /correct-horse|tampered|hook-token/,
+      );
+    });
+
+    test(
+      "follow applies and moves, and report a schedule that an apply has not renewed",
+      exhaustive,
+      async () => {
+        const { run, startWorker, check, readCheck, replace } = await prepare();
+        await Promise.all([startWorker(), run("apply -auto-approve -local")]);
+        expect(await run("schedules set renewed -cron=never", 1)).toContain("Invalid schedule");
+        await lab.hosts[0]!.must("rm /srv/one");
+        expect((await check("schedules set renewed -cron=@yearly")).result.counts.drifted).toBe(1);
+
+        // The old configuration would report the removed step as missing. The new one reads another shard.
+        const [first, second] = lab.hosts.map(({ name }) => name);
+        const reader = `content = conn3x_file.web__two["${first}"].path`;
+        replace(
+          renderFile("one"),
+          `${renderFile("two")}step "reader" {\nfile {\npath = "/srv/reader"\n${reader}\n}\n}\n`,
+        );
+        await run("apply -auto-approve");
+        expect(await run("status")).toContain("1 drifted of 2 hosts, before the last apply");
+        expect(await check("schedules trigger renewed")).toMatchObject({
+          diagnostics: [],
+          result: { counts: { hosts: 2, ok: 2 } },
+        });
+        await run(`shards move ${second} new`);
+        await lab.hosts[1]!.must("rm /srv/two");
+        expect((await check("schedules trigger renewed")).result.findings).toMatchObject([
+          { step: "web/two", reason: "deleted", hosts: [second] },
+        ]);
+
+        const unsigned = { env: { CONN3X_SIGNING_KEY: "" } };
+        expect(await run("apply -auto-approve -local", 0, unsigned)).toContain("Failed to renew a schedule");
+        await run("drift -local");
+        expect(await readCheck()).toMatchObject({ outdated: true, result: { manual: true, findings: [] } });
+        expect(await run("schedules list")).toContain('renewed at "@yearly" outdated');
+        await run("schedules delete renewed");
+        expect(await servers.temporal.run("schedule", "list")).not.toContain("renewed");
+        expect(await run("schedules trigger renewed", 1)).toContain("Schedule not found");
+      },
+    );
+
+    test(
+      "show the other zones if one has no worker, and stop when their key is revoked",
+      exhaustive,
+      async () => {
+        const [first, second] = lab.hosts.map(({ name }) => name);
+        const { root, run, startWorker, check, replace } = await prepare((circuit) =>
+          circuit.replace(`${second} = {`, `${second} = { zone = "dmz",`),
+        );
+        await Promise.all([startWorker(), run("apply -auto-approve -local")]);
+        expect(await check("schedules set zones -every=24h -worker-timeout=10s")).toMatchObject({
+          last_success: null,
+          diagnostics: [{ code: "zone-without-worker", detail: expect.stringContaining('"dmz"') }],
+          result: { counts: { ok: 1 }, findings: [{ state: "failed", hosts: [second] }] },
+        });
+        const set = `schedules set zones -every=24h -limit=${first}`;
+        expect((await check(`${set} -step=typo`)).diagnostics).toMatchObject([
+          { severity: "error", summary: expect.stringContaining("typo") },
+        ]);
+        replace(`"${lab.hosts[0]!.address}"`, `"${lab.hosts[0]!.address}", port = 1`);
+        expect((await check(set)).result).toMatchObject({
+          counts: { hosts: 1 },
+          findings: [{ state: "unreachable", hosts: [first] }],
+        });
+        writeFileSync(join(root, "allowed_signers"), "");
+        expect(await check("schedules trigger zones")).toMatchObject({
+          diagnostics: [{ code: "bundle-not-trusted" }],
+          result: { circuits: [{ name: "web", failed: 1 }] },
+        });
+        expect(await run("status", 0, { env: { TEMPORAL_ADDRESS: "127.0.0.1:1" } })).toContain(
+          "1 failed of 1 host",
+        );
+      },
+    );
+
+    test(
+      "skip a running apply, whose record a worker completes after its client is killed",
+      exhaustive,
+      async () => {
+        const { run, startWorker, readCheck, replace, check } = await prepare();
+        await Promise.all([startWorker(["-concurrency=2"]), run("apply -auto-approve -local")]);
+        await check("schedules set overlap -every=24h");
+        const gate = 'step "gate" {\ncommand {\nrun = "until [ -e /srv/open ]; do sleep 0.2; done"\n}\n}\n';
+        replace(renderFile("one"), renderFile("two") + gate);
+        await run("apply -auto-approve", -1, {
+          watch: (output) => (/gate on \w+: Running/.test(output) ? "SIGKILL" : undefined),
+        });
+        await run("schedules trigger overlap");
+        await expect
+          .poll(async () => (await readCheck()).diagnostics, slowly)
+          .toMatchObject([{ code: "status-older-than-apply" }, { code: "check-skipped" }]);
+        const listApplies = async () => JSON.parse(await run("history list -json -operation=apply")).runs;
+        expect(await listApplies()).toMatchObject([{ status: "incomplete" }, { status: "succeeded" }]);
+
+        await Promise.all(lab.hosts.map((host) => host.must("touch /srv/open")));
+        await expect
+          .poll(listApplies, slowly)
+          .toMatchObject([
+            { status: "succeeded", command: ["apply", "-auto-approve"], hosts: 2, results: { succeeded: 6 } },
+            { status: "succeeded" },
+          ]);
+        expect(await check("schedules trigger overlap")).toMatchObject({
+          diagnostics: [],
+          result: { findings: [] },
+        });
+      },
+    );
+  });
+});
