@@ -3,6 +3,7 @@
 import { bulkBenchmark } from "./bulk/bulk-benchmark.ts";
 import type { Benchmark } from "./figure.ts";
 import { fleetBenchmark } from "./fleet/fleet-benchmark.ts";
+import { zonesBenchmark } from "./fleet/zones-benchmark.ts";
 import { budgetBenchmark } from "./peers/budget.ts";
 import { scaleBenchmark } from "./scale.ts";
 import { stackBenchmark } from "./stack/stack-benchmark.ts";
@@ -12,5 +13,6 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   budget: budgetBenchmark,
   scale: scaleBenchmark,
   fleet: fleetBenchmark,
+  zones: zonesBenchmark,
   stack: stackBenchmark,
 };

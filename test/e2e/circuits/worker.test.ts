@@ -1,14 +1,13 @@
 /** Installs a worker from the release archives with the ready-made circuit, and lets it configure a second host. */
+
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pipeline } from "node:stream";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import manifest from "../../../package.json" with { type: "json" };
+import { type ForwardedPort, forwardPort } from "../../support/forward-port.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { builtProgram } from "../../support/program.ts";
 import { hasFleetServers, patiently, useFleetServers } from "../fleet/worker-fixture.ts";
@@ -28,7 +27,7 @@ describeLab("the ready-made circuit for a worker", { timeout: 600_000, tags: ["e
   describe.skipIf(!hasFleetServers)("with Temporal and PostgreSQL", () => {
     const lab = labHosts(2);
     const servers = useFleetServers();
-    const forwarders: Server[] = [];
+    const forwarders: ForwardedPort[] = [];
     let root: string;
     let installer: LabProject;
     const execute = (program: string, ...args: readonly string[]) =>
@@ -38,11 +37,9 @@ describeLab("the ready-made circuit for a worker", { timeout: 600_000, tags: ["e
 
     /** Makes a port of the loopback interface available on the lab's bridge, and returns its address there. */
     async function forward(port: number): Promise<string> {
-      const gateway = lab.hosts[0].address.replace(/\d+$/, "1");
-      const server = createServer((socket) => pipeline(socket, connect(port, "127.0.0.1"), socket, () => {}));
-      forwarders.push(server);
-      await once(server.listen(0, gateway), "listening");
-      return `${gateway}:${(server.address() as AddressInfo).port}`;
+      const forwarded = await forwardPort(lab.lab, port);
+      forwarders.push(forwarded);
+      return forwarded.address;
     }
 
     /** Writes a configuration with the module call of the README, or without a module. */
