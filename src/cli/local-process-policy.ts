@@ -11,8 +11,8 @@ import type { CommandDefinition } from "./command.ts";
 import type { ParsedOptions } from "./command-line/option.ts";
 import type { GlobalOption, HostLogOption } from "./command-line/shared-options.ts";
 
-/** The commands that must be allowed to spawn processes because they simulate a host on the local machine. */
-const localHostCommands = ["demo"];
+/** The commands that must be allowed to spawn processes because they simulate a host or run servers on the local machine. */
+const localHostCommands = ["demo", "dev-fleet"];
 
 /** Returns the command-line flag that forbids programs and plug-ins, or undefined if no such flag is set. */
 export function getNoExecFlag(options: ParsedOptions<never>): "-untrusted" | "-no-exec" | undefined {

@@ -60,7 +60,7 @@ const layers = parseTable({
   "sdk/testing": "values values/schema diagnostics host/ssh revision resources core cli/demo",
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
     plugins sdk/kind sdk/testing`,
-  cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/ssh
+  cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/shell host/ssh
     lang/decryption host/login host/inventory revision resources compiler core plugins provider engine engine/json
     engine/sharded-run engine/history analyzers engine/fleet cli/demo sdk/conformance`,
 });

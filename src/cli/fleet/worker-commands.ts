@@ -1,8 +1,8 @@
-/** @module Declares `conn3x worker` and the `conn3x runs` subcommands. */
+/** @module Declares `conn3x worker`, `conn3x dev-fleet` and the `conn3x runs` subcommands. */
 import { type CommandDefinition, command } from "../command.ts";
 import { checkPositiveInteger } from "../command-line/option.ts";
 import { autoApprove, json } from "../command-line/shared-options.ts";
-import { followOptions, workerOptions } from "./worker-options.ts";
+import { devFleetOptions, followOptions, workerOptions } from "./worker-options.ts";
 
 const runId = {
   name: "ID",
@@ -23,6 +23,15 @@ export const workerCommands: readonly CommandDefinition[] = [
     // Plug-ins are loaded from the bundle of each run.
     isWithoutConfiguration: true,
     load: async () => (await import("./worker.ts")).runWorkerCommand,
+  }),
+  command({
+    name: "dev-fleet",
+    summary: "Start Temporal, PostgreSQL and two workers on this machine for an evaluation",
+    description:
+      "The command lists any missing programs, creates the keys, and prints the blocks and variables that a configuration needs. It runs until Ctrl-C or SIGTERM, and keeps its data for the next start. It must run as an ordinary user, and is not meant for production.",
+    options: devFleetOptions,
+    isWithoutConfiguration: true,
+    load: async () => (await import("./dev/dev-fleet.ts")).runDevFleet,
   }),
   command({
     name: "runs list",

@@ -1,15 +1,16 @@
-/** @module Declares the options of `conn3x worker`, and those that `conn3x runs attach` and `approve` share. */
+/** @module Declares the options of `conn3x worker` and `conn3x dev-fleet`, and those that `conn3x runs attach` and `approve` share. */
 import { checkPositiveInteger, type OptionSpec } from "../command-line/option.ts";
 import { flag, planDisplayOptions, variableOptions } from "../command-line/shared-options.ts";
 
+const zone = {
+  kind: "list",
+  name: "zone",
+  value: "NAME",
+  check: (text: string) => (/^[\w-]+$/.test(text) ? undefined : `must be the name of a zone, not "${text}"`),
+} as const;
+
 export const workerOptions = [
-  {
-    kind: "list",
-    name: "zone",
-    value: "NAME",
-    check: (text) => (/^[\w-]+$/.test(text) ? undefined : `must be the name of a zone, not "${text}"`),
-    description: 'Serve the hosts of this zone (default "default"). Can be repeated',
-  },
+  { ...zone, description: 'Serve the hosts of this zone (default "default"). Can be repeated' },
   {
     kind: "value",
     name: "allowed-signers",
@@ -44,6 +45,28 @@ export const workerOptions = [
 ] as const satisfies readonly OptionSpec[];
 
 export type WorkerOption = (typeof workerOptions)[number];
+
+const port = {
+  kind: "value",
+  value: "PORT",
+  check: (text: string) =>
+    /^[1-9]\d*$/.test(text) && Number(text) < 65536 ? undefined : `must be a port number, not "${text}"`,
+} as const;
+
+export const devFleetOptions = [
+  { ...zone, description: 'Serve the hosts of this zone in addition to "default". Can be repeated' },
+  {
+    kind: "value",
+    name: "dir",
+    value: "DIR",
+    description:
+      "Keep the databases, keys and logs in this directory, which must be outside the configuration (default ~/.local/state/conn3x/dev-fleet)",
+  },
+  { ...port, name: "port", description: "Port of Temporal on 127.0.0.1 (default 7233)" },
+  { ...port, name: "ui-port", description: "Port of Temporal's web interface on 127.0.0.1 (default 8233)" },
+] as const satisfies readonly OptionSpec[];
+
+export type DevFleetOption = (typeof devFleetOptions)[number];
 
 export const followOptions = [
   ...variableOptions,

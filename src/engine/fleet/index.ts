@@ -66,4 +66,4 @@ export { ProcessPool } from "./worker/process-pool.ts";
 export { requireEncryption } from "./worker/require-encryption.ts";
 export { startRunProcess } from "./worker/run-process.ts";
 export { configureSdk, runWorker } from "./worker/run-worker.ts";
-export { createWorkerLog, logDiagnostic, type WorkerLog } from "./worker/worker-log.ts";
+export { createWorkerLog, logDiagnostic, type WorkerLog, workerStartedMessage } from "./worker/worker-log.ts";

@@ -9,7 +9,7 @@ import type { WorkerLibrary } from "./load-worker-package.ts";
 import { type ActivityCall, type ActivityName, sharedActivities } from "./process-messages.ts";
 import type { ProcessPool } from "./process-pool.ts";
 import { startStatusServer } from "./status-server.ts";
-import type { WorkerLog } from "./worker-log.ts";
+import { type WorkerLog, workerStartedMessage } from "./worker-log.ts";
 import { WorkerMetrics } from "./worker-metrics.ts";
 
 export interface WorkerOptions {
@@ -77,7 +77,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       namespace,
       connection: { address },
     } = temporal;
-    log("info", "Worker started", {
+    log("info", workerStartedMessage, {
       version,
       identity,
       zones,

@@ -14,3 +14,6 @@ export const logDiagnostic = (
   { severity, summary, code, detail }: PlainDiagnostic,
   fields?: object,
 ): void => log(severity, summary, { ...fields, code, detail });
+
+/** The message of the entry after which a worker accepts work. */
+export const workerStartedMessage = "Worker started";
