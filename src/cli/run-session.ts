@@ -22,7 +22,7 @@ import type { CommandContext, ExitCode } from "./command.ts";
 import { getActiveAnalyzerOptions } from "./command-line/analyzer-options.ts";
 import type { BooleanOptionSpec } from "./command-line/option.ts";
 import type { RunOption, RunSessionOption } from "./command-line/shared-options.ts";
-import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
+import { readConfiguration } from "./configuration/configuration.ts";
 import { selectProcedure } from "./configuration/procedures.ts";
 import {
   checkCanaryOption,
@@ -107,7 +107,13 @@ async function planWithAnalyzers(
   const read = planning.procedure === undefined ? root : await selectProcedure(root, planning.procedure);
   view.report(read.diagnostics);
   const run = (settings: PlanSettings, then: typeof callback) =>
-    planWithSessions(context, toProject(options, read), { ...settings, root }, view, then);
+    planWithSessions(
+      context,
+      { ...toProject(options, read), ...(read !== root && { root }) },
+      settings,
+      view,
+      then,
+    );
   const analyzing = getActiveAnalyzerOptions(options, read.configuration, planning.mode);
   if (analyzing === undefined) return hasErrors(read.diagnostics) ? 1 : run(planning, callback);
   const { withAnalyzers } = await import("./analysis/run-analyzers.ts");
@@ -123,12 +129,12 @@ async function planWithAnalyzers(
 async function planWithSessions(
   context: CommandContext<PlanningOption>,
   project: Project,
-  { saved, root, ...planning }: PlanSettings & { readonly root: ConfigurationWithVariables },
+  { saved, ...planning }: PlanSettings,
   view: RunOutputView,
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { options, engine } = context;
-  const { configuration, variables } = project;
+  const { configuration, variables, root } = project;
   const { terminal, report, events } = view;
   const problem = checkCanaryOption(options, project);
   const opened = problem
@@ -143,14 +149,15 @@ async function planWithSessions(
   return withSessions({ terminal, report, pool }, async (connections) => {
     concealVariables(connections.sessions, configuration, variables);
     // A procedure's configuration omits the circuits, but its commands can print the secrets that they deployed.
-    if (planning.procedure !== undefined) maskConfiguredSecrets({ ...root, provider: connections.provider });
+    if (root !== undefined && configuration.fleet === undefined)
+      maskConfiguredSecrets({ ...root, provider: connections.provider });
     const parallelism = options.value("parallelism");
     let recorder: ApplyRecorder | undefined;
     const run = await (saved ?? engine).startRun({
       ...planning,
       project,
       connections,
-      procedureMaintenance: await openMaintenanceStore(context, project, root.configuration),
+      procedureMaintenance: await openMaintenanceStore(context, project),
       selection: getSelectionNames(options),
       fleet: getFleetOptions(options, terminal, { ...createWarningHandler(report), ...pool }),
       refresh: options.flag("refresh"),

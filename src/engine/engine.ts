@@ -146,6 +146,8 @@ export interface Project {
   readonly variableOptions: readonly VariableOption[];
   /** The path of a state file. If it is undefined, the configured backend is used. */
   readonly statePath: string | undefined;
+  /** The root module and its variables, if the configuration is that of a procedure. */
+  readonly root?: Pick<Project, "configuration" | "variables">;
 }
 
 /** The host connections and interrupt signals for one CLI command. The caller opens and closes the connections. */

@@ -8,7 +8,7 @@ import type { EventSink } from "./event.ts";
 import type { ProcedureMaintenanceStore } from "./maintenance/procedure-maintenance.ts";
 import type { ShardPlanning } from "./plan/shard-planning.ts";
 import type { Plan, StreamedResourceChanges } from "./plan.ts";
-import type { CleanupOptions } from "./procedure/apply-procedure.ts";
+import type { CleanupOptions } from "./procedure/procedure-run.ts";
 import { getInputsForDisplay, getInputsToSave, mergeEphemeralInputs } from "./saved/ephemeral-inputs.ts";
 import type { PlanEncryption, SavedPlan, SavedPlanOptions } from "./saved/saved-plan.ts";
 import { normalizeSelection, type RunFilterOptions } from "./select/selection-options.ts";

@@ -46,6 +46,7 @@ import {
 import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/instance-identity.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import type { RecordedResourceReference } from "./evaluate/resources/resource-values.ts";
+import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
 import { checkRootVariables } from "./evaluate/variables/early-validation.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { type EvaluatedInstanceConfig, evaluateInstanceConfig } from "./plan/instance-config.ts";
@@ -174,7 +175,7 @@ export function validateSample(
  * Makes the provider mask the secrets of a configuration that is not planned, such as the circuits around a procedure.
  * Errors are ignored, and values that depend on unset variables or on hosts are skipped.
  */
-export function maskConfiguredSecrets(options: ValidateOptions): void {
+export function maskConfiguredSecrets(options: ValidateOptions & { readonly shard?: ShardBoundary }): void {
   const { provider } = options;
   const problems = new DiagnosticCollector();
   const loaded = loadTolerantly({ ...options, decrypts: true }, problems);
@@ -270,7 +271,11 @@ export function loadTolerantly(
     provider: { schema },
     variables,
     decrypts = false,
-  }: Omit<HostValidationOptions, "provider"> & { readonly provider: Pick<Provider, "schema"> },
+    shard,
+  }: Omit<HostValidationOptions, "provider"> & {
+    readonly provider: Pick<Provider, "schema">;
+    readonly shard?: ShardBoundary;
+  },
   problems: DiagnosticCollector,
 ): LoadedConfiguration {
   const planTime = new Date();
@@ -284,6 +289,7 @@ export function loadTolerantly(
       planTime,
       unset: "unknown",
       ignoreUnsupportedBlocks: true,
+      shard,
     },
     problems,
   );

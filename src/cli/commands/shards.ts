@@ -1,11 +1,14 @@
 /** @module Implements the subcommands of `conn3x shards`. */
+
 import { findDeclaredProviderSource } from "../../compiler/index.ts";
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import {
+  createFleetMaintenanceStore,
   type FleetStorage,
   getShardWorkspace,
   loadFleetLayout,
   mergeShards,
+  moveDrainedHosts,
   moveHosts,
   readShardMap,
   readShards,
@@ -22,6 +25,7 @@ import {
   readConfigurationWithOptionalSecrets,
 } from "../configuration/configuration.ts";
 import { getLockTimeout } from "../engine-requests.ts";
+import { openMaintenanceStore } from "../history/open-maintenance-store.ts";
 
 /** Prints one line for each shard. With `-json`, the output includes the workspaces and all host names. */
 export const runShardsList = (context: CommandContext<BooleanOptionSpec<"json">>): Promise<ExitCode> =>
@@ -50,6 +54,12 @@ export const runShardsSplit = (context: CommandContext<LockOption>): Promise<Exi
       loadFleetLayout(project),
       getLockTimeout(context.options),
     );
+    context.terminal.report(
+      await moveDrainedHosts(
+        await openHistoryRecord(context, project),
+        createFleetMaintenanceStore(storage.objects, project),
+      ),
+    );
     const hosts = shards.reduce((sum, shard) => sum + shard.hosts.length, 0);
     context.terminal.out(
       `Moved ${formatCount(moved, "instance")}. The state has ${formatCount(hosts, "host")} in ${formatCount(shards.length, "shard")}. No host was changed.\n`,
@@ -57,12 +67,19 @@ export const runShardsSplit = (context: CommandContext<LockOption>): Promise<Exi
   });
 
 export const runShardsMerge = (context: CommandContext<LockOption>): Promise<ExitCode> =>
-  runShardCommand(context, async (storage, { configuration }) => {
+  runShardCommand(context, async (storage, project) => {
+    const { configuration } = project;
     const lockTimeout = getLockTimeout(context.options);
     const merged = await mergeShards(storage, {
       lockTimeout,
       providerSource: findDeclaredProviderSource(configuration),
     });
+    context.terminal.report(
+      await moveDrainedHosts(
+        createFleetMaintenanceStore(storage.objects, project),
+        await openHistoryRecord(context, project),
+      ),
+    );
     const advice = configuration.fleet === undefined ? "" : " Remove the fleet block before the next run.";
     context.terminal.out(
       merged === undefined
@@ -87,6 +104,9 @@ export const runShardsMove = (context: CommandContext<LockOption>): Promise<Exit
       );
     if (moves.length === 0) terminal.out("The hosts and their instances are in the requested shard.\n");
   });
+
+const openHistoryRecord = (context: CommandContext, project: ConfigurationWithVariables) =>
+  openMaintenanceStore(context, { ...project, variableOptions: [], statePath: undefined });
 
 async function runShardCommand(
   { terminal, options }: CommandContext,

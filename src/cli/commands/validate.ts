@@ -32,13 +32,17 @@ export async function runValidate({
   const found = await engine.validate({ configuration, variables, connect });
   const files = collectConfigurations(configuration).flatMap((one) => one.files);
   const all = [...configuration.diagnostics, ...variables.diagnostics, ...found];
-  for (const procedure of await compileProcedures({ configuration, variables: variables.inputs })) {
+  const root = { configuration, variables: variables.inputs };
+  for (const procedure of await compileProcedures(root)) {
     // Procedures run under the embedded engine, whichever engine is selected. Validation never connects to a host.
     const own = buildStaticPlan({
       ...procedure,
       provider: createProvider({ sessions: createSessionPool() }),
     });
     all.push(...withoutRepetitions([...procedure.diagnostics, ...own.diagnostics], all));
+    if (configuration.fleet === undefined || hasErrors(all)) continue;
+    const { checkProcedureZones } = await import("../../engine/fleet/index.ts");
+    all.push(...checkProcedureZones({ ...procedure, root }));
   }
   const diagnostics = sortByLocation(all, files);
   const valid = !hasErrors(diagnostics);

@@ -1,4 +1,5 @@
 /** @module Loads the project of a verified bundle on a worker. Import it only with `import()`. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Configuration, loadConfiguration } from "../../compiler/index.ts";
@@ -10,6 +11,7 @@ import { writeFileSync } from "../../platform/files/write.ts";
 import { settingsFile } from "../../plugins/settings-file.ts";
 import { kinds } from "../../resources/index.ts";
 import { decryptVariables } from "./encrypted-variables.ts";
+import { selectProcedure } from "./procedures.ts";
 import type { CollectedVariables } from "./variables-syntax.ts";
 
 /**
@@ -56,6 +58,15 @@ export async function loadBundledProject(
       ...unset.map(missingEphemeralError),
     ],
   };
+}
+
+/** Returns the project of one procedure in a bundle, which must not be used if the diagnostics contain an error. */
+export async function selectBundledProcedure(
+  root: Project,
+  name: string,
+): ReturnType<typeof loadBundledProject> {
+  const { diagnostics, ...own } = await selectProcedure({ ...root, diagnostics: [] }, name);
+  return { project: { ...root, ...own, root }, diagnostics };
 }
 
 const readEphemeralVariables = (

@@ -37,7 +37,7 @@ import { confineFiles, grantAccess } from "../../platform/files/file-access-boun
 import type { CommandContext } from "../command.ts";
 import type { ParsedOptions } from "../command-line/option.ts";
 import type { HostConnectionOption } from "../command-line/shared-options.ts";
-import { loadBundledProject } from "../configuration/bundled-project.ts";
+import { loadBundledProject, selectBundledProcedure } from "../configuration/bundled-project.ts";
 import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";
 import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
 import { openDirectoryStorage, throwFirstError } from "./fleet-directory.ts";
@@ -181,11 +181,15 @@ class RunExecutor {
       confineFiles({ isUntrusted: false, writesInCheckout: false });
       grantAccess(directory, "write", "directory");
     }
-    const { project, diagnostics } = await loadBundledProject(
+    const root = await loadBundledProject(
       bundle.variables,
       process.env,
       options.flag("no-exec") ? "the worker runs with -no-exec" : undefined,
     );
+    throwFirstError(root.diagnostics, TrustError);
+    const { procedure } = bundle.request;
+    const { project, diagnostics } =
+      procedure === undefined ? root : await selectBundledProcedure(root.project, procedure);
     throwFirstError(diagnostics, TrustError);
     const report = (warnings: readonly Diagnostic[]): void => {
       for (const warning of warnings) warn(warning);

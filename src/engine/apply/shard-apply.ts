@@ -27,6 +27,8 @@ export interface ShardApply extends ShardBoundary {
    * durable before the host changes. With `withdrawn`, an operation that was announced has not started after all.
    */
   track(instance: PlannedInstance, phase: ChangePhase, progress: "started" | "withdrawn" | "ended"): void;
+  /** Checks whether the create or update of an instance has ended in this stage, possibly in an earlier attempt. */
+  hasEnded(instance: PlannedInstance): boolean;
 }
 
 /** Returns the planned instances together with the steps of other shards that can notify them. */

@@ -3,6 +3,7 @@
  * Load this module only with `import()`, or from a command that is loaded in that way.
  */
 
+export { checkProcedureZones } from "../sharded-state/index.ts";
 export { BackendError } from "../state/state-backend.ts";
 export { createCheckActivities, storeCheckFailure, verifyCheck } from "./check/check-activities.ts";
 export type { ShardFailures, ZoneCheckActivities } from "./check/check-protocol.ts";
@@ -38,6 +39,7 @@ export { readShardMap, readShards } from "./shards/shard-map.ts";
 export { ShardCommandError } from "./shards/shard-session.ts";
 export { splitState } from "./shards/split-state.ts";
 export { withStorage } from "./shards/with-storage.ts";
+export { createFleetMaintenanceStore, moveDrainedHosts } from "./storage/fleet-maintenance-store.ts";
 export type { FleetStorage } from "./storage/fleet-storage.ts";
 export { openFleetStorage } from "./storage/open-fleet-storage.ts";
 export { describeFailure, getFailureKey } from "./temporal/describe-failure.ts";

@@ -7,7 +7,7 @@ import type { Configuration } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { Plan } from "../plan.ts";
-import { describeHostsInMaintenance } from "./block-warnings.ts";
+import { describeHostsInMaintenance, summarizeMaintenance } from "./block-warnings.ts";
 
 /** Stores the hosts that procedures have left in maintenance, oldest first. Its methods never reject. */
 export interface ProcedureMaintenanceStore {
@@ -44,3 +44,10 @@ export function describeProcedureMaintenance(
     "They stay pending until that procedure succeeds there.",
   );
 }
+
+/** Builds the `inMaintenance` field of a procedure's outcome from the hosts of all procedures. */
+export const summarizeProcedureMaintenance = (hosts: readonly HostInMaintenance[], procedure: string) =>
+  summarizeMaintenance(
+    hosts.filter(({ circuit }) => circuit === procedure),
+    "Fix the problem and run the procedure again.",
+  );

@@ -10,9 +10,15 @@ import { findMaintenanceWindows, getPhase } from "./maintenance-windows.ts";
 /**
  * Returns the plan to show for a procedure. Each step and handler has its condition, and is marked as idle if it has
  * nothing to do on the host as the plan found it. The run does not rely on these marks, and checks every step again.
+ *
+ * @param foreignSteps the steps of other shards that can notify a handler. They already have their marks.
  */
-export function describeProcedurePlan(procedure: string, { plan, others }: PlanningResult): Plan {
-  const idle = findIdleInstances(others);
+export function describeProcedurePlan(
+  procedure: string,
+  { plan, others }: PlanningResult,
+  foreignSteps: readonly PlannedInstance[] = [],
+): Plan {
+  const idle = findIdleInstances(others, foreignSteps);
   const instances = new Map(others.map((instance) => [instance.subject.address, instance]));
   const describe = (change: PlannedChange): PlannedChange => {
     const instance = instances.get(change.address)!;
@@ -41,7 +47,10 @@ function getCondition(instance: PlannedInstance): ProcedureCondition {
 
 const isWait = ({ type }: PlannedInstance): boolean => /^conn3x_wait_for(_action)?$/.test(type.name);
 
-function findIdleInstances(instances: readonly PlannedInstance[]): ReadonlySet<PlannedInstance> {
+function findIdleInstances(
+  instances: readonly PlannedInstance[],
+  foreignSteps: readonly PlannedInstance[],
+): ReadonlySet<PlannedInstance> {
   const idle = new Set<PlannedInstance>();
   const changing: PlannedInstance[] = [];
   const changingHosts = new Set<string | undefined>();
@@ -56,7 +65,8 @@ function findIdleInstances(instances: readonly PlannedInstance[]): ReadonlySet<P
     }
   }
   const waits = instances.filter(isWait);
-  const notifiers = indexByResource([...changing, ...waits]);
+  const foreign = foreignSteps.filter((step) => !step.decision.isIdle && !isSkipped(step));
+  const notifiers = indexByResource([...changing, ...waits, ...foreign]);
   for (const handler of instances.filter(({ subject }) => subject.role === "handler")) {
     if (findReferencedInstances(handler, notifiers).length === 0) idle.add(handler);
     else changing.push(handler);

@@ -16,6 +16,11 @@ export interface MaintenanceWindow {
 /** Returns the phase of an action or cleanup step, or undefined for an ordinary step or handler. */
 export const getPhase = ({ loaded }: PlannedInstance) => loaded?.resource.origin?.procedure?.phase;
 
+/** Checks whether an instance is an `on_error` or `finally` step with `run_once`, which waits for the last host. */
+export const isSharedCleanupStep = (instance: PlannedInstance): boolean =>
+  instance.loaded?.resource.origin?.runOnce === true &&
+  (getPhase(instance) === "on_error" || getPhase(instance) === "finally");
+
 /**
  * Returns the maintenance windows of each host, in the order in which their `before` actions run.
  *

@@ -25,6 +25,7 @@ import { BackendError, type StateBackend } from "../state/state-backend.ts";
 import { outputValues } from "../state/stored-object.ts";
 import { decodeStored, listInstanceMachines, toAppliedInstance } from "./foreign-instance.ts";
 import { openShardStore } from "./plan-shard.ts";
+import { ProcedureStage, type ProcedureStageOptions, selectSharedEntries } from "./procedure-stage.ts";
 import { replayShardPlan } from "./replay-shard-plan.ts";
 import { resumeApply, type StagePosition } from "./resume-apply.ts";
 import { ShardImports } from "./shard-imports.ts";
@@ -38,7 +39,7 @@ import { getStageKey, getTaskPhase, getTaskStageKey } from "./stage-schedule.ts"
 export interface ApplyStageOptions extends ShardRunOptions, StagePosition {
   readonly run: string;
   readonly shard: string;
-  /** The shard's state. The caller must hold its lease. */
+  /** The shard's state, or the scratch state of a procedure. The caller must hold the shard's lease. */
   readonly backend: StateBackend;
   /** Is aborted when the lease has expired. */
   readonly lost: AbortSignal;
@@ -48,6 +49,8 @@ export interface ApplyStageOptions extends ShardRunOptions, StagePosition {
   readonly parallelism: number;
   /** Lets running operations finish, and skips the remaining ones. */
   readonly signal: AbortSignal | undefined;
+  /** Set if the run is a procedure. */
+  readonly procedure: ProcedureStageOptions | undefined;
   /** Stores the new checkpoint durably. The notes in the journal are removed afterwards. */
   readonly saveCheckpoint: (checkpoint: StageCheckpoint) => Promise<void>;
 }
@@ -90,6 +93,8 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
     prefix,
     listSourceFiles(options.project.configuration),
   );
+  const procedure =
+    options.procedure && new ProcedureStage(options.procedure, replayed.decided.others, options, journal);
   let emit: EventSink = () => {};
   const context = resumeApply(
     {
@@ -97,6 +102,7 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
       decided: { ...replayed.decided, hostSchedules: schedule.hostSchedules },
       events: (event) => emit(event),
       ...{ provider, store, parallelism, signal },
+      ...procedure?.run.hooks,
     },
     options,
     imports,
@@ -107,7 +113,7 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
   emit = events.emit;
   const stop = () => provider.stop();
   signal?.addEventListener("abort", stop);
-  const checkpoint = await runStage(context, options, journal).finally(() =>
+  const checkpoint = await runStage(context, options, journal, procedure).finally(() =>
     signal?.removeEventListener("abort", stop),
   );
   await journal.durable();
@@ -132,6 +138,7 @@ async function runStage(
   context: ApplyContext,
   options: ApplyStageOptions,
   journal: StageJournal,
+  procedure: ProcedureStage | undefined,
 ): Promise<StageCheckpoint> {
   const { stage, schedule, checkpoint: previous } = options;
   const { decided, store } = context;
@@ -139,10 +146,13 @@ async function runStage(
     context,
     ({ resource, loaded }) =>
       schedule.exported.has(resource) || loaded?.resource.origin?.ignoreErrors !== undefined,
+    procedure?.run.log,
   );
   await prepareStage(context, options, journal);
   failInterrupted(context, journal);
+  await procedure?.run.recover(context);
   await runTasks(context, selectTasks(context, options, journal));
+  await procedure?.finish(context);
   const isLast = schedule.lastStageOf.get(options.shard) === stage;
   if (isLast) storeFinalResults(context);
   const isReadNow = (instance: PlannedInstance) =>
@@ -162,6 +172,7 @@ async function runStage(
     effects: [...previous.effects, ...collectEffects(context, options, journal)],
     outcome,
     deposedKeys: new Map([...previous.deposedKeys, ...journal.list("deposedKeys")]),
+    procedure: [...previous.procedure, ...journal.list("procedure")],
     memory: isLast ? undefined : context.provider.saveApplyMemory?.(),
     outputs,
     ...(confirmed && { confirmed }),
@@ -210,17 +221,17 @@ function failInterrupted(context: ApplyContext, journal: StageJournal): void {
     const action = phase !== "apply" ? "delete" : instance.decision.action === "update" ? "update" : "create";
     journal.track(instance, phase, "ended");
     context.events({ kind: "apply_errored", subject: instance.subject, action, at: now(), elapsed: 0 });
-    failInstance(context, instance, [interruptedError(instance)]);
+    failInstance(context, instance, [interruptedError(context, instance)]);
     if (instance.subject.isShared)
       context.failureTracker.stop(instance.subject.circuit!, `${instance.subject.address} did not complete`);
   }
 }
 
-const interruptedError = ({ subject }: PlannedInstance): Diagnostic => ({
+const interruptedError = ({ loaded }: ApplyContext, { subject }: PlannedInstance): Diagnostic => ({
   ...errorDiagnostic(
     "outcome-unknown",
     "Outcome of an interrupted change is unknown",
-    `The worker that was applying ${displayName(subject)} stopped or lost its connection to the backend. The change may have taken effect, so Conn3x did not repeat it in this run. It stays pending. If repeating it could do harm, check the host before you apply again.`,
+    `The worker that was applying ${displayName(subject)} stopped or lost its connection to the backend. The change may have taken effect, so Conn3x did not repeat it in this run. ${loaded.configuration.procedure === undefined ? "It stays pending. If repeating it could do harm, check the host before you apply again." : "If repeating it could do harm, check the host before you run the procedure again."}`,
   ),
   shortReason: "interrupted, so its outcome is unknown",
 });
@@ -250,7 +261,7 @@ function selectTasks(
     ...withForeignSteps(context),
     loaded: context.loaded,
     hostSchedules: listOwnSchedules(context),
-    stepBatches: context.provider.stepBatches,
+    stepBatches: options.procedure ? undefined : context.provider.stepBatches,
     appliesNow: (instance) =>
       instance.subject.isShared === true || isPending({ taskType: "apply", instance }),
   });
@@ -292,6 +303,7 @@ function collectEffects(
     failures: journal.list("failures"),
     values: journal.list("values"),
     idleRevisions: journal.list("idleRevisions"),
+    procedure: selectSharedEntries(journal.list("procedure"), schedule),
     notifiers: (schedule.exported.size === 0 ? [] : [...decided.deletes, ...exported])
       .filter(hasStarted)
       .map(({ subject }) => subject.address),

@@ -5,14 +5,22 @@
  * stage of those groups if they all run in its own shard, or if a single process would not make hosts wait for each
  * other either: within a step batch, and in a circuit with `order = "host"`.
  */
+
 import { listEarlyDeletions, type TaskGraphInput } from "../apply/apply-task.ts";
 import { getCircuitFleet } from "../apply/instance-scheduling-groups.ts";
 import { buildTaskGroups } from "../apply/task-groups.ts";
 import { type DependenciesByNode, sortTopologically } from "../graph/topological-sort.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
+import { getPhase, isSharedCleanupStep } from "../procedure/maintenance-windows.ts";
 import { listInstanceMachines } from "./foreign-instance.ts";
-import { type BatchStart, getTaskStageKey, type InstanceTask, type StageSchedule } from "./stage-schedule.ts";
+import {
+  type BatchStart,
+  getStageKey,
+  getTaskStageKey,
+  type InstanceTask,
+  type StageSchedule,
+} from "./stage-schedule.ts";
 
 export interface StageAssignment
   extends Pick<StageSchedule, "stageOf" | "batchStarts" | "deleteDependencies"> {
@@ -75,7 +83,24 @@ export function assignStages(input: StageInput): StageAssignment {
       for (const instance of instances) addWork(stages[position.stage]!, instance, input.getShard(instance));
     }
   }
+  if (input.loaded.configuration.procedure !== undefined) adaptToProcedure(input, stages, stageOf);
   return { stages, stageOf, deleteDependencies, batchStarts: batchStarts.sort((a, b) => a.stage - b.stage) };
+}
+
+/** Accounts for the instances that a procedure runs later than its task graph reaches them. */
+function adaptToProcedure(input: StageInput, stages: StageWork[], stageOf: Map<string, number>): void {
+  const changing = input.others.filter(({ decision }) => decision.action !== "none");
+  const getKey = (instance: PlannedInstance) => getStageKey(input, instance, "apply");
+  // The `before` actions of a host run in the stage of its first change.
+  if (changing.some((one) => getPhase(one) === "before" && one.loaded!.resource.origin!.runOn !== undefined))
+    for (const step of changing)
+      if (getPhase(step) === undefined) stages[stageOf.get(getKey(step))!]!.mayShareMachine = true;
+  const last = createStageWork();
+  for (const step of changing.filter(isSharedCleanupStep)) {
+    stageOf.set(getKey(step), stages.length);
+    addWork(last, step, input.getShard(step));
+  }
+  if (last.shards.size > 0) stages.push(last);
 }
 
 /**

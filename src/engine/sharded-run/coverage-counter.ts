@@ -31,10 +31,14 @@ export class CoverageCounter {
         ? address
         : [],
     );
+    const { procedure } = loaded.configuration;
+    // The inventory of a procedure also has the hosts that it can name in `run_on`.
+    const hosts =
+      procedure === undefined ? inventory.hosts : (inventory.circuits.get(procedure)?.keys() ?? []);
     return {
       ...(this.#omitsInstances && { omitsInstances: true }),
       steps: { chosen: this.#chosen.steps.size, all: new Set([...this.#all.steps, ...configured]).size },
-      hosts: { chosen: this.#chosen.hosts.size, all: new Set([...this.#all.hosts, ...inventory.hosts]).size },
+      hosts: { chosen: this.#chosen.hosts.size, all: new Set([...this.#all.hosts, ...hosts]).size },
       ...(this.#skipped.length > 0 && { skipped: this.#skipped }),
     };
   }

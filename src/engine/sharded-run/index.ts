@@ -4,6 +4,7 @@
  */
 
 export type { FleetRunOptions } from "../engine.ts";
+export type { CleanupOptions } from "../procedure/procedure-run.ts";
 export { defaultParallelism } from "../run-options.ts";
 export { applyStage } from "./apply-stage.ts";
 export { ExportCollector } from "./export-collector.ts";

@@ -57,7 +57,7 @@ export function mergeOutcomes(
     },
     plan,
   );
-  if (outcome.failed.length === 0) return outcome;
+  if (outcome.failed.length === 0 || plan.procedure !== undefined) return outcome;
   const loaded = loadTolerantly({ ...project, provider: { schema } }, new DiagnosticCollector());
   return withPendingHandlers(outcome, plan, loaded);
 }

@@ -1,7 +1,9 @@
 /** @module Combines the plans of all shards, and makes the decisions that concern the whole fleet. */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isUnknown } from "../../values/value.ts";
 import type { CircuitMember } from "../apply/failure-tracker.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { toPlanRollouts } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -117,8 +119,14 @@ export class PlanCombiner {
     return unchangedHosts.size < unchangedHosts.add(member).size;
   }
 
-  /** Returns the combined plan, or undefined if the diagnostics contain an error. */
-  finish(): { readonly combined: CombinedPlan | undefined; readonly diagnostics: readonly Diagnostic[] } {
+  /**
+   * Returns the combined plan, or undefined if the diagnostics contain an error.
+   * @param drainedByProcedures the hosts that procedures have left in maintenance
+   */
+  finish(drainedByProcedures: readonly HostInMaintenance[]): {
+    readonly combined: CombinedPlan | undefined;
+    readonly diagnostics: readonly Diagnostic[];
+  } {
     const loaded = this.#loaded;
     const { mode, selection } = this.#settings;
     const problems = new DiagnosticCollector();
@@ -141,7 +149,7 @@ export class PlanCombiner {
     const others = sortChanges([...changes.filter((one) => !isDelete(one)), ...this.#leftOut], order).map(
       convert,
     );
-    const scheduling = { loaded, scopes: getEarlyScopes(loaded.evalContext), drainedByProcedures: [] };
+    const scheduling = { loaded, scopes: getEarlyScopes(loaded.evalContext), drainedByProcedures };
     const hostSchedules =
       mode === "refresh-only" ? new Map() : buildHostSchedules(scheduling, [...others, ...deletes], problems);
     const reads = this.#reads.map((change) => ({ instance: convert(change), object: undefined }));
@@ -164,7 +172,10 @@ export class PlanCombiner {
       ...{ mode, changes, leftOut: this.#leftOut, isPartial: coverage !== undefined },
       ...{ outputs: [], diagnostics: [], stateChanged: false },
     };
-    problems.reportAll([...runOnceWarnings(plan, loaded, selection), ...checkMaintenance(plan, loaded, [])]);
+    problems.reportAll([
+      ...runOnceWarnings(plan, loaded, selection),
+      ...checkMaintenance(plan, loaded, drainedByProcedures),
+    ]);
     const completed = this.#addSavingStages(stages);
     const lastStageOf = new Map(
       completed.flatMap(({ shards }, stage) => [...shards].map((id) => [id, stage] as const)),

@@ -16,10 +16,13 @@ import { type PlannedInstance, toPlannedChange } from "../plan/planned-instance.
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { loadForRun, planState } from "../plan-state.ts";
+import { checkUnfinishedApplies } from "../procedure/check-unfinished-applies.ts";
+import { describeProcedurePlan } from "../procedure/describe-procedure-plan.ts";
 import { checkForDeadlock, checkForForeignResources } from "../run-blocking-checks.ts";
 import { createRecordingProvider } from "../saved/provider-recording.ts";
 import { withoutAdoptedSecrets } from "../saved/serialize-planned-action.ts";
 import { serializeCheckResults } from "../state/check-results.ts";
+import { createMemoryStore } from "../state/memory-store.ts";
 import { openStore } from "../state/open-store.ts";
 import { BackendError, type StateBackend } from "../state/state-backend.ts";
 import type { StateStore } from "../state/store.ts";
@@ -28,7 +31,7 @@ import { createResponseLookup, indexResponses, type RecordedResponses } from "./
 import { recordPriorState } from "./replay-shard-plan.ts";
 import { ShardImports } from "./shard-imports.ts";
 import { type ShardNeeds, type ShardPlan, type ShardRecording, withoutHostContent } from "./shard-plan.ts";
-import { type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
+import { maskSecretsOfCircuits, type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
 
 export interface PlanShardOptions extends ShardRunOptions {
   /** The shard's state. The caller must hold its lease, except for a drift check. */
@@ -69,6 +72,7 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
     ...more,
   });
   const { project, connections, selection, refresh, zones, isDriftCheck } = options;
+  maskSecretsOfCircuits(options);
   const loaded = await loadForRun(
     { ...toPlanStateOptions(options, []), shard: imports, ...(isDriftCheck && { mode: "refresh-only" }) },
     options.planTime,
@@ -89,21 +93,26 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
     });
     return finish({ plan: plan && toStoredPlan(plan), diagnostics });
   }
-  const store = await openShardStore(options, problems);
+  const { procedure } = project.configuration;
+  const store = procedure === undefined ? await openShardStore(options, problems) : createMemoryStore();
   if (store === undefined) return finish({});
   const data = createRecordingProvider(withKnownData(connections.provider, options.dataReads));
   const recording = createRecordingProvider({ ...connections.provider, readData: data.provider.readData });
   imports.registerNeighbours(connections.provider, loaded);
   const planned: (readonly PlannedInstance[])[] = [];
   const shard = imports.connect(loaded, (instances) => planned.push(instances));
-  const decided = await planState(
+  const result = await planState(
     { ...planning, provider: recording.provider, shard },
     loaded,
     store,
     [],
     problems,
   );
-  if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
+  if (result !== undefined) checkForDeadlock(loaded, result, problems);
+  const decided =
+    result && procedure !== undefined
+      ? await completeProcedurePlan(procedure, result, { shard, backend: options.backend }, problems)
+      : result;
   const claims = listClaims(decided ? [...decided.deletes, ...decided.others] : planned.flat());
   const dataReads = indexResponses(connections.provider, data.calls());
   if (decided === undefined || problems.failed)
@@ -118,7 +127,8 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
       isIncomplete ? [] : recording.calls(decided.plan.coverage, neighbours),
     ),
   });
-  const families = listFamilies(decided, loaded, connections.provider);
+  // A procedure has no step batches.
+  const families = procedure === undefined ? listFamilies(decided, loaded, connections.provider) : new Map();
   const savesState = needsSaving(decided, store);
   const stored = toStoredPlan(decided.plan);
   const plan = isIncomplete ? { ...stored, changes: stored.changes.map(withoutHostContent) } : stored;
@@ -127,6 +137,21 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
     { plan, reads: listReads(decided), claims, families, savesState, removedSteps },
     { dataReads, record },
   );
+}
+
+/** Adds the conditions to the plan of a procedure, and checks the shard's real state for unfinished applies. */
+async function completeProcedurePlan(
+  procedure: string,
+  decided: PlanningResult,
+  { shard, backend }: { readonly shard: ReturnType<ShardImports["connect"]>; readonly backend: StateBackend },
+  problems: DiagnosticCollector,
+): Promise<PlanningResult> {
+  const unfinished = await checkUnfinishedApplies(decided.others, backend);
+  problems.reportAll(unfinished);
+  const notifiers = new Set(decided.others.flatMap(({ loaded }) => loaded?.notifiers ?? []));
+  const foreignSteps = [...notifiers].flatMap((resource) => shard.findImported(resource) ?? []);
+  const plan = describeProcedurePlan(procedure, decided, foreignSteps);
+  return { ...decided, plan: { ...plan, diagnostics: [...plan.diagnostics, ...unfinished] } };
 }
 
 const emptyShardPlan: ShardPlan = {

@@ -23,7 +23,7 @@ import { checkZones } from "./check-zones.ts";
 import { createResponseLookup } from "./recorded-responses.ts";
 import type { ShardImports } from "./shard-imports.ts";
 import type { ShardRecording } from "./shard-plan.ts";
-import { type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
+import { maskSecretsOfCircuits, type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
 
 type RecordedState = Pick<ShardRecording, "identity" | "state" | "journal">;
 
@@ -51,6 +51,7 @@ export async function replayShardPlan(
 ): Promise<{ readonly loaded: LoadedConfiguration; readonly decided: PlanningResult } | undefined> {
   const { recording, approved } = options;
   const planning = { ...toPlanStateOptions(options, recording.skipped), events: () => {} };
+  maskSecretsOfCircuits(options);
   const loaded = await loadForRun({ ...planning, shard: imports }, options.planTime, problems);
   if (options.zones !== undefined && !problems.failed)
     problems.reportAll(checkZones(loaded, options.hosts, options.zones));

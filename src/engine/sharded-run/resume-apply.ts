@@ -1,4 +1,5 @@
 /** @module Builds the context of a stage from the results of earlier stages, earlier attempts and other shards. */
+
 import type { AppliedInstance } from "../../core/index.ts";
 import { isUnknown } from "../../values/value.ts";
 import type { ApplyContext, ApplyOptions } from "../apply/apply-context.ts";
@@ -7,8 +8,10 @@ import { createApplyContext } from "../apply/create-apply-context.ts";
 import type { ShardApply } from "../apply/shard-apply.ts";
 import { indexByResource } from "../plan/change-reasons.ts";
 import { markedObject, objectName, type PlannedInstance } from "../plan/planned-instance.ts";
+import { isSharedCleanupStep } from "../procedure/maintenance-windows.ts";
+import { getEmptyResult } from "../procedure/procedure-run.ts";
 import type { StateStore } from "../state/store.ts";
-import { decodeStored, toAppliedInstance } from "./foreign-instance.ts";
+import { decodeStored, toAppliedInstance, toForeignInstance } from "./foreign-instance.ts";
 import type { ShardImports } from "./shard-imports.ts";
 import type { StageCheckpoint, StageEffects } from "./stage-checkpoint.ts";
 import type { StageJournal } from "./stage-journal.ts";
@@ -38,15 +41,26 @@ export function resumeApply(
   const foreignValues = new Map(
     foreignEffects.flatMap(({ values }) => values).map((one) => [one.address, one.value]),
   );
-  imports.readValue = ({ address, decision, after }) =>
-    decision.action === "none" && !isUnknown(after) ? after : foreignValues.get(address);
+  const isProcedure = loaded.configuration.procedure !== undefined;
+  imports.readValue = (change) => {
+    const { address, decision, after } = change;
+    const value = decision.action === "none" && !isUnknown(after) ? after : foreignValues.get(address);
+    return value ?? (isProcedure ? loadEmptyResult(toForeignInstance(change, loaded)) : undefined);
+  };
   const changing = decided.others.filter(({ decision }) => decision.action !== "none");
   const getStage = (instance: PlannedInstance) =>
     schedule.stageOf.get(getStageKey(schedule, instance, "apply")) ?? stage;
+  const isPast = (instance: PlannedInstance) => getStage(instance) < stage || shard.hasEnded(instance);
+  /** In a procedure, later steps can refer to a step that has failed or did not run. */
+  const loadEmptyResult = (instance: PlannedInstance | undefined) =>
+    isProcedure &&
+    instance?.loaded?.resource.origin !== undefined &&
+    (isPast(instance) || isSharedCleanupStep(instance))
+      ? getEmptyResult(instance)
+      : undefined;
   const loadApplied = (instance: PlannedInstance | undefined) => {
     if (instance === undefined || context.failureTracker.isFailedOrSkipped(instance)) return undefined;
-    const isApplied = getStage(instance) < stage || journal.getProgress(instance, "apply") === "ended";
-    const stored = isApplied ? store.state.get(instance.resource, instance.key) : undefined;
+    const stored = isPast(instance) ? store.state.get(instance.resource, instance.key) : undefined;
     return stored && decodeStored(options, instance.resource, instance.type.name, stored);
   };
   const byResource = indexByResource(changing);
@@ -58,10 +72,12 @@ export function resumeApply(
     deleteDependencies: schedule.deleteDependencies,
     foreignSteps: imports.importNotifiers(decided.others, loaded),
     loadApplied(resource, key) {
-      const applied = loadApplied(byResource.get(resource)?.get(key));
-      return applied && markedObject(applied.type, applied.object, applied.marks);
+      const instance = byResource.get(resource)?.get(key);
+      const applied = loadApplied(instance);
+      return applied ? markedObject(applied.type, applied.object, applied.marks) : loadEmptyResult(instance);
     },
     track: (instance, phase, progress) => journal.track(instance, phase, progress),
+    hasEnded: (instance) => journal.getProgress(instance, "apply") === "ended",
   };
   const context = createApplyContext({ ...options, store: withJournal(store, journal), shard });
   restoreResults(context, position, foreignEffects, journal);

@@ -1,15 +1,17 @@
 /** @module The options that planning and applying one shard have in common. */
+
 import type { HostConnections, Project } from "../engine.ts";
 import type { EventSink } from "../event.ts";
 import type { Plan } from "../plan.ts";
 import type { PlanStateOptions } from "../plan-state.ts";
 import { normalizeSelection, type RunFilterOptions } from "../select/selection-options.ts";
-import type { ShardHosts } from "./shard-imports.ts";
+import { maskConfiguredSecrets } from "../validate.ts";
+import { type ShardHosts, ShardImports } from "./shard-imports.ts";
 import type { ShardImportLists } from "./shard-plan.ts";
 
 /** The settings of a sharded run that are the same for all shards. */
 export interface FleetRunSettings {
-  readonly project: Pick<Project, "configuration" | "variables">;
+  readonly project: Pick<Project, "configuration" | "variables" | "root">;
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
   readonly replace: readonly string[];
@@ -43,3 +45,13 @@ export const toPlanStateOptions = (
   replace,
   events,
 });
+
+/** Makes a procedure mask the secrets that the circuits have deployed to the shard's hosts, because its commands can print them. */
+export function maskSecretsOfCircuits({
+  project: { root },
+  hosts,
+  connections: { provider },
+}: ShardRunOptions): void {
+  if (root !== undefined)
+    maskConfiguredSecrets({ ...root, provider, shard: new ShardImports(hosts, new Map()) });
+}

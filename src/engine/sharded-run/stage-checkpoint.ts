@@ -8,6 +8,7 @@ import type { Value } from "../../values/value.ts";
 import type { OutcomeLogEntry } from "../apply/apply-outcome-collector.ts";
 import type { FailureLogEntry } from "../apply/failure-tracker.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
+import type { ProcedureLogEntry } from "../procedure/procedure-run.ts";
 
 /** The results of one stage of one shard that affect other shards, or the shard's own later stages. */
 export interface StageEffects {
@@ -21,6 +22,8 @@ export interface StageEffects {
   readonly notifiers: readonly string[];
   /** The instances that have been applied on machines that several shards may change. */
   readonly applied: readonly AppliedInstance[];
+  /** The part of {@link StageCheckpoint.procedure} that this stage has added and that other shards need. */
+  readonly procedure: readonly ProcedureLogEntry[];
   /** The ports and host keys that later logins must use. It is absent if the stage has changed none. */
   readonly sshdChanges?: SshdChanges;
 }
@@ -43,6 +46,8 @@ export interface StageCheckpoint extends Pick<ApplyOutcome, "unrecordedHandlers"
   readonly outcome: readonly OutcomeLogEntry[];
   /** The deposed keys of the completed create-before-destroy replacements, by address. */
   readonly deposedKeys: ReadonlyMap<string, string>;
+  /** The log of the shard's `ProcedureRun`. It is empty in other runs. */
+  readonly procedure: readonly ProcedureLogEntry[];
   readonly memory: ApplyMemory | undefined;
   readonly outputs: ApplyOutcome["outputs"];
 }
@@ -54,6 +59,7 @@ export const initialCheckpoint: StageCheckpoint = {
   effects: [],
   outcome: [],
   deposedKeys: new Map(),
+  procedure: [],
   memory: undefined,
   outputs: new Map(),
 };

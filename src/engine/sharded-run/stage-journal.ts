@@ -11,6 +11,7 @@ import type { ApplyContext } from "../apply/apply-context.ts";
 import type { OutcomeLogEntry } from "../apply/apply-outcome-collector.ts";
 import type { ChangePhase, ShardApply } from "../apply/shard-apply.ts";
 import { objectName, type PlannedInstance } from "../plan/planned-instance.ts";
+import type { ProcedureLogEntry } from "../procedure/procedure-run.ts";
 import { createLeaseLostError } from "../state/backend/reservation.ts";
 import { readJournal } from "../state/journal/journal.ts";
 import type { StateBackend } from "../state/state-backend.ts";
@@ -24,7 +25,7 @@ type Progress = Parameters<ShardApply["track"]>[2];
 export type Milestone = "opened" | "prepared" | "checked";
 
 /** Everything that has happened since the previous note. */
-interface Note extends Pick<StageEffects, "failures" | "values" | "idleRevisions"> {
+interface Note extends Pick<StageEffects, "failures" | "values" | "idleRevisions" | "procedure"> {
   readonly milestones: readonly Milestone[];
   readonly operations: readonly (readonly [name: string, Progress])[];
   readonly outcome: readonly OutcomeLogEntry[];
@@ -71,10 +72,11 @@ export class StageJournal {
   readonly #progress = new Map<string, Progress>();
   #context: ApplyContext | undefined;
   #keepsValue: (instance: PlannedInstance) => boolean = () => false;
+  #procedureLog: readonly ProcedureLogEntry[] = [];
   #milestones: Milestone[] = [];
   #operations: (readonly [PlannedInstance, ChangePhase, Progress])[] = [];
   /** The number of entries in each log of the context that have been written. */
-  #written = { failures: 0, outcome: 0 };
+  #written = { failures: 0, outcome: 0, procedure: 0 };
   #knownRevisions = new Set<unknown>();
   #isScheduled = false;
 
@@ -109,7 +111,12 @@ export class StageJournal {
    * Starts to record an apply, whose context must already contain the earlier results.
    * @param keepsValue selects the instances whose new values are recorded
    */
-  observe(context: ApplyContext, keepsValue: (instance: PlannedInstance) => boolean): void {
+  observe(
+    context: ApplyContext,
+    keepsValue: (instance: PlannedInstance) => boolean,
+    procedureLog: readonly ProcedureLogEntry[] = [],
+  ): void {
+    this.#procedureLog = procedureLog;
     this.#context = context;
     this.#keepsValue = keepsValue;
     this.#knownRevisions = new Set(context.idleRevisions);
@@ -152,6 +159,7 @@ export class StageJournal {
       ]),
       failures: failureTracker.log.slice(this.#written.failures),
       outcome: counter.log.slice(this.#written.outcome),
+      procedure: this.#procedureLog.slice(this.#written.procedure),
       values: [
         ...values,
         ...applied.filter(this.#keepsValue).flatMap((one) => readValue(this.#context!, one)),
@@ -163,7 +171,11 @@ export class StageJournal {
     };
     if (Object.values(note).every((entries) => entries.length === 0)) return;
     for (const revision of note.idleRevisions) this.#knownRevisions.add(revision);
-    this.#written = { failures: failureTracker.log.length, outcome: counter.log.length };
+    this.#written = {
+      failures: failureTracker.log.length,
+      outcome: counter.log.length,
+      procedure: this.#procedureLog.length,
+    };
     [this.#milestones, this.#operations] = [[], []];
     // After a failed write, the apply skips its remaining tasks. The next attempt must run them instead.
     if (this.problem !== undefined) return;

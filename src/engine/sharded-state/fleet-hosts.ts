@@ -9,7 +9,7 @@ import type { Project } from "../engine.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import type { HostRename } from "../evaluate/hosts/host-renames.ts";
-import { getHostPlacements, type HostPlacement } from "../evaluate/hosts/host-zones.ts";
+import { getHostPlacements, type HostPlacement, zoneConflictError } from "../evaluate/hosts/host-zones.ts";
 import { Inventory } from "../evaluate/hosts/inventory.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "../evaluate/load-configuration.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
@@ -22,6 +22,8 @@ export interface FleetHosts {
   /** The hosts of all circuits, by name. */
   readonly placements: ReadonlyMap<string, HostPlacement>;
   readonly renames: readonly HostRename[];
+  /** The hosts of the procedure, if the configuration is that of one. The other placements are targets of `run_on`. */
+  readonly procedureHosts: ReadonlySet<string> | undefined;
   /** Returns the host whose shard stores an instance, or undefined if the instance belongs in the root shard. */
   findOwner(resource: string, key: InstanceKey): string | undefined;
   /** Returns the names that the `-limit` patterns select, and the errors for patterns that match none of them. */
@@ -35,7 +37,7 @@ type FleetHostsResult =
   | { readonly hosts: FleetHosts; readonly problems?: undefined }
   | { readonly hosts?: undefined; readonly problems: readonly Diagnostic[] };
 
-type HostInputs = Pick<Project, "configuration" | "variables">;
+type HostInputs = Pick<Project, "configuration" | "variables" | "root">;
 
 /**
  * Evaluates the names, zones and addresses of all hosts. Files are decrypted only if a name or a zone needs them, or
@@ -44,6 +46,8 @@ type HostInputs = Pick<Project, "configuration" | "variables">;
  * @param needsGroups whether the groups of the hosts must be known too
  */
 export function loadFleetHosts(project: HostInputs, needsGroups = false): FleetHostsResult {
+  const conflicts = checkProcedureZones(project);
+  if (conflicts.length > 0) return { problems: conflicts };
   const quick = load(project, false);
   if (isUsable(quick, needsGroups)) return describeHosts(quick.loaded);
   const { loaded, problems } = load(project, true);
@@ -54,6 +58,18 @@ export function loadFleetHosts(project: HostInputs, needsGroups = false): FleetH
   const provider = createProvider({ sessions: createSessionPool() });
   const found = validateConfiguration({ ...project, provider, decrypts: true });
   return { problems: hasErrors(found) ? found : unresolved };
+}
+
+/** Returns an error for each host that a procedure places in another zone than a circuit, because a host has one shard. */
+export function checkProcedureZones(project: HostInputs): readonly Diagnostic[] {
+  if (project.root === undefined) return [];
+  const [own, others] = [project, project.root].map(
+    (one) => getHostPlacements(load(one, false).loaded).hosts,
+  );
+  return [...own!].flatMap(([host, { zone, locate }]) => {
+    const other = others!.get(host);
+    return other === undefined || other.zone === zone ? [] : zoneConflictError(host, other, zone, locate());
+  });
 }
 
 /** @param isComplete whether to decrypt files, require all variables and validate every host */
@@ -77,7 +93,9 @@ function isUsable({ loaded, problems }: ReturnType<typeof load>, needsGroups: bo
 function describeHosts(loaded: LoadedConfiguration): FleetHostsResult {
   const { hosts: placements, groups, renames, problems } = getHostPlacements(loaded);
   if (problems.length > 0) return { problems };
+  const { procedure } = loaded.configuration;
   const hosts: FleetHosts = {
+    procedureHosts: procedure === undefined ? undefined : new Set(groups.get(procedure)?.keys()),
     placements,
     renames,
     findOwner(resource, key) {

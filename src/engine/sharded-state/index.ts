@@ -12,6 +12,13 @@ export type {
   UnlockResult,
 } from "../engine.ts";
 export { importInstance } from "../import-instance.ts";
+export { getMaintenanceKey } from "../maintenance/hosts-in-maintenance.ts";
+export {
+  describeProcedureMaintenance,
+  type ProcedureMaintenanceStore,
+  selectDeclared,
+  summarizeProcedureMaintenance,
+} from "../maintenance/procedure-maintenance.ts";
 export { createFailedRun } from "../run.ts";
 export { checkPushAllowed, editState, pushState } from "../state/edit.ts";
 export { type PendingStateEdit, prepareMoves, prepareRemoval } from "../state/instance-edits.ts";
@@ -28,4 +35,4 @@ export {
   type StateEntry,
 } from "../state/state-entries.ts";
 export type { StateStore } from "../state/store.ts";
-export { type FleetHosts, loadFleetHosts } from "./fleet-hosts.ts";
+export { checkProcedureZones, type FleetHosts, loadFleetHosts } from "./fleet-hosts.ts";

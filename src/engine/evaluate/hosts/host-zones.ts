@@ -33,7 +33,7 @@ export interface HostPlacement {
 
 export interface HostPlacements {
   /** The hosts by name. Hosts whose name or zone is unknown are omitted. */
-  readonly hosts: ReadonlyMap<string, HostPlacement>;
+  readonly hosts: ReadonlyMap<string, HostPlacement & { readonly circuit: string }>;
   /** The groups of the hosts in each circuit, as the `Inventory` takes them, but without the cost of normalising the hosts. */
   readonly groups: ReadonlyMap<string, ReadonlyMap<string, readonly string[] | undefined>>;
   readonly renames: readonly HostRename[];
@@ -115,7 +115,7 @@ const unknownZoneError = (host: string, range: SourceRange): Diagnostic =>
     { range, host },
   );
 
-const zoneConflictError = (
+export const zoneConflictError = (
   host: string,
   first: { readonly zone: string; readonly circuit: string },
   zone: string,

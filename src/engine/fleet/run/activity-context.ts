@@ -1,6 +1,6 @@
 /** @module The inputs that all activities of one run share. */
 import type { EventSink, HostConnections, Project } from "../../index.ts";
-import type { FleetRunSettings, ShardRunOptions } from "../../sharded-run/index.ts";
+import type { CleanupOptions, FleetRunSettings, ShardRunOptions } from "../../sharded-run/index.ts";
 import { rootShardId, type Shard } from "../shard.ts";
 import type { FleetStorage, ShardLease } from "../storage/fleet-storage.ts";
 import { createEventWriter, type RunPhase } from "./event-log.ts";
@@ -9,11 +9,13 @@ import type { FleetRunRequest } from "./run-request.ts";
 
 /** The connections of one activity. */
 export interface ActivityConnections extends Pick<HostConnections, "provider" | "sessions"> {
+  /** The means to run the `finally` steps of a cancelled procedure. */
+  readonly cleanup?: CleanupOptions;
   close(): Promise<void>;
 }
 
 export interface ActivityContext {
-  readonly project: Pick<Project, "configuration" | "variables">;
+  readonly project: Pick<Project, "configuration" | "variables" | "root">;
   readonly request: FleetRunRequest;
   readonly storage: FleetStorage;
   readonly records: RunRecords;
@@ -93,7 +95,7 @@ export async function withShardOptions<Result>(
     readonly phase: RunPhase;
     readonly lease: ShardLease | undefined;
   },
-  work: (options: ShardRunOptions) => Promise<Result>,
+  work: (options: ShardRunOptions & { readonly connections: ActivityConnections }) => Promise<Result>,
 ): Promise<Result> {
   const lists = await context.records.readImports(imports);
   const connections = context.connect(lease);

@@ -13,13 +13,15 @@ import {
 import { createLeaseLostError } from "../../state/backend/reservation.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import type { Shard } from "../shard.ts";
+import { createFleetMaintenanceStore } from "../storage/fleet-maintenance-store.ts";
 import type { ShardLease } from "../storage/fleet-storage.ts";
+import { openScratchState } from "../storage/scratch-state.ts";
 import { type ActivityContext, getShard, withLease, withShardOptions } from "./activity-context.ts";
 import { markApplyStage } from "./apply-marker.ts";
 import { checkApprovalStage, listApprovalStages } from "./approval-stages.ts";
 import { checkShardZone } from "./plan-shard-activity.ts";
 import type { Approval, StageResult } from "./protocol.ts";
-import type { FleetPlan, RunRecords } from "./run-records.ts";
+import { type FleetPlan, getScratchPrefix, type RunRecords } from "./run-records.ts";
 
 /** The codes of the errors that another attempt would get too. */
 const permanentCodes = new Set(["stored-plan-invalid", "stage-out-of-order", "shard-reservation-lost"]);
@@ -104,7 +106,8 @@ async function applyUnderLease(
     foreignEffects: await readForeignEffects(records, id),
     applyTime: await agreeOnApplyTime(records),
   };
-  if (planHasChanges(inputs.approved)) await markApplyStage(records.objects, request.id);
+  if (request.procedure === undefined && planHasChanges(inputs.approved))
+    await markApplyStage(records.objects, request.id);
   const saveCheckpoint = async (next: StageCheckpoint): Promise<void> => {
     const hasNewEffects = next.effects.length > checkpoint.effects.length;
     const isSaved =
@@ -112,6 +115,12 @@ async function applyUnderLease(
       (await records.write("checkpoints", id, next, stored?.version ?? null));
     if (!isSaved) throw createLeaseLostError(`Another worker has continued the shard ${id}.`);
   };
+  const { objects } = context.storage;
+  const store = createFleetMaintenanceStore(objects, context.project);
+  const procedure = request.procedure === undefined ? undefined : { store, drained: await store.read() };
+  const backend = procedure
+    ? await openScratchState(objects, getScratchPrefix(request.id, id), lease.token)
+    : lease.backend;
   return withShardOptions(context, { shard, imports: references.imports, phase: "apply", lease }, (options) =>
     applyStage({
       ...options,
@@ -120,7 +129,8 @@ async function applyUnderLease(
       run: request.id,
       shard: id,
       schedule: plan.combined.schedule,
-      backend: lease.backend,
+      backend,
+      procedure: procedure && { ...procedure, cleanup: options.connections.cleanup },
       lost: lease.lost,
       parallelism: request.parallelism,
     }),

@@ -17,8 +17,10 @@ import { peekState } from "../../sharded-state/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { rootShardId } from "../shard.ts";
 import { readShards } from "../shards/shard-map.ts";
+import { createFleetMaintenanceStore } from "../storage/fleet-maintenance-store.ts";
 import { type ActivityContext, getRunSettings } from "./activity-context.ts";
 import { listApprovalStages } from "./approval-stages.ts";
+import { findCleanupStart } from "./cleanup-stages.ts";
 import type { CombinedPlanResult, StageSummary } from "./protocol.ts";
 import type { BlobReference, ImportReferences, PlannedShard } from "./run-records.ts";
 
@@ -49,7 +51,8 @@ export async function runCombinePlans(context: ActivityContext, round: number): 
     const combiner = new PlanCombiner(loaded, getRunSettings(context));
     for (const [id, { plan, needs }] of shards)
       combiner.add(id, id === rootShardId, await records.readBlob(plan), needs);
-    const { combined, diagnostics } = combiner.finish();
+    const drained = await createFleetMaintenanceStore(context.storage.objects, context.project).read();
+    const { combined, diagnostics } = combiner.finish(drained);
     if (combined === undefined) return await fail(diagnostics);
     const references = [...shards].map(
       ([id, { plan, recording, imports }]) => [id, { plan, recording, imports }] as const,
@@ -58,7 +61,9 @@ export async function runCombinePlans(context: ActivityContext, round: number): 
     return {
       status: "planned",
       digest,
-      stages: summarizeStages(combined, [...shards.keys()], listApprovalStages(request, combined)),
+      stages: summarizeStages(combined, [...shards.keys()], listApprovalStages(request, combined)).map(
+        (summary, stage) => ({ ...summary, ...findCleanupStart(loaded, combined.schedule, stage) }),
+      ),
     };
   } finally {
     await close();
@@ -109,7 +114,8 @@ async function collectExports(
     const planned = shards.get(id);
     const plan = planned && (await records.readBlob(planned.plan));
     if (plan !== undefined) exports.addPlan(id, plan);
-    if (!isLimited) continue;
+    // A procedure does not read the state.
+    if (!isLimited || request.procedure !== undefined) continue;
     const { file, problem } = await peekState(storage.openState(id));
     if (file === undefined) throw new BackendError(problem.code, problem.summary, problem.detail);
     exports.addState(id, file, plan, source);

@@ -46,7 +46,13 @@ export function createRunActivities(options: RunActivityOptions): WorkerActiviti
   return {
     planShard: ({ shard, round }) => runPlanShard(context, shard, round),
     combinePlans: ({ round }) => runCombinePlans(context, round),
-    applyStage: ({ shard, stage, approval }) => runApplyStage(context, shard, stage, approval),
+    applyStage: ({ shard, stage, approval, isCancelled }) =>
+      runApplyStage(
+        isCancelled ? { ...context, signal: AbortSignal.abort() } : context,
+        shard,
+        stage,
+        approval,
+      ),
     async hasChanges(digest, shard) {
       const { records } = context;
       for (const [id, { plan }] of (await records.readPlan(digest)).shards)
@@ -82,6 +88,7 @@ function connect(
   return {
     provider,
     sessions,
+    cleanup: { createProvider: () => createProvider({ sessions }), signal: forceSignal },
     async close() {
       forceSignal?.removeEventListener("abort", abandon);
       await provider.close();

@@ -12,19 +12,22 @@ import {
   mergePlans,
   type ShardPlan,
 } from "../../sharded-run/index.ts";
+import { summarizeProcedureMaintenance } from "../../sharded-state/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
+import { createFleetMaintenanceStore, readAllDrainedHosts } from "../storage/fleet-maintenance-store.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
+import { openScratchState } from "../storage/scratch-state.ts";
 import { deferUnchangedValues } from "./defer-unchanged-values.ts";
 import { createEventReader, type RunPhase } from "./event-log.ts";
 import type { ObservedRunStatus, RunHandle } from "./run-handle.ts";
-import { type FleetPlan, RunRecords } from "./run-records.ts";
+import { type FleetPlan, getScratchPrefix, RunRecords } from "./run-records.ts";
 import type { FleetRunRequest } from "./run-request.ts";
 
 export interface FollowRunOptions {
   readonly handle: RunHandle;
   readonly storage: FleetStorage;
   readonly request: FleetRunRequest;
-  readonly project: Pick<Project, "configuration" | "variables">;
+  readonly project: Pick<Project, "configuration" | "variables" | "root">;
   /** The resource types. The default is those of the built-in provider. */
   readonly schema?: ProviderSchema;
   readonly events: EventSink;
@@ -173,6 +176,8 @@ async function readOutcome(
   { plan, parts, combined }: ReadPlan,
   diagnostics: readonly Diagnostic[],
 ): Promise<ApplyOutcome> {
+  const { procedure } = request;
+  const { objects } = storage;
   const problems = [...diagnostics];
   const shards = [];
   for (const [i, { id }] of request.shards.entries()) {
@@ -181,13 +186,27 @@ async function readOutcome(
     const checkpoint = stored && "record" in stored ? stored.record : initialCheckpoint;
     shards.push({ plan: parts[i]!, checkpoint });
     if (checkpoint.stage >= (combined.schedule.lastStageOf.get(id) ?? -1)) continue;
+    const openState = () =>
+      procedure === undefined
+        ? storage.openState(id)
+        : openScratchState(objects, getScratchPrefix(request.id, id));
     if (
-      await catchBackendError(() => hasUnfinishedStage(storage.openState(id), request.id, checkpoint.stage))
+      await catchBackendError(async () => hasUnfinishedStage(await openState(), request.id, checkpoint.stage))
     )
-      problems.push(unfinishedStageError(id));
+      problems.push(unfinishedStageError(request, id));
   }
   const outcome = mergeOutcomes(shards, { plan, schedule: combined.schedule }, project, schema);
-  return { ...outcome, diagnostics: [...outcome.diagnostics, ...mergeDiagnostics(problems)] };
+  // A client that attaches to the run may not have the declaration of the procedure.
+  const readDrained = () =>
+    project.root ? createFleetMaintenanceStore(objects, project).read() : readAllDrainedHosts(objects);
+  const drained = procedure === undefined ? [] : await catchBackendError(readDrained);
+  if ("code" in drained) problems.push(drained);
+  return {
+    ...outcome,
+    ...(procedure !== undefined &&
+      !("code" in drained) && { inMaintenance: summarizeProcedureMaintenance(drained, procedure) }),
+    diagnostics: [...outcome.diagnostics, ...mergeDiagnostics(problems)],
+  };
 }
 
 const cancelledError = ({ id }: FleetRunRequest): Diagnostic =>
@@ -204,11 +223,11 @@ const stillRunningError = ({ id }: FleetRunRequest): Diagnostic =>
     `The run ${id} has been cancelled, but some operations were still running. The summary shows them as not applied. Run "conn3x plan" to see what remains.`,
   );
 
-const unfinishedStageError = (shard: string): Diagnostic =>
+const unfinishedStageError = ({ procedure }: FleetRunRequest, shard: string): Diagnostic =>
   errorDiagnostic(
     "run-results-incomplete",
     "Results of the run are incomplete",
-    `The shard ${shard} has started changes whose results were not reported, so the summary shows them as not applied. The state records those that finished. Run "conn3x plan" to see what remains. A command in that plan may already have run, in part or completely.`,
+    `The shard ${shard} has started changes whose results were not reported, so the summary shows them as not applied. ${procedure === undefined ? 'The state records those that finished. Run "conn3x plan" to see what remains. A command in that plan may already have run, in part or completely.' : "Its commands may have run, in part or completely. Check its hosts before you run the procedure again."}`,
   );
 
 const unknownResultsError = ({ id }: FleetRunRequest): Diagnostic =>

@@ -3,7 +3,6 @@
  * must not import anything but types.
  */
 import type {
-  Approval,
   CombinedPlanResult,
   RunEnvironment,
   RunInput,
@@ -11,6 +10,7 @@ import type {
   RunStatus,
   StageResult,
   StageSummary,
+  StageTask,
 } from "./protocol.ts";
 
 type RunResult = NonNullable<RunStatus["result"]>;
@@ -104,8 +104,13 @@ async function applyStages(
     }
     const pause = getPause(stage, [...latest.values()]);
     if (pause > 0) await environment.sleep(pause);
-    if (!(await environment.mayContinue())) return "cancelled";
-    await applyStage(input, environment, { index, stage, approval }, latest);
+    const { cleanupFrom = Infinity } = stage;
+    if (await environment.mayContinue())
+      await applyStage(input, environment, stage, { stage: index, approval }, latest);
+    else if (index <= cleanupFrom) return "cancelled";
+    // A cancellation during the stage may have kept some of its shards from starting. The others return at once.
+    if (index >= cleanupFrom && !(await environment.mayContinue()))
+      await applyStage(input, environment, stage, { stage: index, approval, isCancelled: true }, latest);
     report({ completedStages: index + 1 });
     if ([...latest.values()].some(({ isFatal }) => isFatal)) return "failed";
   }
@@ -135,19 +140,13 @@ async function planShards(
 async function applyStage(
   { run, shards }: RunInput,
   environment: RunEnvironment,
-  {
-    index,
-    stage,
-    approval,
-  }: { readonly index: number; readonly stage: StageSummary; readonly approval: Approval },
+  stage: StageSummary,
+  task: Omit<StageTask, "run" | "shard">,
   latest: Map<number, StageResult>,
 ): Promise<void> {
   const apply = async (position: number): Promise<void> => {
     const { id, zone } = shards[position]!;
-    latest.set(
-      position,
-      await environment.activities(zone).applyStage({ run, shard: id, stage: index, approval }),
-    );
+    latest.set(position, await environment.activities(zone).applyStage({ run, shard: id, ...task }));
   };
   if (stage.isExclusive) for (const position of stage.shards) await apply(position);
   else await settleAll(stage.shards.map(apply));

@@ -40,6 +40,13 @@ export interface ShardTask {
   readonly shard: string;
 }
 
+export interface StageTask extends ShardTask {
+  readonly stage: number;
+  readonly approval: Approval;
+  /** Set if the run has been cancelled, so that only the `finally` steps of a procedure start. */
+  readonly isCancelled?: true;
+}
+
 /**
  * The work that the orchestrator delegates. Each activity can be repeated safely. It resolves even if planning or
  * applying fails, and stores the diagnostics in the backend. It rejects if it should be retried, for example because
@@ -51,7 +58,7 @@ export interface RunActivities {
   /** Combines the plans of all shards and divides their changes into stages. */
   combinePlans(task: { readonly run: RunReference; readonly round: number }): Promise<CombinedPlanResult>;
   /** Applies the changes of one shard in one stage. */
-  applyStage(task: ShardTask & { readonly stage: number; readonly approval: Approval }): Promise<StageResult>;
+  applyStage(task: StageTask): Promise<StageResult>;
   /** Ends the reservation of a shard. It is called for every shard, however the run ends. */
   releaseShard(task: ShardTask): Promise<void>;
 }
@@ -73,6 +80,8 @@ export interface StageSummary {
   readonly isExclusive?: true;
   /** Whether the stage follows a canary batch, and needs a further approval. The first stage never does. */
   readonly needsApproval?: true;
+  /** If the stage with this index has started, a cancelled procedure still needs this stage for its `finally` steps. */
+  readonly cleanupFrom?: number;
   /** The pauses before the rollout batches that start with this stage. */
   readonly pauses?: readonly RolloutPause[];
 }

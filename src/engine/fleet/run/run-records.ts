@@ -159,3 +159,7 @@ export class RunRecords {
 }
 
 export const getRunPrefix = (run: string): string => `runs/${run}/`;
+
+/** Returns the beginning of the keys of a procedure's scratch state for one shard. */
+export const getScratchPrefix = (run: string, shard: string): string =>
+  `${getRunPrefix(run)}scratch/${shard}/`;

@@ -19,6 +19,8 @@ export interface FleetRunRequest {
   readonly history?: HistoryPolicy | undefined;
   /** Set if the apply waits for a further approval after the first batch of each rollout. */
   readonly confirmsCanary?: true;
+  /** The name of the procedure to run instead of the circuits. */
+  readonly procedure?: string;
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
   readonly replace: readonly string[];

@@ -5,12 +5,13 @@ import { createRunAttribution } from "../../../host/ssh/index.ts";
 import { isExecutionForbidden } from "../../../platform/process/start.ts";
 import { type Engine, type RunAwaitingApply, selectedWorkspace } from "../../index.ts";
 import { defaultParallelism } from "../../sharded-run/index.ts";
-import { createFailedRun } from "../../sharded-state/index.ts";
+import { createFailedRun, describeProcedureMaintenance } from "../../sharded-state/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { finishApply, prepareRenewals } from "../check/sign-schedule.ts";
 import { storeManualCheck } from "../check/store-manual-check.ts";
 import { selectShards } from "../shards/select-shards.ts";
 import { collectDiagnostics } from "../shards/shard-session.ts";
+import { createFleetMaintenanceStore } from "../storage/fleet-maintenance-store.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { openFleetStorage } from "../storage/open-fleet-storage.ts";
 import { reserveShards } from "./activity-context.ts";
@@ -42,13 +43,7 @@ export const detectFleetDrift: Engine["detectDrift"] = async (request) => {
   return { plan: run.plan, diagnostics: [...run.diagnostics, ...(await run.close())] };
 };
 
-function checkRunType({ project, saves }: RunRequest): Diagnostic | undefined {
-  if (project.configuration.procedure !== undefined)
-    return errorDiagnostic(
-      "unsupported-in-fleet",
-      "Unsupported in a sharded configuration",
-      "Procedures cannot run in a configuration with a fleet block yet. Move the procedure and its hosts to a directory without that block.",
-    );
+function checkRunType({ saves }: RunRequest): Diagnostic | undefined {
   if (!saves) return undefined;
   return errorDiagnostic(
     "unsupported-in-fleet",
@@ -69,12 +64,16 @@ async function start(options: RunRequest, isDriftCheck: boolean): Promise<RunAwa
       isReadOnly,
     );
     if (!hasErrors(diagnostics)) {
+      const drained = isDriftCheck
+        ? await createFleetMaintenanceStore(storage.objects, options.project).read()
+        : [];
       const run = await startOnShards(options, storage, {
         ...describeRun(options),
         shards,
         ...(isDriftCheck && { isDriftCheck }),
       });
-      return { ...run, diagnostics: [...diagnostics, ...run.diagnostics] };
+      const warnings = run.plan ? describeProcedureMaintenance(drained, run.plan) : [];
+      return { ...run, diagnostics: [...diagnostics, ...run.diagnostics, ...warnings] };
     }
     await storage.close();
     return createFailedRun(diagnostics);
@@ -87,6 +86,7 @@ async function start(options: RunRequest, isDriftCheck: boolean): Promise<RunAwa
 
 function describeRun(options: RunRequest): Omit<FleetRunRequest, "shards"> {
   const { mode, refresh, replace, selection, lockTimeout, parallelism = defaultParallelism } = options;
+  const { procedure } = options.project.configuration;
   return {
     ...(options.connections.sessions.attribution ?? createRunAttribution()),
     ...{ mode, refresh, replace, selection, lockTimeout, parallelism },
@@ -94,6 +94,7 @@ function describeRun(options: RunRequest): Omit<FleetRunRequest, "shards"> {
     operation: options.operation === "OperationTypePlan" ? "plan" : "apply",
     planTime: new Date().toISOString(),
     history: options.fleet?.readHistoryPolicy?.(),
+    ...(procedure !== undefined && { procedure }),
     ...(options.fleet?.confirmsCanary && { confirmsCanary: true }),
   };
 }
@@ -160,7 +161,8 @@ async function startOnShards(
     ...run,
     async apply() {
       const author = { storage, project, signingKey: fleet.signingKey, history: request.history };
-      const warnings = await prepareRenewals(author, request.id);
+      // The scheduled checks compare the hosts with the circuits, which a procedure does not apply.
+      const warnings = request.procedure === undefined ? await prepareRenewals(author, request.id) : [];
       const outcome = await run.apply();
       return { ...outcome, diagnostics: [...outcome.diagnostics, ...warnings] };
     },

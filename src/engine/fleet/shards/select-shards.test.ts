@@ -148,6 +148,26 @@ describe("the assignment", () => {
     expect(diagnostics).toEqual([]);
     expect(summarize(shards)).toEqual(["root: dmz", "dmz-1: b"]);
   });
+
+  async function selectForProcedure(members: string) {
+    const root = compileFleetProject(
+      `${web("a", "b@dmz")}procedure "p" {\n${members}\ncommand {\nrun = "true"\n}\n}\n}`,
+    );
+    const configuration = await loadProcedure(root.configuration, root.configuration.procedures![0]!, {
+      kinds,
+    });
+    return selectShards(storage, { configuration, variables: [], root }, {});
+  }
+
+  test("does not open the shards of the hosts that a procedure could name in run_on", async () => {
+    const { shards } = await selectForProcedure('hosts = { a = "a" }\nstep "s" {\nrun_on = "a"');
+    expect(summarize(shards)).toEqual(["root: default", "default-1: a"]);
+  });
+
+  test("refuses a procedure that omits the zone of a circuit's host", async () => {
+    const { diagnostics } = await selectForProcedure('hosts = { b = "b" }\nstep "s" {');
+    expect(diagnostics).toMatchObject([{ code: "host-zone-conflict", host: "b" }]);
+  });
 });
 
 describe("-limit", () => {

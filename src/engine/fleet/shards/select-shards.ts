@@ -25,7 +25,7 @@ import {
 } from "./shard-map.ts";
 import { collectDiagnostics, readShardState, ShardCommandError, withShardSession } from "./shard-session.ts";
 
-type HostInputs = Pick<Project, "configuration" | "variables">;
+type HostInputs = Pick<Project, "configuration" | "variables" | "root">;
 
 /** The hosts of a configuration, with the constraints on their shards. */
 export interface FleetLayout extends AssignmentRules {
@@ -54,15 +54,14 @@ export async function selectShards(
       shards.flatMap(({ hosts }) => hosts),
     );
     if (problems.length > 0) throw new ShardCommandError(...problems);
-    const names = new Set(selected);
+    const names = new Set(selected.filter((host) => layout.hosts.procedureHosts?.has(host) ?? true));
     const needed: Shard[] = [
       { ...createRootShard([layout.rootZone]), ...(isReadOnly && { provisionalHosts: [] }) },
     ];
     for (const shard of shards.filter(({ hosts }) => hosts.some((host) => names.has(host)))) {
       // A zone whose hosts have all been destroyed and removed must not require a worker any longer.
       const isNeeded =
-        shard.hosts.some((host) => layout.placements.has(host)) ||
-        (project.configuration.procedure === undefined && (await hasRecords(storage, shard.id)));
+        shard.hosts.some((host) => layout.placements.has(host)) || (await hasRecords(storage, shard.id));
       if (isNeeded) needed.push(shard);
     }
     return needed;

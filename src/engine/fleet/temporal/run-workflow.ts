@@ -65,6 +65,9 @@ class RunWorkflow implements RunEnvironment {
   /** Whether the run has been approved, and its client has not recorded its end. */
   #needsRecord: boolean;
 
+  /** Whether a second cancellation has abandoned the `finally` steps of a procedure. */
+  #skipsCleanup = false;
+
   constructor(input: WorkflowInput) {
     this.#input = input;
     this.#needsRecord = input.progress !== undefined;
@@ -154,6 +157,7 @@ class RunWorkflow implements RunEnvironment {
   }
 
   #cancel(): void {
+    this.#skipsCleanup = this.#status.isCancelled === true;
     this.report({ isCancelled: true });
     this.#stopActivities();
   }
@@ -201,7 +205,7 @@ class RunWorkflow implements RunEnvironment {
     task: Parameters<ZoneActivities[Name]>[0],
     ifCancelled: Awaited<ReturnType<ZoneActivities[Name]>>,
   ): Promise<typeof ifCancelled> {
-    if (this.#status.isCancelled) return ifCancelled;
+    if ("isCancelled" in task ? this.#skipsCleanup : this.#status.isCancelled) return ifCancelled;
     const scope = new CancellationScope();
     this.#running.add(scope);
     try {

@@ -7,6 +7,7 @@ import { createSessionPool } from "../../../host/ssh/index.ts";
 import { CompactEntries } from "../../../values/compact-entries.ts";
 import type { ApplyOutcome, EventSink, Plan, RunAwaitingApply } from "../../index.ts";
 import { startRun } from "../../run.ts";
+import type { RunOptions } from "../../run-options.ts";
 import { peekState } from "../../sharded-state/index.ts";
 import type { StateFile } from "../../state/state.ts";
 import { reserveShards } from "../run/activity-context.ts";
@@ -25,14 +26,16 @@ export type TestRunOptions = Partial<Pick<FleetRunRequest, "mode" | "refresh" | 
 interface TestRun extends TestRunOptions {
   readonly configuration: Configuration;
   readonly createProvider: () => Provider;
+  /** The root module, if the configuration is that of a procedure. */
+  readonly root?: Configuration;
   readonly events?: EventSink;
+  readonly signal?: AbortSignal;
 }
 
 export interface ShardedTestRun extends TestRun {
   readonly data: MemoryData;
   /** The host names of each shard. */
   readonly layout: readonly (readonly string[])[];
-  readonly signal?: AbortSignal;
   /** Replaces the activities. `createWorker` returns those of another process with its own client of the backend. */
   readonly wrap?: (
     activities: RunActivities,
@@ -56,7 +59,9 @@ async function applyAndClose(run: RunAwaitingApply): Promise<Omit<RunResult, "st
 }
 
 /** Plans and applies with the embedded engine and one state file. */
-export async function runUnsharded(options: TestRun & { readonly statePath: string }): Promise<RunResult> {
+export async function runUnsharded(
+  options: TestRun & Pick<RunOptions, "procedureMaintenance"> & { readonly statePath: string },
+): Promise<RunResult> {
   const { selection, createProvider, events = () => {}, ...rest } = options;
   const run = await startRun({
     ...defaults,
@@ -64,6 +69,7 @@ export async function runUnsharded(options: TestRun & { readonly statePath: stri
     ...selection,
     variables: [],
     provider: createProvider(),
+    cleanup: { createProvider, signal: undefined },
     events,
   });
   return { ...(await applyAndClose(run)), states: [(await peekState(options.statePath)).file!] };
@@ -78,6 +84,7 @@ export async function runSharded(options: ShardedTestRun): Promise<RunResult> {
     createProvider,
     data,
     layout,
+    root,
     signal,
     wrap,
     events = () => {},
@@ -95,13 +102,19 @@ export async function runSharded(options: ShardedTestRun): Promise<RunResult> {
     workspace: "default",
     operation: "apply",
     planTime: new Date().toISOString(),
+    ...(configuration.procedure !== undefined && { procedure: configuration.procedure }),
     shards: [{ id: rootShardId, zone: "default", hosts: [] }, ...opened],
   };
   await reserveShards(storage, request);
-  const project = { configuration, variables: [] };
+  const project = {
+    configuration,
+    variables: [],
+    ...(root && { root: { configuration: root, variables: [] } }),
+  };
   const connect = () => ({
     provider: createProvider(),
     sessions: createSessionPool(),
+    cleanup: { createProvider, signal: undefined },
     close: async () => {},
   });
   const activities = { project, request, events, connect, poolOptions: {} };

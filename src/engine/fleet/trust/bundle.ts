@@ -107,7 +107,7 @@ export async function storeBundle({ objects, ...contents }: BundleToStore): Prom
  * @throws TrustError
  */
 export async function createBundle({ project, request, version, signer }: Omit<BundleToStore, "objects">) {
-  const variables = bundleVariables(project);
+  const variables = bundleVariables({ ...project, ...project.root });
   const { base, configurationDirectory, entries, coverage } = collectFiles(project);
   const archive = await packArchive(entries);
   const manifest: Manifest = {

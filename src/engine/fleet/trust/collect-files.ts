@@ -29,12 +29,13 @@ const workingFileName = /^\.(?:git|terraform|conn3x)$|\.tfstate(?:\.|$)|(?:^|\.)
  * Reads the files that a worker needs to load and evaluate a project.
  * @throws TrustError if a file cannot be read, a source file is omitted, or the files exceed a limit
  */
-export function collectFiles({ configuration, variables }: Project): CollectedFiles {
+export function collectFiles(project: Project): CollectedFiles {
+  const { configuration, variables } = project.root ?? project;
   try {
     const directory = resolvePath(configuration.directory).target;
     const ignorePath = join(directory, ignoreFile);
     const rules = parseIgnoreRules(existsSync(ignorePath) ? readRegularSync(ignorePath).toString() : "");
-    const modules = listModules(configuration);
+    const modules = [...new Set([configuration, project.configuration])].flatMap(listModules);
     const sources = modules.flatMap(({ files }) => files.map(({ name }) => name));
     const variablesFiles = variables.flatMap(({ range }) => range?.file.name ?? []);
     const collector = new FileCollector(directory, rules, [...new Set(variablesFiles)]);
