@@ -208,5 +208,32 @@ describeLab("scheduled drift checks", () => {
         });
       },
     );
+
+    test("work in an encrypted workspace, where a second person approves the apply", exhaustive, async () => {
+      const { run: runWith, startWorker, getKey } = await prepare();
+      const encryption = `key_provider "pbkdf2" "main" {\npassphrase = "${secret}"\niterations = 200000\n}
+        method "aes_gcm" "main" {\nkeys = key_provider.pbkdf2.main\n}
+        state {\nmethod = method.aes_gcm.main\nenforced = true\n}`;
+      const env = { TF_ENCRYPTION: encryption };
+      const run = (command: string, status = 0) => runWith(command, status, { env });
+      await run("workspace new staging");
+      const worker = await startWorker(["-require-second-approver"], env);
+      await run("schedules set staged -every=24h");
+      const readMetrics = async () => (await worker.request("/metrics")).text();
+      const formatSample = (name: string, value: number, labels = "") =>
+        `conn3x_drift_${name}{workspace="staging",schedule="staged"${labels}} ${value}\n`;
+      await expect.poll(readMetrics, slowly).toContain(formatSample("drifted_hosts", 2, ',circuit="web"'));
+
+      const id = /conn3x runs approve (\w+)/.exec(await run("apply -auto-approve", 1))![1];
+      await run(`runs approve -auto-approve -signing-key=${getKey("reviewer")} ${id}`);
+      const finished = expect.objectContaining({ message: "Activity completed", activity: "finishRun" });
+      await expect.poll(() => worker.log, slowly).toContainEqual(finished);
+      expect(JSON.parse(await run("history list -json")).runs).toMatchObject([
+        { id, status: "succeeded", errors: [], results: { succeeded: 2 } },
+        { operation: "drift staged", results: { drifted: 2 } },
+      ]);
+      await expect.poll(readMetrics, slowly).toContain(formatSample("older_than_apply", 1));
+      expect(await readMetrics()).toContain(formatSample("schedule_outdated", 0));
+    });
   });
 });
