@@ -1,7 +1,7 @@
 /** @module The workflow that apply, destroy and refresh share: show a plan, prompt for approval, and apply the plan. */
 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import type { RunApproval } from "../engine/history/index.ts";
+import type { RunSummary } from "../engine/history/index.ts";
 import { type ApplyOutcome, type Plan, planHasChanges } from "../engine/index.ts";
 import { defaultWorkspace } from "../values/urn.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
@@ -83,8 +83,10 @@ export function checkApprovalInput(
 }
 
 // A plan without changes is also applied, so that the refreshed state is saved.
-const apply = ({ applyAndRecord, plan, view }: PlannedRun, approval: RunApproval): Promise<ExitCode> =>
-  showApply(plan, view, () => applyAndRecord({ approval }));
+const apply = (
+  { applyAndRecord, plan, view }: PlannedRun,
+  approval: RunSummary["approval"],
+): Promise<ExitCode> => showApply(plan, view, () => applyAndRecord({ approval }));
 
 /** Starts an apply, shows its progress and its outcome, and returns the exit code. */
 export async function showApply(

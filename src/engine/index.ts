@@ -34,18 +34,11 @@ export {
   type Plan,
   type PlannedChange,
   type StreamedResourceChanges,
-  getDriftType,
   planHasChanges,
 } from "./plan.ts";
 
 // Filtering of hosts and steps with options such as `-limit` and `-step`.
-export {
-  isSelective,
-  normalizeSelection,
-  splitPatterns,
-  type RunFilterOptions,
-  validateLimit,
-} from "./select/selection-options.ts";
+export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/selection-options.ts";
 export { parseStepPath } from "./select/step-pattern.ts";
 
 // Step names in place of addresses.

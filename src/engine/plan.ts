@@ -209,15 +209,3 @@ export function narrowPlan(
     leftOut: plan.changes.filter(isLeftOut).map(({ unread: _, ...change }) => change),
   };
 }
-
-/**
- * Returns how an instance in the plan of a drift check differs from the last apply, or undefined if it does not. A `missing`
- * instance is configured but not in the state, and `maintenance` marks a pending `after` action.
- */
-export function getDriftType({ decision: { reasons, drift } }: PlannedChange) {
-  const has = (wanted: string): boolean => reasons.some(({ kind }) => kind === wanted);
-  if (has("maintenance")) return "maintenance";
-  if (has("create")) return "missing";
-  if (has("gone")) return "deleted";
-  return drift.length > 0 ? "changed" : undefined;
-}

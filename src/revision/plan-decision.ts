@@ -212,3 +212,15 @@ export interface Decision {
 /** Returns the file diffs that the apply makes. The diff of a removal is omitted if the object is kept on the host. */
 export const listFileDiffs = ({ fileDiffs = [], keeps }: Decision): readonly FileDiff[] =>
   fileDiffs.filter(({ isRemoval }) => !isRemoval || keeps === undefined);
+
+/**
+ * Returns how an instance in the plan of a drift check differs from the last apply, or undefined if it does not. A `missing`
+ * instance is configured but not in the state, and `maintenance` marks a pending `after` action.
+ */
+export function getDriftType({ reasons, drift }: Decision) {
+  const has = (wanted: Reason["kind"]): boolean => reasons.some(({ kind }) => kind === wanted);
+  if (has("maintenance")) return "maintenance";
+  if (has("create")) return "missing";
+  if (has("gone")) return "deleted";
+  return drift.length > 0 ? "changed" : undefined;
+}

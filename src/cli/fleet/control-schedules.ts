@@ -17,7 +17,7 @@ import { getSelectionNames } from "../engine-requests.ts";
 import { readHistoryPolicy } from "../history/describe-run.ts";
 import { formatLocalTime, renderTable } from "../history/record-text.ts";
 import { withDirectoryStorage, withTemporal } from "./fleet-directory.ts";
-import type { ScheduleSetOption } from "./schedule-commands.ts";
+import type { ScheduleSetOption } from "./schedule-options.ts";
 import { scheduleJson } from "./status-json.ts";
 import { formatSelection, formatTiming } from "./status-text.ts";
 

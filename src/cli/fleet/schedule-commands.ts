@@ -1,19 +1,7 @@
 /** @module Declares `conn3x status` and the `conn3x schedules` subcommands. */
 import { type CommandDefinition, command } from "../command.ts";
-import {
-  checkDuration,
-  type OptionSpec,
-  oneOf,
-  parseDuration,
-  type SingleValueOptionSpec,
-} from "../command-line/option.ts";
-import {
-  flag,
-  htmlOutOption,
-  json,
-  selectionOptions,
-  variableOptions,
-} from "../command-line/shared-options.ts";
+import { json, variableOptions } from "../command-line/shared-options.ts";
+import { setOptions, statusOptions } from "./schedule-options.ts";
 
 const scheduleName = {
   name: "NAME",
@@ -26,64 +14,6 @@ const scheduleName = {
       : `must consist of at most 63 lower-case letters, digits, - and _, not "${text}"`;
   },
 };
-
-const checkSeconds = (text: string): string | undefined =>
-  checkDuration(text) ?? (parseDuration(text)! >= 1000 ? undefined : `must be at least 1s, not "${text}"`);
-
-const setOptions = [
-  {
-    kind: "value",
-    name: "every",
-    value: "DURATION",
-    check: checkSeconds,
-    description: "Check at this interval, such as 30m or 6h",
-  },
-  {
-    kind: "value",
-    name: "cron",
-    value: "EXPRESSION",
-    description:
-      'Check at these times in UTC, such as "0 6 * * MON-FRI". Start with CRON_TZ=ZONE for another time zone',
-  },
-  {
-    kind: "value",
-    name: "worker-timeout",
-    value: "DURATION",
-    check: checkSeconds,
-    description:
-      "Report the hosts of a zone as failed if none of its workers is free for this long (default 2m)",
-  },
-  {
-    kind: "value",
-    name: "signing-key",
-    value: "FILE",
-    description: "SSH key that signs the schedule (default: CONN3X_SIGNING_KEY)",
-  },
-  // Only a command that declares this option may start programs, and signing needs ssh-keygen.
-  { ...flag("no-exec", "Do not start local programs"), hidden: true },
-  ...variableOptions,
-  ...selectionOptions,
-] as const satisfies readonly OptionSpec[];
-
-export type ScheduleSetOption = (typeof setOptions)[number];
-
-const statusFormat: SingleValueOptionSpec<"format"> = {
-  kind: "value",
-  name: "format",
-  value: "text|html",
-  check: oneOf("text", "html"),
-  description: "Output format: text (default) or an HTML page",
-};
-
-const statusOptions = [
-  statusFormat,
-  htmlOutOption,
-  flag("expand", "List all findings and name every host"),
-  ...variableOptions,
-  json,
-] as const satisfies readonly OptionSpec[];
-
-export type StatusOption = (typeof statusOptions)[number];
 
 export const scheduleCommands: readonly CommandDefinition[] = [
   command({

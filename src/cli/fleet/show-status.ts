@@ -4,7 +4,7 @@ import type { CommandContext, ExitCode } from "../command.ts";
 import { statusHtml } from "../render/html/status-html.ts";
 import { checkDocumentOutput, writeDocument } from "../terminal/report-output.ts";
 import { withDirectoryStorage } from "./fleet-directory.ts";
-import type { StatusOption } from "./schedule-commands.ts";
+import type { StatusOption } from "./schedule-options.ts";
 import { statusJson } from "./status-json.ts";
 import { noChecksText, renderCheck } from "./status-text.ts";
 

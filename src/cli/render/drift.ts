@@ -5,9 +5,9 @@
 
 import type { Colors } from "picocolors/types";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
-import { getDriftType, type Plan, type PlannedChange } from "../../engine/index.ts";
+import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
-import type { PropertyChange } from "../../revision/plan-decision.ts";
+import { getDriftType, type PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { renderDriftBody } from "./circuits/drift-lines.ts";
 import { type PlanSectionRenderOptions, renderSections } from "./circuits/plan-sections.ts";
@@ -45,7 +45,7 @@ export interface DriftedInstance {
 /** Returns the drifted instances among the changes of a `refresh-only` plan. */
 export const findDriftedInstances = (changes: readonly PlannedChange[]): readonly DriftedInstance[] =>
   changes.flatMap((change) => {
-    const type = getDriftType(change);
+    const type = getDriftType(change.decision);
     if (type === undefined) return [];
     const [gone, missing] = [type === "deleted", type === "missing" || type === "maintenance"];
     return [{ change, gone, missing, mode: getDriftMode(change), changes: change.decision.drift }];

@@ -1,6 +1,6 @@
 /** @module Stores the schedules of a workspace and the results of their checks in the backend. */
 import { isDeepStrictEqual } from "node:util";
-import { normalizeSelection, type RunFilterOptions } from "../../index.ts";
+import type { RunFilterOptions } from "../../index.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import type { ApplyMarker } from "../run/apply-marker.ts";
 import type { HistoryPolicy } from "../run/run-request.ts";
@@ -170,5 +170,10 @@ export async function readSchedules(objects: ObjectStore): Promise<readonly Sche
   return stored.flatMap((schedule) => schedule ?? []);
 }
 
-export const hasSameSelection = (a: RunFilterOptions, b: RunFilterOptions): boolean =>
-  isDeepStrictEqual(normalizeSelection(a), normalizeSelection(b));
+export function hasSameSelection(a: RunFilterOptions, b: RunFilterOptions): boolean {
+  const omitUnset = (selection: RunFilterOptions) =>
+    new Map(Object.entries(selection).filter(([, value]) => value === true || value?.length > 0));
+  return isDeepStrictEqual(omitUnset(a), omitUnset(b));
+}
+
+export const selectsWholeFleet = (selection: RunFilterOptions): boolean => hasSameSelection(selection, {});

@@ -2,11 +2,12 @@
 
 import { isHostLevelDiagnostic } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { getDriftType } from "../../../revision/plan-decision.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatPath } from "../../../values/path.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { stepPath } from "../../../values/step-name.ts";
-import { getDriftType, type Plan, type PlannedChange } from "../../index.ts";
+import type { Plan, PlannedChange } from "../../index.ts";
 
 /** The states in which a host needs attention. A `failed` host could not be checked for another reason than its login. */
 export const findingStates = ["drifted", "unreachable", "failed"] as const;
@@ -69,7 +70,7 @@ const driftReasons = {
 };
 
 function describeDrift(change: PlannedChange): Finding | [] {
-  const type = getDriftType(change);
+  const type = getDriftType(change.decision);
   if (type === undefined) return [];
   // The keys of a map can be sensitive, so only the first name of each path is kept.
   const settings = new Set(change.decision.drift.map(({ path }) => formatPath(path.slice(0, 1))));

@@ -1,12 +1,9 @@
 /** @module The activity that ends a scheduled check. It reads only the summaries of the shards, and none of their plans. */
 import { isDeepStrictEqual } from "node:util";
-import { version } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type HistoryStore, removeExpiredRecords, saveRecord } from "../../history/index.ts";
-import { embeddedEngine } from "../../index.ts";
+import { type HistoryStore, WorkerHistory } from "../../history/index.ts";
 import { readApplyMarker } from "../run/apply-marker.ts";
 import type { RunReference } from "../run/protocol.ts";
-import { splitUser } from "../run/run-request.ts";
 import type { Shard } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { combinedSummaryName, getSummaryKey } from "./check-activities.ts";
@@ -51,10 +48,7 @@ export async function finishCheck(
     if (warning !== undefined) warn(warning);
     await store.write("progress", { ...progress, webhookFailure: warning?.detail });
   }
-  if (schedule.history !== undefined) {
-    await recordCheck(history, storage.workspace, schedule, result);
-    await removeExpiredRecords(history, schedule.history.retentionDays, new Date());
-  }
+  if (schedule.history !== undefined) await recordCheck(history, storage.workspace, schedule, result);
   await store.removeWork();
 }
 
@@ -143,15 +137,10 @@ function recordCheck(
   schedule: Schedule,
   { id, started, finished, findings, errors }: CheckResult,
 ): Promise<void> {
-  const header = {
-    ...{ id, started, finished, workspace, version, ...splitUser(schedule.user) },
-    operation: `drift ${schedule.name}`,
-    command: [],
-    engine: embeddedEngine.name,
-    approval: "none",
-    status: errors.length === 0 ? "succeeded" : "failed",
+  const check = {
+    ...{ id, started, finished, workspace, user: schedule.user, operation: `drift ${schedule.name}` },
     errors: [...new Set(errors.map(({ summary }) => summary))],
-  } as const;
+  };
   const groups = findings.map(({ state, circuit, step, reason, hosts }) => ({
     step: step ?? (circuit || "-"),
     hosts,
@@ -159,5 +148,5 @@ function recordCheck(
     result: state,
     error: reason,
   }));
-  return saveRecord(history, header, groups);
+  return new WorkerHistory(history).recordCheck(check, groups, schedule.history?.retentionDays);
 }

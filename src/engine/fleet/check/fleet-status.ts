@@ -1,7 +1,6 @@
 /** @module Reads the latest results of the drift checks from the backend, and determines whether they can be relied on. */
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { isSelective } from "../../index.ts";
 import { type ApplyMarker, isApplyRunning, readApplyMarker } from "../run/apply-marker.ts";
 import type { Shard } from "../shard.ts";
 import { indexByHost, readShards } from "../shards/shard-map.ts";
@@ -14,6 +13,7 @@ import {
   manualCheckName,
   readSchedules,
   type Schedule,
+  selectsWholeFleet,
 } from "./check-store.ts";
 
 /** The status of one schedule, or of the last `conn3x drift`. */
@@ -66,7 +66,7 @@ export async function readFleetStatus(storage: FleetStorage): Promise<readonly C
     };
   };
   const statuses = await Promise.all(schedules.map((schedule) => read(schedule.name, schedule)));
-  const manual = schedules.every(({ selection }) => isSelective(selection))
+  const manual = schedules.every(({ selection }) => !selectsWholeFleet(selection))
     ? await read(manualCheckName)
     : undefined;
   return manual?.result === undefined ? statuses : [...statuses, manual];

@@ -1,5 +1,5 @@
 /** @module Stores the result of `conn3x drift` for `conn3x status`. */
-import { isSelective, type Plan } from "../../index.ts";
+import type { Plan } from "../../index.ts";
 import type { ObjectStore } from "../storage/fleet-storage.ts";
 import {
   type CheckResult,
@@ -8,6 +8,7 @@ import {
   manualCheckName,
   readSchedules,
   type ScheduleSettings,
+  selectsWholeFleet,
 } from "./check-store.ts";
 import { summarizeDrift } from "./check-summary.ts";
 
@@ -26,7 +27,7 @@ export async function storeManualCheck(
   plan: Plan,
 ): Promise<void> {
   const matching = (await readSchedules(objects)).filter((one) => hasSameSelection(one.selection, selection));
-  if (matching.length === 0 && isSelective(selection)) return;
+  if (matching.length === 0 && !selectsWholeFleet(selection)) return;
   const result: CheckResult = {
     ...summarizeDrift(plan),
     ...check,

@@ -39,9 +39,3 @@ export interface HistoryPolicy {
   /** See `retention_days` in the history's settings. */
   readonly retentionDays?: number | undefined;
 }
-
-/** Splits `USER@MACHINE` into the fields of a history record. */
-export function splitUser(text: string): { readonly user: string; readonly machine: string } {
-  const separator = text.lastIndexOf("@");
-  return { user: text.slice(0, separator), machine: text.slice(separator + 1) };
-}
