@@ -50,7 +50,9 @@ describeLab("scheduled drift checks", () => {
         async check(command: string) {
           const previous = (await readCheck())?.result?.id;
           await fixture.run(command);
-          await expect.poll(async () => (await readCheck()).result?.id, slowly).not.toBe(previous);
+          await expect
+            .poll(async () => (await readCheck()).result?.id ?? previous, slowly)
+            .not.toBe(previous);
           return readCheck();
         },
       };
