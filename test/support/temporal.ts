@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 
 export interface TemporalServer {
@@ -12,8 +13,8 @@ export interface TemporalServer {
   readonly address: string;
   /** Runs Temporal's own CLI against the server, and returns its standard output. */
   run(...args: string[]): Promise<string>;
-  /** Kills the server, and starts it again with the same address and database. */
-  restart(): Promise<void>;
+  /** Kills the server, and starts it again with the same address and database after `downtimeMs`. */
+  restart(downtimeMs?: number): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -50,7 +51,10 @@ export async function startTemporal(program: string): Promise<TemporalServer> {
     address,
     run: async (...args) =>
       (await promisify(execFile)(program, [...args, `--address=${address}`], { env, maxBuffer: 1e8 })).stdout,
-    restart: () => stop().then(start),
+    restart: (downtimeMs = 0) =>
+      stop()
+        .then(() => delay(downtimeMs))
+        .then(start),
     close: () => stop().then(() => rmSync(directory, { recursive: true, force: true })),
   };
 }

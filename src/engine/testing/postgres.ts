@@ -14,6 +14,7 @@ import {
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 
 export interface PostgresServer {
   /** The connection string for the database `state`, with TLS disabled. */
@@ -21,8 +22,8 @@ export interface PostgresServer {
   /** The password that the connection string contains. */
   readonly password: string;
   readonly port: number;
-  /** Stops the server as `pg_ctl restart` does, which ends all sessions, and starts it again on the same port. */
-  restart(): Promise<void>;
+  /** Stops the server as `pg_ctl restart` does, which ends all sessions, and starts it again on the same port after `downtimeMs`. */
+  restart(downtimeMs?: number): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -92,10 +93,11 @@ export async function startPostgres(programs: string): Promise<PostgresServer> {
     connection: `postgres://${login}/state?sslmode=disable`,
     password,
     port,
-    async restart() {
+    async restart(downtimeMs = 0) {
       const exited = once(server.removeAllListeners("exit"), "exit");
       server.kill("SIGINT");
       await exited;
+      await delay(downtimeMs);
       server = await start();
     },
     close: () =>

@@ -36,16 +36,25 @@ export const hasFleetServers = temporalProgram !== undefined && postgresPrograms
 /** The options of `expect.poll` for a condition that depends on other processes. */
 export const patiently = { timeout: 100_000, interval: 100 };
 
+export async function startFleetServers(): Promise<FleetServers & { close(): Promise<void> }> {
+  const [temporal, postgres] = await Promise.all([
+    startTemporal(temporalProgram!),
+    startPostgres(postgresPrograms!),
+  ]);
+  return {
+    temporal,
+    postgres,
+    close: async () => void (await Promise.all([temporal.close(), postgres.close()])),
+  };
+}
+
 /** Starts the servers for the enclosing `describe` block. They are available only inside tests. */
 export function useFleetServers(): FleetServers {
   const servers = {} as FleetServers;
   beforeAll(async () => {
-    const [temporal, postgres] = await Promise.all([
-      startTemporal(temporalProgram!),
-      startPostgres(postgresPrograms!),
-    ]);
-    Object.assign(servers, { temporal, postgres });
-    return () => Promise.all([temporal.close(), postgres.close()]);
+    const { close, ...started } = await startFleetServers();
+    Object.assign(servers, started);
+    return close;
   });
   return servers;
 }
@@ -55,8 +64,13 @@ export function useFleetServers(): FleetServers {
  * keys `author` and `reviewer`, but not `stranger`. The client signs as `author`.
  *
  * @param circuits the HCL that only the client has
+ * @param backend a `backend` block to use instead of PostgreSQL
  */
-export async function createWorkerFixture({ temporal, postgres }: FleetServers, circuits: string) {
+export async function createWorkerFixture(
+  { temporal, postgres }: FleetServers,
+  circuits: string,
+  backend?: string,
+) {
   const root = mkdtempSync(join(tmpdir(), "conn3x-workers-"));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   const name = `test_${randomBytes(4).toString("hex")}`;
@@ -67,9 +81,7 @@ export async function createWorkerFixture({ temporal, postgres }: FleetServers, 
   });
   writeFileSync(join(root, "allowed_signers"), signers.slice(0, 2).join(""));
   const settings = `terraform {
-  backend "pg" {
-    schema_name = "${name}"
-  }
+  ${backend ?? `backend "pg" {\n    schema_name = "${name}"\n  }`}
 }
 fleet {
   shard_size = 1
@@ -120,7 +132,14 @@ fleet {
     });
     const exited = once(child, "close").then(([status]) => status);
     const log: Record<string, unknown>[] = [];
-    onTestFailed(() => console.log(log.map((entry) => JSON.stringify(entry)).join("\n")));
+    onTestFailed(() =>
+      console.log(
+        log
+          .slice(-100)
+          .map((entry) => JSON.stringify(entry))
+          .join("\n"),
+      ),
+    );
     onTestFinished(async () => {
       child.kill("SIGKILL");
       await exited;
@@ -149,5 +168,5 @@ fleet {
     (JSON.parse(await run("runs list -json")) as Record<"id" | "status" | "started", string>[]).filter(
       ({ started }) => started >= created,
     );
-  return { root, run, startWorker, getKey, listRuns };
+  return { root, env, run, startWorker, getKey, listRuns };
 }

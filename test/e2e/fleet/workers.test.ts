@@ -83,37 +83,39 @@ describeLab("workers", () => {
       expect(JSON.stringify([worker.log, output])).not.toContain(secret);
     });
 
-    test("continue the apply of a killed worker without repeating a command or losing a handler", {
-      timeout: exhaustive.timeout,
-    }, async () => {
-      const { run, startWorker } = await prepare();
-      const [killed, survivor] = await Promise.all([startWorker(), startWorker()]);
-      const applied = run(apply, 1);
-      await Promise.race([applied, waitForGates()]);
-      killed.process.kill("SIGKILL");
-      await expect.poll(() => readdirSync(killed.temporaryDirectory), patiently).toEqual([]);
-      await expect
-        .poll(() => listProcessIds(killed).filter((pid) => existsSync(`/proc/${pid}/cwd`)), patiently)
-        .toEqual([]);
-      await openGates();
-      const output = await applied;
+    test(
+      "continue the apply of a killed worker without repeating a command or losing a handler",
+      exhaustive,
+      async () => {
+        const { run, startWorker } = await prepare();
+        const [killed, survivor] = await Promise.all([startWorker(), startWorker()]);
+        const applied = run(apply, 1);
+        await Promise.race([applied, waitForGates()]);
+        killed.process.kill("SIGKILL");
+        await expect.poll(() => readdirSync(killed.temporaryDirectory), patiently).toEqual([]);
+        await expect
+          .poll(() => listProcessIds(killed).filter((pid) => existsSync(`/proc/${pid}/cwd`)), patiently)
+          .toEqual([]);
+        await openGates();
+        const output = await applied;
 
-      const commands = await readCommands();
-      expect(commands.toSorted()).toEqual(["first gate", "first gate last"]);
-      const interrupted = commands.indexOf("first gate");
-      expect(output).toContain(
-        `${lab.hosts[interrupted]!.name} gate Interrupted, so its outcome is unknown last and restart`,
-      );
-      expect(output).toContain(
-        "Apply incomplete: 1 failed, 2 not applied. 2 of 2 hosts changed. 2 adopted and updated; 4 commands and 1 handler ran.",
-      );
-      expect(survivor.log).toContainEqual(expect.objectContaining({ activity: "applyStage", attempt: 2 }));
+        const commands = await readCommands();
+        expect(commands.toSorted()).toEqual(["first gate", "first gate last"]);
+        const interrupted = commands.indexOf("first gate");
+        expect(output).toContain(
+          `${lab.hosts[interrupted]!.name} gate Interrupted, so its outcome is unknown last and restart`,
+        );
+        expect(output).toContain(
+          "Apply incomplete: 1 failed, 2 not applied. 2 of 2 hosts changed. 2 adopted and updated; 4 commands and 1 handler ran.",
+        );
+        expect(survivor.log).toContainEqual(expect.objectContaining({ activity: "applyStage", attempt: 2 }));
 
-      await run(apply);
-      expect(await readCommands()).toEqual(commands.with(interrupted, "first gate gate last"));
-      expect(await readServed()).toEqual([secret, secret]);
-      await run(`plan -detailed-exitcode -var=token=${secret}`);
-    });
+        await run(apply);
+        expect(await readCommands()).toEqual(commands.with(interrupted, "first gate gate last"));
+        expect(await readServed()).toEqual([secret, secret]);
+        await run(`plan -detailed-exitcode -var=token=${secret}`);
+      },
+    );
 
     test(
       "wait for a second person, and let another client pause, resume and follow the run",
@@ -216,18 +218,6 @@ describeLab("workers", () => {
         /Canary batch has been applied.*Apply complete/,
       );
       expect(await applied).toContain("Apply complete");
-      expect(await readServed()).toEqual([secret, secret]);
-    });
-
-    test("survive a restart of Temporal and PostgreSQL", exhaustive, async () => {
-      const { run, startWorker } = await prepare();
-      await startWorker(["-concurrency=2"]);
-      const applied = run(apply);
-      await Promise.race([applied, waitForGates()]);
-      await Promise.all([servers.temporal.restart(), servers.postgres.restart()]);
-      await openGates();
-      await applied;
-      expect(await readCommands()).toEqual(["first gate last", "first gate last"]);
       expect(await readServed()).toEqual([secret, secret]);
     });
   });
