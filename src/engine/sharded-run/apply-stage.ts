@@ -33,11 +33,10 @@ import type { ShardRecording } from "./shard-plan.ts";
 import type { ShardRunOptions } from "./shard-run-options.ts";
 import { listSourceFiles } from "./source-files.ts";
 import { type StageCheckpoint, type StageEffects, withFatalErrors } from "./stage-checkpoint.ts";
-import { getNotePrefix, readValue, StageJournal } from "./stage-journal.ts";
+import { getNotePrefix, isNoteAfter, readValue, StageJournal } from "./stage-journal.ts";
 import { getStageKey, getTaskPhase, getTaskStageKey } from "./stage-schedule.ts";
 
 export interface ApplyStageOptions extends ShardRunOptions, StagePosition {
-  readonly run: string;
   readonly shard: string;
   /** The shard's state, or the scratch state of a procedure. The caller must hold the shard's lease. */
   readonly backend: StateBackend;
@@ -64,9 +63,9 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
   const { run, stage, checkpoint: previous, recording, saveCheckpoint } = options;
   const problems = new DiagnosticCollector();
   const prefix = getNotePrefix(run, stage);
-  const isDone = previous.stage >= stage;
-  const store = await openShardStore(options, problems, (line) => !isDone && line.startsWith(prefix));
-  if (isDone) return previous;
+  // This may be the attempt of a worker that was paused, while a later stage is waiting for its own next attempt.
+  const store = await openShardStore(options, problems, (note) => isNoteAfter(note, run, previous.stage));
+  if (previous.stage >= stage) return previous;
   if (previous.stage < 0 && store?.notes.length === 0 && store.identity.hash !== recording.identity.hash)
     problems.report(
       stalePlanError(`The state of shard ${options.shard} has changed since the plan was created.`),

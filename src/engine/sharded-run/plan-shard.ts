@@ -1,5 +1,6 @@
 /** @module Plans one shard of a fleet. */
 
+import { isNoteAfter } from "./stage-journal.ts";
 import { findDeclaredProviderSource } from "../../compiler/index.ts";
 import type { Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -94,7 +95,10 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
     return finish({ plan: plan && toStoredPlan(plan), diagnostics });
   }
   const { procedure } = project.configuration;
-  const store = procedure === undefined ? await openShardStore(options, problems) : createMemoryStore();
+  // The attempt of a worker that was paused can get here during the apply, whose notes must survive.
+  const keepsNote = (note: string) => isNoteAfter(note, options.run, -1);
+  const store =
+    procedure === undefined ? await openShardStore(options, problems, keepsNote) : createMemoryStore();
   if (store === undefined) return finish({});
   const data = createRecordingProvider(withKnownData(connections.provider, options.dataReads));
   const recording = createRecordingProvider({ ...connections.provider, readData: data.provider.readData });

@@ -20,6 +20,8 @@ export interface FleetRunSettings {
 }
 
 export interface ShardRunOptions extends FleetRunSettings {
+  /** The ID of the run. */
+  readonly run: string;
   readonly hosts: ShardHosts;
   readonly imports: ShardImportLists;
   /** The zones whose hosts may be contacted. The default is all zones. */

@@ -42,6 +42,12 @@ const { diagnostic: leaseLostError } = createLeaseLostError(
 /** Returns the beginning of all notes of one stage of one run. */
 export const getNotePrefix = (run: string, stage: number): string => `${run} ${stage} `;
 
+/** Checks whether a note belongs to a run, and to a later stage than the given one. */
+export function isNoteAfter(note: string, run: string, finished: number): boolean {
+  const [id, stage] = note.split(" ", 2);
+  return id === run && Number(stage) > finished;
+}
+
 /**
  * Checks whether a shard's journal has notes of a run that belong to a later stage than its checkpoint, and closes the backend.
  * @throws BackendError if the journal cannot be read
@@ -55,9 +61,7 @@ export async function hasUnfinishedStage(
     const lines = await backend.journal.read();
     const read = lines && readJournal(lines, await backend.readCurrentHash());
     if (read?.kind !== "fits") return read !== undefined;
-    return read.notes
-      .map((text) => text.split(" ", 2))
-      .some(([id, stage]) => id === run && Number(stage) > finished);
+    return read.notes.some((note) => isNoteAfter(note, run, finished));
   } finally {
     await backend.close();
   }

@@ -107,6 +107,7 @@ export async function withShardOptions<Result>(
   try {
     return await work({
       ...getRunSettings(context),
+      run: context.request.id,
       hosts: shard.id === rootShardId ? "root" : shard.hosts,
       imports: lists,
       zones: context.zones,

@@ -50,7 +50,7 @@ export async function runApplyStage(
     // A cancelled stage still has to record what an interrupted attempt has done, so it waits for its lease.
     const checkpoint = await withLease(context, id, (lease) =>
       applyUnderLease(context, { shard, stage, plan, lease }),
-    );
+    ).catch((error: unknown) => readFinishedCheckpoint(context.records, id, stage, error));
     if (!checkpoint.isFatal) await context.records.write("finished", `${stage}/${id}`, true);
     return {
       isFatal: checkpoint.isFatal,
@@ -62,6 +62,22 @@ export async function runApplyStage(
       return stopRun(context.records, id, error.diagnostic);
     throw error;
   }
+}
+
+/**
+ * Returns the checkpoint if the reservation has ended after the stage, and otherwise rethrows the error. A worker that
+ * resumes after the end of its run must not change the run's results.
+ */
+async function readFinishedCheckpoint(
+  records: RunRecords,
+  id: string,
+  stage: number,
+  error: unknown,
+): Promise<StageCheckpoint> {
+  const isReleased = error instanceof BackendError && error.diagnostic.code === "shard-reservation-lost";
+  const stored = isReleased ? await records.read("checkpoints", id) : undefined;
+  if (stored === undefined || stored.record.stage < stage) throw error;
+  return stored.record;
 }
 
 const isIncomplete = ({ outcome }: StageCheckpoint): boolean =>
@@ -126,7 +142,6 @@ async function applyUnderLease(
       ...options,
       ...inputs,
       ...{ stage, checkpoint, saveCheckpoint, signal },
-      run: request.id,
       shard: id,
       schedule: plan.combined.schedule,
       backend,

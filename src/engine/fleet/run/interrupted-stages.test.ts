@@ -147,6 +147,55 @@ test("reports incomplete results if no worker continues an interrupted stage", a
   expect(diagnostics.map(({ code }) => code)).toContain("run-results-incomplete");
 });
 
+test.each(["planShard", "applyStage"] as const)(
+  "does not repeat a command if a stale attempt of %s takes the lease between two attempts of a later stage",
+  async (name) => {
+    const [data, fleet] = [createMemoryData(), memoryHosts(hosts)];
+    const stale: Partial<Record<typeof name, () => Promise<unknown>>> = {};
+    const countRuns = () => fleet.done.filter((line) => line === "h0 run migrate").length;
+    const wrap: ShardedTestRun["wrap"] = (activities, createWorker) => ({
+      ...activities,
+      planShard(task) {
+        if (task.shard === "default-1") stale.planShard = () => activities.planShard(task);
+        return activities.planShard(task);
+      },
+      async applyStage(task) {
+        if (task.shard !== "default-1" || countRuns() > 0) return activities.applyStage(task);
+        await new Promise((resolve) => {
+          const storage = connectMemoryStorage(data, () => countRuns() > 0 && new Promise(() => resolve(0)));
+          void createWorker(storage).applyStage(task).then(resolve);
+        });
+        if (countRuns() > 0) await stale[name]!();
+        stale.applyStage = () => activities.applyStage(task);
+        return activities.applyStage(task);
+      },
+    });
+    const configuration = await loadVersion("a");
+    const { outcome } = await runSharded({ createProvider: fleet.provider, layout, configuration, data, wrap });
+    expect(countRuns()).toBe(1);
+    expect(outcome!.failed.map(({ address }) => address)).toEqual(['conn3x_runner.web__migrate["h0"]']);
+  },
+);
+
+test("keeps the results of a run if a stale attempt arrives after the shards have been released", async () => {
+  const [data, fleet] = [createMemoryData(), memoryHosts(hosts)];
+  const stale = new Map<string, () => Promise<unknown>>();
+  const wrap: ShardedTestRun["wrap"] = (activities) => ({
+    ...activities,
+    applyStage(task) {
+      stale.set(task.shard, () => activities.applyStage(task));
+      return activities.applyStage(task);
+    },
+    async releaseShard(task) {
+      await activities.releaseShard(task);
+      await stale.get(task.shard)?.();
+    },
+  });
+  const configuration = await loadVersion("a");
+  const result = await runSharded({ createProvider: fleet.provider, layout, configuration, data, wrap });
+  expect(result).toMatchObject({ diagnostics: [], outcome: { failed: [], notDone: [] } });
+});
+
 test("never repeats a change silently, loses no handler and converges", { timeout: 120_000 }, () =>
   checkKills("after a change", 3),
 );
