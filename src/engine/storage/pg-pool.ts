@@ -1,4 +1,5 @@
 /** @module Shares a few PostgreSQL connections between all shards of a process, and creates missing tables. */
+import { setTimeout as delay } from "node:timers/promises";
 import type { DiagnosticCodeAndSummary } from "../../diagnostics/diagnostic.ts";
 import {
   type CompanionTable,
@@ -7,7 +8,12 @@ import {
   isConcurrentCreation,
   isDenial,
 } from "../state/backend/pg-companion-table.ts";
-import { createPgSession, isMissingTableError, type PgSession } from "../state/backend/pg-session.ts";
+import {
+  createPgSession,
+  isMissingTableError,
+  isOutageError,
+  type PgSession,
+} from "../state/backend/pg-session.ts";
 import type { PgSettings } from "../state/backend/pg-settings.ts";
 import { prepareTable } from "../state/backend/pg-table.ts";
 import { BackendError } from "../state/state-backend.ts";
@@ -40,6 +46,24 @@ export const ignoreMissingTables = (session: PgSession): PgSession => ({
       if (isMissingTableError(error)) return [];
       throw error;
     }),
+});
+
+/** The delay in milliseconds before a statement is repeated during an outage. */
+const retryInterval = 250;
+
+/** Returns a session that repeats its statements during an outage, for as long as `mayWait` returns true. */
+export const waitOutOutages = (session: PgSession, mayWait: () => boolean): PgSession => ({
+  ...session,
+  async query(...parameters) {
+    for (;;) {
+      try {
+        return await session.query(...parameters);
+      } catch (error) {
+        if (isOutageError(error) && mayWait()) await delay(retryInterval);
+        if (!isOutageError(error) || !mayWait()) throw error;
+      }
+    }
+  },
 });
 
 /** Returns a session that creates the state table and its companions when a statement first needs one of them. */

@@ -13,7 +13,7 @@ import type { PgSettings } from "../state/backend/pg-settings.ts";
 import { describeReservation } from "../state/backend/reservation.ts";
 import { requestFailures } from "../state/state-backend.ts";
 import { createPgObjects, objectTable } from "./pg-objects.ts";
-import { createMissingTables, createPgPool, ignoreMissingTables } from "./pg-pool.ts";
+import { createMissingTables, createPgPool, ignoreMissingTables, waitOutOutages } from "./pg-pool.ts";
 import { createPgShardState } from "./pg-shard-state.ts";
 import { createStateGuard, type GuardRow, type StateGuard } from "./pg-state-guard.ts";
 import type { LeaseClaim, ShardLayout, ShardServer } from "./shard-driver.ts";
@@ -33,6 +33,8 @@ export function createPgShardServer(settings: PgSettings, layout: ShardLayout): 
   const pool = createPgPool(settings, name);
   const access = { reader: ignoreMissingTables(pool), writer: createMissingTables(pool, settings, tables) };
   const control = createMissingTables(createPgSession(settings.connection, name, true), settings, tables);
+
+  let isClosed = false;
 
   const tryAcquire: ShardServer["tryAcquire"] = async (shard, claim, info) => {
     const workspace = layout.getStateWorkspace(shard);
@@ -62,13 +64,19 @@ export function createPgShardServer(settings: PgSettings, layout: ShardLayout): 
     const [row] = await control.query(statement, values, requestFailures.lock);
     const { token, scope, ...lock } = row as GuardRow & { token: string | null; scope: string };
     if (token === null) return explainRefusal(workspace, claim, guard, lock);
+    const { isValid, ...controls } = controlLease(workspace, token, { ...claim, start }, guard, lock);
+    // If a short outage ended the attempt, the results of its running commands would be lost.
+    const patient = {
+      reader: waitOutOutages(access.reader, isValid),
+      writer: waitOutOutages(access.writer, isValid),
+    };
     return {
       kind: "granted",
       token: Number(token),
       scope,
       start,
-      state: createPgShardState(access, settings, workspace, { token, onTakeover: claim.onTakeover }),
-      ...controlLease(workspace, token, claim, guard, lock),
+      state: createPgShardState(patient, settings, workspace, { token, onTakeover: claim.onTakeover }),
+      ...controls,
     };
   };
 
@@ -95,17 +103,21 @@ export function createPgShardServer(settings: PgSettings, layout: ShardLayout): 
   function controlLease(
     workspace: string,
     token: string,
-    claim: LeaseClaim,
+    claim: LeaseClaim & { readonly start: number },
     guard: StateGuard,
     first: GuardRow,
   ) {
     const isHeld = "workspace = $1 AND token = $2 AND holder IS NOT NULL";
     let lock = first;
+    let renewedAt = claim.start;
     return {
+      isValid: (): boolean => !isClosed && performance.now() < renewedAt + claim.duration,
       async renew(): Promise<boolean> {
+        const start = performance.now();
         const statement = `UPDATE ${leases} SET expires = ${formatExpiry(claim)} WHERE ${isHeld} RETURNING pg_backend_pid() AS pid`;
         const [row] = await control.query(statement, [workspace, token], requestFailures.lock);
         if (row === undefined) return false;
+        renewedAt = start;
         // The lock is missing after a reconnection, and if the state had no row. If OpenTofu has taken it in the
         // meantime, the next renewal tries again, and the condition of the write protects the state.
         if (row.pid !== lock.pid || lock.key === null || !lock.free)
@@ -133,6 +145,9 @@ export function createPgShardServer(settings: PgSettings, layout: ShardLayout): 
       const values = [layout.workspace, run, shard ?? null];
       return (await access.reader.query(statement, values, requestFailures.release)).map((row) => row.shard);
     },
-    close: async () => void (await Promise.all([pool.close(), control.close()])),
+    async close() {
+      isClosed = true;
+      await Promise.all([pool.close(), control.close()]);
+    },
   };
 }

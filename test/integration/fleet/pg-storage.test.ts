@@ -88,6 +88,22 @@ describe.skipIf(programs === undefined)("a sharded state in PostgreSQL", () => {
     expect([lease.lost.aborted, await countSharedLocks()]).toEqual([false, 0]);
   });
 
+  test("waits for the server while its lease is valid, and no longer", async () => {
+    const [patient, expiring] = [await open("outage"), await open("outage", {}, 500)];
+    const leases = [await patient.acquireLease("a-1", request), await expiring.acquireLease("a-2", request)];
+    const restarted = server.restart(3000);
+    await expect.poll(() => query("SELECT").catch(() => "down")).toBe("down");
+    const [saved, failed] = leases.map(({ backend }) =>
+      backend.journal.read().then(
+        () => "read",
+        () => "failed",
+      ),
+    );
+    expect(await Promise.race([failed, restarted])).toBe("failed");
+    await restarted;
+    expect(await saved).toBe("read");
+  });
+
   test("repeats a statement whose session ends while it runs", async () => {
     const storage = await open("ended");
     await storage.objects.write("a", "b");

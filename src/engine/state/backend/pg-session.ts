@@ -169,6 +169,10 @@ function isDisconnection(error: unknown): boolean {
   return /^(?:57P0\d|ECONNRESET|EPIPE)$/.test(code) || message.startsWith("Connection terminated");
 }
 
+/** Checks whether a query failed because the server was unavailable, as opposed to rejecting the statement. */
+export const isOutageError = (error: unknown): boolean =>
+  error instanceof BackendError && error.cause instanceof Error && !isStatementError(error.cause);
+
 /** Returns the SQLSTATE code of a failed query, or an empty string if the error has none. */
 export const getSqlState = (error: unknown): string =>
   error instanceof BackendError
