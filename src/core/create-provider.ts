@@ -12,7 +12,7 @@ import { generateRevision } from "../revision/revision.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
 import { createRestartTracker } from "./apply/restart-tracker.ts";
-import { resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
+import { isRepeatable, resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
 import { wouldChangeHost } from "./apply/would-change-host.ts";
 import { createWriteGuard } from "./apply/write-guard.ts";
 import { createWrittenObjects } from "./apply/written-objects.ts";
@@ -276,6 +276,7 @@ export function createProvider({
     },
     saveApplyMemory: () => saveApplyMemory(context),
     resumeApply: (...progress) => resumeApply(context, ...progress),
+    isRepeatable: (type) => isRepeatable(getKind(type)),
     findExistingObject(request) {
       return findExistingObject(context, getKind(request.type), request);
     },

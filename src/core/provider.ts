@@ -434,6 +434,8 @@ export interface Provider {
     isOutdated: boolean,
     removed?: readonly AppliedInstance[],
   ): void;
+  /** Checks whether an interrupted create or update of a type can be applied again, because it reads the object first. */
+  isRepeatable?(type: string): boolean;
   /**
    * Reads the host again before the apply, to check whether an object that the plan creates already exists (rule P5).
    * An unreadable object counts as missing.

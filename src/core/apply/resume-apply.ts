@@ -5,8 +5,10 @@
  */
 
 import { getHostIdentity } from "../../host/login/index.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isObservable } from "../../values/schema/schema.ts";
 import { releaseDirectories } from "../claims/created-directories.ts";
 import { forgetProvenance, recordPlannedProvenance } from "../claims/provenance.ts";
 import { recordPlannedMembers, recordRemovedMembers } from "../members/track-list-items.ts";
@@ -40,6 +42,10 @@ export function resumeApply(
     for (const instance of applied) recordApplied(context, instance);
   });
 }
+
+/** Implements `Provider.isRepeatable`. Only steps that change nothing but files qualify, because they have no other effects. */
+export const isRepeatable = (kind: Kind): boolean =>
+  kind.role === "step" && kind.reach === "paths" && kind.program === undefined && isObservable(kind.schema);
 
 /** Copies the records, because the caller may share equal maps and sets between hosts. */
 function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated: boolean): void {

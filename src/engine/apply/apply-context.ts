@@ -160,6 +160,10 @@ export function skipIfBlocked(
   if (failureTracker.isFailedOrSkipped(instance)) return true;
   const because = getStopReason(context) ?? failureTracker.getSkipReason(instance, after);
   if (because === undefined) return false;
+  if (context.shard?.repeated.has(instance)) {
+    context.shard.abandon(instance);
+    return true;
+  }
   failureTracker.recordSkip(instance, because);
   counter.recordSkip(instance);
   events({ kind: "apply_skipped", subject: instance.subject, because, at: now() });

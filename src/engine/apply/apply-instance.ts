@@ -60,8 +60,7 @@ export async function applyInstance(
     unmet.length > 0
       ? { attempts: undefined, problems: unmet }
       : evaluateRetryPolicy(instance, self, context.scopes);
-  const final =
-    errors === undefined && (await computeFinalPlan(instance, self, context.scopes, context.provider));
+  const final = errors === undefined && (await planFinally(context, instance, self));
   if (final === false || final.kind === "failed") {
     emitEnd("apply_errored");
     failInstance(context, instance, final === false ? (errors ?? []) : final.diagnostics);
@@ -107,6 +106,22 @@ export async function applyInstance(
   );
 }
 
+/**
+ * Computes the final plan. For a repeated change it uses the journal's record of the first attempt, as the next run would.
+ * Otherwise the handlers would miss a change that the first attempt has made, or its new object would count as adopted.
+ */
+function planFinally(context: ApplyContext, instance: PlannedInstance, self: InstanceBindings) {
+  const { scopes, provider, store, shard } = context;
+  if (!shard?.repeated.has(instance)) return computeFinalPlan(instance, self, scopes, provider);
+  const { resource, key, decision } = instance;
+  const begun = store.begun.resources.get(resource)?.instances.get(key);
+  const recorded =
+    decision.action === "update"
+      ? { unsettled: store.begun.isUpdating(resource, key) }
+      : { priorPrivate: begun?.private ?? instance.priorPrivate };
+  return computeFinalPlan({ ...instance, ...recorded }, self, scopes, provider, true);
+}
+
 /** A create or update that has been sent to the provider. */
 interface InFlightInstanceApply {
   readonly instance: PlannedInstance;
@@ -150,7 +165,9 @@ export function handleApplyResponse(
   if (hasObject) storeInstance(context, instance, response, plan.marks, hasFailed && !updates);
   else if (!updates) {
     // The journal entry is the only record that a create has changed the host, and that its handlers must still run.
-    if (!response.mayBeComplete && !instance.resumesCreate) context.store.settle(resource, key);
+    const mayExist =
+      response.mayBeComplete || instance.resumesCreate || context.shard?.repeated.has(instance);
+    if (!mayExist) context.store.settle(resource, key);
   } else if (isNull(response.state)) context.store.remove(resource, key);
   if (deposedKey !== undefined && !hasObject) restoreDeposed(context, instance, deposedKey);
   if (hasFailed) {

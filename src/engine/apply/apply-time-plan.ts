@@ -34,16 +34,18 @@ export type ApplyTimePlanResult =
  * Re-plans a resource instance at apply time, and checks that the result is consistent with the original plan.
  *
  * @param self the current `each` and `count` values, which may have been unknown during planning
+ * @param isOutdated whether to plan again even if the configuration was fully known
  */
 export async function computeFinalPlan(
   instance: PlannedInstance,
   self: InstanceBindings,
   scopes: ScopeFactory,
   provider: Provider,
+  isOutdated = false,
 ): Promise<ApplyTimePlanResult> {
   const { decision } = instance;
   const plan = reuseOriginalPlan(instance);
-  if (isWhollyKnown(plan.config)) return { kind: "plan", plan, diagnostics: [] };
+  if (!isOutdated && isWhollyKnown(plan.config)) return { kind: "plan", plan, diagnostics: [] };
   const known = evaluateFinalConfig(instance, self, scopes, provider);
   if (known.kind === "failed") return known;
   const response = await planAgain(instance, known, provider);

@@ -29,6 +29,10 @@ export interface ShardApply extends ShardBoundary {
   track(instance: PlannedInstance, phase: ChangePhase, progress: "started" | "withdrawn" | "ended"): void;
   /** Checks whether the create or update of an instance has ended in this stage, possibly in an earlier attempt. */
   hasEnded(instance: PlannedInstance): boolean;
+  /** The creates and updates that an earlier attempt has started, and that this one applies again. */
+  readonly repeated: ReadonlySet<PlannedInstance>;
+  /** Fails one of the {@link repeated} changes that cannot run. It does not count as skipped, because it may have taken effect. */
+  abandon(instance: PlannedInstance): void;
 }
 
 /** Returns the planned instances together with the steps of other shards that can notify them. */

@@ -3,27 +3,27 @@
  * from the earlier stages. A repeated attempt continues where the previous one stopped.
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { displayName } from "../../values/step-name.ts";
-import { type ApplyContext, failInstance } from "../apply/apply-context.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { ApplyContext } from "../apply/apply-context.ts";
 import { summarizeOutcome } from "../apply/apply-outcome-collector.ts";
 import { findUnrecordedHandlers, retryFailedReads } from "../apply/apply-plan.ts";
-import { type ApplyTask, type ApplyTaskGroup, isDeletedLate } from "../apply/apply-task.ts";
+import type { ApplyTask, ApplyTaskGroup } from "../apply/apply-task.ts";
 import { hostBatchKey } from "../apply/create-apply-context.ts";
 import { createDurableEvents } from "../apply/durable-events.ts";
 import { blockChangedHosts, runTasks } from "../apply/run-tasks.ts";
-import { type ChangePhase, withForeignSteps } from "../apply/shard-apply.ts";
+import { withForeignSteps } from "../apply/shard-apply.ts";
 import { storeFinalResults, storeRefreshed } from "../apply/store-results.ts";
 import { buildTaskGroups } from "../apply/task-groups.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { ownsInstance } from "../evaluate/resources/shard-boundary.ts";
-import { type EventSink, now } from "../event.ts";
+import type { EventSink } from "../event.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { Plan } from "../plan.ts";
 import { stalePlanError } from "../saved/provider-recording.ts";
 import { BackendError, type StateBackend } from "../state/state-backend.ts";
 import { outputValues } from "../state/stored-object.ts";
 import { decodeStored, listInstanceMachines, toAppliedInstance } from "./foreign-instance.ts";
+import { failInterruptedChanges } from "./interrupted-changes.ts";
 import { openShardStore } from "./plan-shard.ts";
 import { ProcedureStage, type ProcedureStageOptions, selectSharedEntries } from "./procedure-stage.ts";
 import { replayShardPlan } from "./replay-shard-plan.ts";
@@ -92,6 +92,7 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
     prefix,
     listSourceFiles(options.project.configuration),
   );
+  sessions.restoreSshdChanges?.(journal.sshdChanges);
   const procedure =
     options.procedure && new ProcedureStage(options.procedure, replayed.decided.others, options, journal);
   let emit: EventSink = () => {};
@@ -145,10 +146,11 @@ async function runStage(
     context,
     ({ resource, loaded }) =>
       schedule.exported.has(resource) || loaded?.resource.origin?.ignoreErrors !== undefined,
+    () => options.connections.sessions.listSshdChanges?.(),
     procedure?.run.log,
   );
   await prepareStage(context, options, journal);
-  failInterrupted(context, journal);
+  failInterruptedChanges(context, journal);
   await procedure?.run.recover(context);
   await runTasks(context, selectTasks(context, options, journal));
   await procedure?.finish(context);
@@ -206,34 +208,6 @@ async function prepareStage(
   await Promise.all(batches.map((batch) => blockChangedHosts(context, batch)));
   journal.reach("checked");
 }
-
-const phases: readonly ChangePhase[] = ["destroy", "apply", "destroy_deposed"];
-
-/** Fails the operations that an earlier attempt has started without recording a result. They are never repeated. */
-function failInterrupted(context: ApplyContext, journal: StageJournal): void {
-  if (journal.list("operations").length === 0) return;
-  const { deletes, others } = context.decided;
-  for (const instance of [...deletes, ...others]) {
-    const phase = phases.find((one) => journal.getProgress(instance, one) === "started");
-    // Deleting the old instance of a handler changes only the state.
-    if (phase === undefined || (phase === "destroy" && isDeletedLate(instance))) continue;
-    const action = phase !== "apply" ? "delete" : instance.decision.action === "update" ? "update" : "create";
-    journal.track(instance, phase, "ended");
-    context.events({ kind: "apply_errored", subject: instance.subject, action, at: now(), elapsed: 0 });
-    failInstance(context, instance, [interruptedError(context, instance)]);
-    if (instance.subject.isShared)
-      context.failureTracker.stop(instance.subject.circuit!, `${instance.subject.address} did not complete`);
-  }
-}
-
-const interruptedError = ({ loaded }: ApplyContext, { subject }: PlannedInstance): Diagnostic => ({
-  ...errorDiagnostic(
-    "outcome-unknown",
-    "Outcome of an interrupted change is unknown",
-    `The worker that was applying ${displayName(subject)} stopped or lost its connection to the backend. The change may have taken effect, so Conn3x did not repeat it in this run. ${loaded.configuration.procedure === undefined ? "It stays pending. If repeating it could do harm, check the host before you apply again." : "If repeating it could do harm, check the host before you run the procedure again."}`,
-  ),
-  shortReason: "interrupted, so its outcome is unknown",
-});
 
 /** Returns the shard's task graph without the tasks of other stages and those that an earlier attempt has finished. */
 function selectTasks(
@@ -307,7 +281,7 @@ function collectEffects(
       .filter(hasStarted)
       .map(({ subject }) => subject.address),
   };
-  const sshdChanges = options.connections.sessions.listSshdChanges?.();
-  if (sshdChanges?.size) return [{ stage, ...lists, sshdChanges }];
+  const { sshdChanges } = journal;
+  if (sshdChanges.size > 0) return [{ stage, ...lists, sshdChanges }];
   return Object.values(lists).some(({ length }) => length > 0) ? [{ stage, ...lists }] : [];
 }

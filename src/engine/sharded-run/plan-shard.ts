@@ -1,6 +1,5 @@
 /** @module Plans one shard of a fleet. */
 
-import { isNoteAfter } from "./stage-journal.ts";
 import { findDeclaredProviderSource } from "../../compiler/index.ts";
 import type { Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -33,6 +32,7 @@ import { recordPriorState } from "./replay-shard-plan.ts";
 import { ShardImports } from "./shard-imports.ts";
 import { type ShardNeeds, type ShardPlan, type ShardRecording, withoutHostContent } from "./shard-plan.ts";
 import { maskSecretsOfCircuits, type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
+import { isNoteAfter } from "./stage-journal.ts";
 
 export interface PlanShardOptions extends ShardRunOptions {
   /** The shard's state. The caller must hold its lease, except for a drift check. */

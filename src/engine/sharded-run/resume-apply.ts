@@ -12,6 +12,7 @@ import { isSharedCleanupStep } from "../procedure/maintenance-windows.ts";
 import { getEmptyResult } from "../procedure/procedure-run.ts";
 import type { StateStore } from "../state/store.ts";
 import { decodeStored, toAppliedInstance, toForeignInstance } from "./foreign-instance.ts";
+import { failInterruptedChange, findRepeatableChanges } from "./interrupted-changes.ts";
 import type { ShardImports } from "./shard-imports.ts";
 import type { StageCheckpoint, StageEffects } from "./stage-checkpoint.ts";
 import type { StageJournal } from "./stage-journal.ts";
@@ -78,6 +79,8 @@ export function resumeApply(
     },
     track: (instance, phase, progress) => journal.track(instance, phase, progress),
     hasEnded: (instance) => journal.getProgress(instance, "apply") === "ended",
+    repeated: findRepeatableChanges(options, journal),
+    abandon: (instance) => failInterruptedChange(context, instance, "apply"),
   };
   const context = createApplyContext({ ...options, store: withJournal(store, journal), shard });
   restoreResults(context, position, foreignEffects, journal);

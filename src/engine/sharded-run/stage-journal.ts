@@ -4,8 +4,10 @@
  * which have not started, and which were interrupted.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
+import type { SshdChanges } from "../../host/ssh/index.ts";
 import { isUnknown } from "../../values/value.ts";
 import type { ApplyContext } from "../apply/apply-context.ts";
 import type { OutcomeLogEntry } from "../apply/apply-outcome-collector.ts";
@@ -19,6 +21,8 @@ import type { StateStore } from "../state/store.ts";
 import { decodeGraph, encodeGraph } from "./graph-codec.ts";
 import type { InstanceValue, StageEffects } from "./stage-checkpoint.ts";
 
+type SshdChange = NonNullable<ReturnType<SshdChanges["get"]>>;
+
 type Progress = Parameters<ShardApply["track"]>[2];
 
 /** The work that a stage does before its tasks: opening the state, saving the refresh, and checking the hosts. */
@@ -30,6 +34,7 @@ interface Note extends Pick<StageEffects, "failures" | "values" | "idleRevisions
   readonly operations: readonly (readonly [name: string, Progress])[];
   readonly outcome: readonly OutcomeLogEntry[];
   readonly deposedKeys: readonly (readonly [address: string, key: string])[];
+  readonly sshdChanges: readonly (readonly [route: string, SshdChange])[];
 }
 
 const nameOperation = (instance: PlannedInstance, phase: ChangePhase): string =>
@@ -77,6 +82,9 @@ export class StageJournal {
   #context: ApplyContext | undefined;
   #keepsValue: (instance: PlannedInstance) => boolean = () => false;
   #procedureLog: readonly ProcedureLogEntry[] = [];
+  #listSshdChanges: () => SshdChanges | undefined = () => undefined;
+  /** The new ports and host keys that the notes contain. */
+  readonly sshdChanges: Map<string, SshdChange>;
   #milestones: Milestone[] = [];
   #operations: (readonly [PlannedInstance, ChangePhase, Progress])[] = [];
   /** The number of entries in each log of the context that have been written. */
@@ -93,6 +101,7 @@ export class StageJournal {
     this.#lost = lost;
     this.#prefix = prefix;
     this.#notes = store.notes.map((note) => decodeGraph<Note>(note.slice(prefix.length), files));
+    this.sshdChanges = new Map(this.list("sshdChanges"));
     for (const { operations } of this.#notes)
       for (const [name, progress] of operations) this.#progress.set(name, progress);
   }
@@ -114,13 +123,16 @@ export class StageJournal {
   /**
    * Starts to record an apply, whose context must already contain the earlier results.
    * @param keepsValue selects the instances whose new values are recorded
+   * @param listSshdChanges returns the ports and host keys that this attempt has changed
    */
   observe(
     context: ApplyContext,
     keepsValue: (instance: PlannedInstance) => boolean,
+    listSshdChanges: () => SshdChanges | undefined,
     procedureLog: readonly ProcedureLogEntry[] = [],
   ): void {
     this.#procedureLog = procedureLog;
+    this.#listSshdChanges = listSshdChanges;
     this.#context = context;
     this.#keepsValue = keepsValue;
     this.#knownRevisions = new Set(context.idleRevisions);
@@ -172,9 +184,13 @@ export class StageJournal {
       deposedKeys: applied.flatMap((one) =>
         deposedKeys.has(one) ? [[one.subject.address, deposedKeys.get(one)!] as const] : [],
       ),
+      sshdChanges: [...(this.#listSshdChanges() ?? [])].filter(
+        ([route, change]) => !isDeepStrictEqual(change, this.sshdChanges.get(route)),
+      ),
     };
     if (Object.values(note).every((entries) => entries.length === 0)) return;
     for (const revision of note.idleRevisions) this.#knownRevisions.add(revision);
+    for (const [route, change] of note.sshdChanges) this.sshdChanges.set(route, change);
     this.#written = {
       failures: failureTracker.log.length,
       outcome: counter.log.length,

@@ -62,7 +62,8 @@ export async function applyStepBatch(
 }
 
 /**
- * Returns the leading instances of the list, stopping at the first one that is blocked by a failure or an interrupt.
+ * Returns the leading instances of the list, stopping at the first one that is blocked by a failure or an interrupt, or
+ * that has to be planned again.
  */
 function takeUnblocked(
   context: ApplyContext,
@@ -72,6 +73,7 @@ function takeUnblocked(
   const end = instances.findIndex(
     (one) =>
       failureTracker.isFailedOrSkipped(one) ||
+      context.shard?.repeated.has(one) ||
       (getStopReason(context) ?? failureTracker.getSkipReason(one, one.loaded!.allPredecessors)) !==
         undefined,
   );

@@ -1,6 +1,8 @@
 /** @module Kills a worker at each of its writes to the backend, lets another one continue, and checks the hosts. */
-import { expect, test } from "vitest";
+
+import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../../compiler/source/load-configuration.ts";
+import { createSessionPool, type SshdChanges } from "../../../host/ssh/index.ts";
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../../testing/memory-hosts.ts";
 import { memoryProject, thingStep, unitHandler } from "../../testing/memory-project.ts";
 import { connectMemoryStorage, createMemoryData, type MemoryData } from "../testing/memory-storage.ts";
@@ -171,7 +173,13 @@ test.each(["planShard", "applyStage"] as const)(
       },
     });
     const configuration = await loadVersion("a");
-    const { outcome } = await runSharded({ createProvider: fleet.provider, layout, configuration, data, wrap });
+    const { outcome } = await runSharded({
+      createProvider: fleet.provider,
+      layout,
+      configuration,
+      data,
+      wrap,
+    });
     expect(countRuns()).toBe(1);
     expect(outcome!.failed.map(({ address }) => address)).toEqual(['conn3x_runner.web__migrate["h0"]']);
   },
@@ -194,6 +202,92 @@ test("keeps the results of a run if a stale attempt arrives after the shards hav
   const configuration = await loadVersion("a");
   const result = await runSharded({ createProvider: fleet.provider, layout, configuration, data, wrap });
   expect(result).toMatchObject({ diagnostics: [], outcome: { failed: [], notDone: [] } });
+});
+
+/** Kills the first worker that writes to the backend after a line has appeared in `done`, and lets another continue. */
+function killAfter(data: MemoryData, { done }: MemoryHosts, line: string) {
+  return killAtWrite(data, 0, () => done.includes(line)).wrap!;
+}
+
+describe("an interrupted change that is safe to repeat", () => {
+  async function prepare() {
+    const [data, fleet] = [createMemoryData(), memoryHosts(hosts)];
+    const createProvider = () => ({
+      ...fleet.provider(),
+      isRepeatable: (type: string) => type === "conn3x_thing",
+    });
+    const apply = async (v: string, more: Partial<ShardedTestRun> = {}) =>
+      runSharded({ createProvider, layout: [hosts], data, configuration: await loadVersion(v), ...more });
+    return { data, fleet, apply };
+  }
+
+  test("is finished by the next attempt, which also runs the handler", async () => {
+    const { data, fleet, apply } = await prepare();
+    await apply("a");
+    fleet.done.length = 0;
+    const { outcome } = await apply("b", { wrap: killAfter(data, fleet, "h0 put config b") });
+    expect(outcome).toMatchObject({ updated: 8, failed: [], notDone: [] });
+    expect(fleet.done.filter((line) => line.startsWith("h0 ")).map((line) => line.slice(3))).toEqual([
+      "service unit1",
+      "put config b",
+      "run migrate",
+      "service unit0",
+      "service unit2",
+    ]);
+  });
+
+  test("still counts as the creation of its object, which a destroy deletes", async () => {
+    const { data, fleet, apply } = await prepare();
+    const { outcome } = await apply("a", { wrap: killAfter(data, fleet, "h0 put config a") });
+    expect(outcome).toMatchObject({ failed: [], notDone: [] });
+    await apply("a", { mode: "destroy" });
+    expect(fleet.done).toContain("h0 drop config");
+  });
+
+  test("is reported as unknown if the run is cancelled before the next attempt", async () => {
+    const { data, fleet, apply } = await prepare();
+    const cancellation = new AbortController();
+    const wrap: ShardedTestRun["wrap"] = (activities, createWorker) => {
+      const applyStage: typeof activities.applyStage = async (task) => {
+        cancellation.abort();
+        await new Promise((resolve) => setTimeout(resolve));
+        return activities.applyStage(task);
+      };
+      return killAfter(data, fleet, "h0 put config a")({ ...activities, applyStage }, createWorker);
+    };
+    const { outcome } = await apply("a", { wrap, signal: cancellation.signal });
+    expect(outcome!.failed.map(({ address }) => address)).toContain('conn3x_thing.web__config["h0"]');
+  });
+});
+
+test("follows a new SSH port if the worker is killed after the step, but before the end of the stage", async () => {
+  const [data, fleet] = [createMemoryData(), memoryHosts(hosts)];
+  const moved: SshdChanges = new Map([["h0", { port: 2222 }]]);
+  const hasMoved = () => fleet.done.includes("h0 put config a");
+  const restored: SshdChanges[] = [];
+  const createSessions = () => {
+    const [isEarlier, known] = [!hasMoved(), new Map()];
+    if (!isEarlier) restored.push(known);
+    return {
+      ...createSessionPool(),
+      listSshdChanges: () => (isEarlier && hasMoved() ? moved : new Map()),
+      restoreSshdChanges: (changes: SshdChanges) =>
+        changes.forEach((one, route) => void known.set(route, one)),
+    };
+  };
+  const isJournaled = () => [...data.segments.values()].some((text) => text.includes("ended"));
+  const { wrap } = killAtWrite(data, 0, () => hasMoved() && isJournaled());
+  const configuration = await loadVersion("a");
+  await runSharded({
+    createProvider: fleet.provider,
+    createSessions,
+    layout: [hosts],
+    configuration,
+    data,
+    wrap,
+  });
+  expect(restored.length).toBeGreaterThan(1);
+  expect(restored).toEqual(restored.map(() => moved));
 });
 
 test("never repeats a change silently, loses no handler and converges", { timeout: 120_000 }, () =>

@@ -10,6 +10,7 @@ import { startRun } from "../../run.ts";
 import type { RunOptions } from "../../run-options.ts";
 import { peekState } from "../../sharded-state/index.ts";
 import type { StateFile } from "../../state/state.ts";
+import type { ActivityConnections } from "../run/activity-context.ts";
 import { reserveShards } from "../run/activity-context.ts";
 import { createRunActivities } from "../run/create-run-activities.ts";
 import { followRun } from "../run/follow-run.ts";
@@ -36,6 +37,7 @@ export interface ShardedTestRun extends TestRun {
   readonly data: MemoryData;
   /** The host names of each shard. */
   readonly layout: readonly (readonly string[])[];
+  readonly createSessions?: () => ActivityConnections["sessions"];
   /** Replaces the activities. `createWorker` returns those of another process with its own client of the backend. */
   readonly wrap?: (
     activities: RunActivities,
@@ -87,6 +89,7 @@ export async function runSharded(options: ShardedTestRun): Promise<RunResult> {
     root,
     signal,
     wrap,
+    createSessions = createSessionPool,
     events = () => {},
     ...settings
   } = options;
@@ -113,7 +116,7 @@ export async function runSharded(options: ShardedTestRun): Promise<RunResult> {
   };
   const connect = () => ({
     provider: createProvider(),
-    sessions: createSessionPool(),
+    sessions: createSessions(),
     cleanup: { createProvider, signal: undefined },
     close: async () => {},
   });
