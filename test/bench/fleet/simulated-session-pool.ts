@@ -7,6 +7,8 @@ import { createRunAttribution } from "../../../src/host/ssh/system-log.ts";
 import { desiredContent } from "../simulated-circuit.ts";
 import { simulatedHosts } from "../simulated-hosts.ts";
 
+export * from "../../../src/host/ssh/session-pool.ts";
+
 export const createSessionPool: typeof createRealPool = ({ attribution = createRunAttribution() } = {}) => {
   const content = process.env.BENCH_HOSTS === "up to date" ? desiredContent : undefined;
   return { ...simulatedHosts(content, Number(process.env.BENCH_LATENCY)).sessions, attribution };
