@@ -71,6 +71,7 @@ export function withFigureTable(page: string, name: string, { date, figures }: S
   // A run with `--only` keeps the other rows, which may have another number of rounds.
   const counts = [...new Set(figures.map(({ values }) => values.length))].sort((a, b) => a - b);
   const rounds = counts.join(" or ");
-  const table = `\n${formatFigureTable(figures)}\n\nThese figures are the medians of ${rounds} rounds. They were last updated on ${date}.\n\n`;
+  const origin = rounds === "1" ? "from a single round" : `the medians of ${rounds} rounds`;
+  const table = `\n${formatFigureTable(figures)}\n\nThese figures are ${origin}. They were last updated on ${date}.\n\n`;
   return page.slice(0, start + opening.length) + table + page.slice(end);
 }

@@ -35,7 +35,7 @@ export interface CommandUsage {
   /** The wall-clock time of the client in seconds. */
   readonly elapsed: number;
   readonly client: Usage;
-  /** The usage of each worker after its start. The peaks of a worker and of its child process are added. */
+  /** The usage of each worker after its start. The peaks of a worker and of its largest child process are added. */
   readonly workers: readonly Usage[];
 }
 
@@ -71,10 +71,26 @@ export async function measureCommand(project: BenchProject, command: MeasuredCom
         `"conn3x ${command.args.join(" ")}" should have printed "${command.expected}", and exited with ${status}:\n${[...client.lastLines, ...workers.flatMap(listProblems)].join("\n")}`,
       );
     await stopAll(workers);
-    return { elapsed, client: client.readUsage(), workers: workers.map(({ readUsage }) => readUsage()) };
+    const usage = {
+      elapsed,
+      client: client.readUsage(),
+      workers: workers.map(({ readUsage }) => readUsage()),
+    };
+    // A round takes long, so its progress is shown.
+    console.error(formatUsage(command, usage));
+    return usage;
   } finally {
     await stopAll(workers);
   }
+}
+
+function formatUsage(
+  { args, expected }: MeasuredCommand,
+  { elapsed, client, workers }: CommandUsage,
+): string {
+  const format = ({ processor, memory }: Usage) => `${processor.toFixed(1)} s CPU, ${memory.toFixed(0)} MB`;
+  const processes = [`client ${format(client)}`, ...workers.map((one) => `worker ${format(one)}`)];
+  return `${args.join(" ")} (${expected}): ${elapsed.toFixed(1)} s; ${processes.join("; ")}`;
 }
 
 const listProblems = ({ lastLines }: MeasuredProcess): readonly string[] =>
@@ -85,7 +101,7 @@ interface MeasuredProcess {
   /** The end of both output streams. */
   readonly lastLines: readonly string[];
   readonly exited: Promise<number | null>;
-  /** Returns the sum over the process and its children, after all have exited. */
+  /** Returns the usage of the process and its children, after all have exited. */
   readUsage(): Usage;
 }
 
@@ -115,10 +131,16 @@ function startMeasured(
       if (lastLines.push(line) > 40) lastLines.shift();
       child.emit("line", line);
     });
-  const readUsage = (): Usage =>
-    readdirSync(results)
-      .map((name) => JSON.parse(readFileSync(join(results, name), "utf8")) as Usage)
-      .reduce((a, b) => ({ processor: a.processor + b.processor, memory: a.memory + b.memory }));
+  const readUsage = (): Usage => {
+    const read = (name: string) => JSON.parse(readFileSync(join(results, name), "utf8")) as Usage;
+    const own = read(String(child.pid));
+    const children = readdirSync(results).flatMap((name) => (name === String(child.pid) ? [] : read(name)));
+    return {
+      processor: children.reduce((sum, { processor }) => sum + processor, own.processor),
+      // A worker ends an idle child and starts another one later, so their memory is never in use together.
+      memory: own.memory + Math.max(0, ...children.map(({ memory }) => memory)),
+    };
+  };
   return { child, lastLines, exited: once(child, "close").then(([status]) => status), readUsage };
 }
 
