@@ -53,7 +53,8 @@ const maxListedSideEffects = 40;
  * there is nothing to show.
  */
 export function renderSections(listing: DescribedInstanceList, options: PlanSectionRenderOptions): string {
-  const sections = groupIntoSections(listing, options.expand).map((section) => ({
+  const maxVariants = options.expand ? undefined : maxListedVariants;
+  const sections = groupIntoSections(listing, options.expand, maxVariants).map((section) => ({
     section,
     columns: measureColumns(section, options.width),
   }));
@@ -213,14 +214,13 @@ function formatHostList(names: readonly string[], all: boolean): string {
 }
 
 function renderVariants(row: PlanStepRow, options: PlanSectionRenderOptions): readonly string[] {
-  const { variants } = row;
+  const { variants, variantCount } = row;
   if (variants.length === 1) return renderVariantBody(variants[0]!, options);
   const { colors, width } = options;
-  const shown = options.expand ? variants : variants.slice(0, maxListedVariants);
-  const more = variants.length - shown.length;
+  const more = variantCount - variants.length;
   return [
-    `      ${colors.dim(`differs by host (${variants.length} variants)`)}`,
-    ...shown.flatMap((variant) => [
+    `      ${colors.dim(`differs by host (${variantCount} variants)`)}`,
+    ...variants.flatMap((variant) => [
       ...wrapIndented(
         `on ${formatHostList([...collectHosts(variant.changes)], options.expand)}:`,
         6,

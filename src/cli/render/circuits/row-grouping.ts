@@ -52,7 +52,10 @@ export interface PlanStepRow {
   readonly why: string;
   /** The per-host changes that were merged into this plan row, in plan order. The list is never empty. */
   readonly changes: readonly PlannedChange[];
+  /** The first variants, up to the limit of {@link groupIntoSections}. */
   readonly variants: readonly RowDiffVariant[];
+  /** The number of all variants. */
+  readonly variantCount: number;
 }
 
 /** The section of a plan or report that lists the changed steps and handlers of one `circuit` block. */
@@ -117,22 +120,30 @@ export const getSectionTitle = ({ circuit }: PlannedChange): string =>
  * are omitted.
  *
  * @param expand whether to show each host separately instead of merging identical changes
+ * @param maxVariants the number of variants to keep for each row
  * @returns the sections, in plan order
  */
 export function groupIntoSections(
   { changes: all, describe, verb }: DescribedInstanceList,
   expand: boolean,
+  maxVariants = Number.POSITIVE_INFINITY,
 ): readonly CircuitPlanSection[] {
   return [...groupBy(all, getSectionTitle)].flatMap(([circuit, changes]) => {
-    const described = inExecutionOrder(changes).map((change) => ({ change, ...describe(change, expand) }));
-    const rows = groupIntoRows(
-      described.filter(({ state }) => !statesWithoutRow.has(state)),
-      createRowNamer(changes),
-      expand,
-    );
-    return rows.length === 0
-      ? []
-      : [{ circuit, hosts: collectHosts(changes), tally: formatHostTally(described, verb), rows }];
+    const ordered = inExecutionOrder(changes);
+    const byFirstChange = new Map<PlannedChange, PlanStepRow>();
+    // The steps are described one at a time, because the diffs of a whole fleet are several times as large as its plan.
+    for (const [name, instances] of groupBy(ordered, createRowNamer(changes))) {
+      const described = instances
+        .map((change) => ({ change, ...describe(change, expand) }))
+        .filter(({ state }) => !statesWithoutRow.has(state));
+      for (const row of groupIntoRows(described, name, expand, maxVariants))
+        byFirstChange.set(row.changes[0]!, row);
+    }
+    const rows = ordered.flatMap((change) => byFirstChange.get(change) ?? []);
+    if (rows.length === 0) return [];
+    const hosts = collectHosts(changes);
+    const affected = rows.flatMap((row) => (stateAppearances[row.state].counts ? row.changes : []));
+    return [{ circuit, hosts, tally: formatTally(collectHosts(affected).size, hosts.size, verb), rows }];
   });
 }
 
@@ -168,16 +179,20 @@ export function formatHostTally(
   const count = collectHosts(
     extractChanges(described.filter(({ state }) => stateAppearances[state].counts)),
   ).size;
-  return all === 0 ? "" : `${count} of ${formatHostCount(all)} ${verb}`;
+  return formatTally(count, all, verb);
 }
+
+const formatTally = (count: number, all: number, verb: string): string =>
+  all === 0 ? "" : `${count} of ${formatHostCount(all)} ${verb}`;
 
 function groupIntoRows(
   described: readonly ChangeWithDescription[],
-  rowName: PlanRowNameFormatter,
+  name: string,
   expand: boolean,
+  maxVariants: number,
 ): readonly PlanStepRow[] {
   const head = ({ change, state, why }: ChangeWithDescription) => ({
-    name: rowName(change),
+    name,
     state,
     subject: objectTitle(change),
     why,
@@ -192,7 +207,7 @@ function groupIntoRows(
     ...head(row[0]!),
     subject: summarizeTitles(extractChanges(row)),
     changes: extractChanges(row),
-    variants: groupIntoVariants(row),
+    ...groupIntoVariants(row, maxVariants),
   }));
 }
 
@@ -204,11 +219,16 @@ function summarizeTitles(changes: readonly PlannedChange[]): string {
   return varies ? `${title} (and similar)` : title;
 }
 
-function groupIntoVariants(described: readonly ChangeWithDescription[]): readonly RowDiffVariant[] {
-  return [...groupBy(described, getVariantKey).values()].map((variant) => {
+function groupIntoVariants(
+  described: readonly ChangeWithDescription[],
+  maxVariants: number,
+): Pick<PlanStepRow, "variants" | "variantCount"> {
+  const groups = [...groupBy(described, getVariantKey).values()];
+  const variants = groups.slice(0, maxVariants).map((variant) => {
     const { body, sideEffects } = variant[0]!;
     return { changes: extractChanges(variant), body, sideEffects };
   });
+  return { variants, variantCount: groups.length };
 }
 
 /**
