@@ -116,8 +116,12 @@ function openTextView(
       if (planHasChanges(plan)) terminal.out("\n");
       live.setPlan(plan);
       progress = { ...progress, instances: plan.changes };
-      if (getPlanFormat(options) === "circuits")
-        for (const change of plan.changes) effects.set(change.address, classifyEffect(change));
+      if (getPlanFormat(options) !== "circuits") return;
+      for (const change of plan.changes) {
+        const effect = classifyEffect(change);
+        // A new object has the default labels, and a first apply may create hundreds of thousands.
+        if (effect !== "new") effects.set(change.address, effect);
+      }
     },
     applied(plan, outcome) {
       live.close();

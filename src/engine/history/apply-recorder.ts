@@ -96,19 +96,19 @@ const results: Readonly<Record<ChangeApplyStatus, ChangeResult>> = {
 };
 
 /** Lists the changes of a plan with their results. `outcome` is undefined while the apply is running. */
-export function listAppliedChanges(
+export function* listAppliedChanges(
   plan: Plan,
   events: ApplyEventRecorder,
   outcome: ApplyOutcome | undefined,
-): readonly RecordedChange[] {
+): Iterable<RecordedChange> {
   const errors = new Map(outcome?.failed.map(({ address, reason }) => [address, reason]));
   const statuses = outcome && events.results(plan, outcome);
-  return plan.changes.flatMap((change, position) => {
+  for (const [position, change] of plan.changes.entries()) {
     // A procedure also applies a step that was up to date in its plan.
     const action =
       actions[classifyEffect(change)] ??
       (change.condition && actions[statuses?.[position]?.effect ?? "none"]);
-    if (action === undefined) return [];
+    if (action === undefined) continue;
     const status = statuses === undefined ? events.statusSoFar(change) : statuses[position]!.status;
     // A `before` action runs when its instance is deleted, even if a failure then prevents the new instance.
     const hasRun = runsBeforeAction(change) && events.statusSoFar(change) === "done";
@@ -117,13 +117,13 @@ export function listAppliedChanges(
     const error = isHalfReplaced
       ? "The old object was deleted, but not replaced"
       : errors.get(change.address);
-    return {
+    yield {
       ...describeChange(change),
       action,
       result: isHalfReplaced && !hasRun ? "failed" : result,
       error,
     };
-  });
+  }
 }
 
 const describeChange = (change: PlannedChange) => ({

@@ -93,13 +93,16 @@ export interface RunIndex {
 export const mayHaveStarted = ({ result }: Pick<RecordedChange, "result">): boolean => result !== "skipped";
 
 /** Groups the changes that differ only in their host, in the order of their first occurrence. */
-export const groupChanges = (changes: readonly RecordedChange[]): readonly ChangeGroup[] =>
-  mergeChangeGroups(
-    changes.map(({ host, ...change }) => ({ ...change, hosts: host === undefined ? [] : [host] })),
-  );
+export const groupChanges = (changes: Iterable<RecordedChange>): readonly ChangeGroup[] =>
+  mergeChangeGroups(toSingleGroups(changes));
+
+/** Is a generator, so that the changes of a large run are never in memory together. */
+function* toSingleGroups(changes: Iterable<RecordedChange>): Iterable<ChangeGroup> {
+  for (const { host, ...change } of changes) yield { ...change, hosts: host === undefined ? [] : [host] };
+}
 
 /** Merges the groups that differ only in their hosts, in the order of their first occurrence. */
-export function mergeChangeGroups(parts: readonly ChangeGroup[]): readonly ChangeGroup[] {
+export function mergeChangeGroups(parts: Iterable<ChangeGroup>): readonly ChangeGroup[] {
   const groups = new Map<string, ChangeGroup & { readonly hosts: string[] }>();
   for (const { hosts, ...change } of parts) {
     const key = JSON.stringify(change);

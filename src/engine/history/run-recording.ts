@@ -55,7 +55,7 @@ const delayPerSaveTime = 20;
  */
 export async function startRecording(
   run: RunDescription,
-  listChanges: () => readonly RecordedChange[],
+  listChanges: () => Iterable<RecordedChange>,
 ): Promise<RunRecording> {
   if (run.settings.enabled === false) return { update: () => undefined, finish: async () => [] };
   try {
@@ -68,7 +68,7 @@ export async function startRecording(
 async function startSaving(
   run: RunDescription,
   store: HistoryStore,
-  listChanges: () => readonly RecordedChange[],
+  listChanges: () => Iterable<RecordedChange>,
 ): Promise<RunRecording> {
   // A worker has already recorded the run if another person approved it while the prompt was open.
   const earlier =

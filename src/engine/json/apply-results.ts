@@ -24,21 +24,32 @@ export interface AppliedChangeResult {
   readonly effect: ChangeEffect;
 }
 
-type ApplyCompleteEvent = Extract<Event, { kind: "apply_complete" }>;
+/** The parts of a completion event that determine the result. */
+interface Completion {
+  readonly action: Extract<Event, { kind: "apply_complete" }>["action"];
+  readonly kept: boolean | undefined;
+  readonly unchanged: boolean | undefined;
+  readonly runs: boolean | undefined;
+}
 
 /**
  * Records apply events so that the actual result of each change can be compared with the plan. It works with the
  * embedded engine as well as with OpenTofu and Terraform.
  */
 export class ApplyEventRecorder {
-  /** The latest completion event of each instance, keyed by address. */
-  readonly #completions = new Map<string, ApplyCompleteEvent>();
+  /** The latest completion of each instance, keyed by address. */
+  readonly #completions = new Map<string, Completion>();
+  /** The few distinct completions, which the instances share so that a large apply does not retain its events. */
+  readonly #distinct = new Map<string, Completion>();
   readonly #errored = new Set<string>();
 
   event(event: Event): void {
     if (event.kind === "apply_errored") this.#errored.add(event.subject.address);
-    if (event.kind === "apply_complete" && event.deposed === undefined)
-      this.#completions.set(event.subject.address, event);
+    if (event.kind !== "apply_complete" || event.deposed !== undefined) return;
+    const { action, kept, unchanged, runs } = event;
+    const key = `${action} ${kept} ${unchanged} ${runs}`;
+    if (!this.#distinct.has(key)) this.#distinct.set(key, { action, kept, unchanged, runs });
+    this.#completions.set(event.subject.address, this.#distinct.get(key)!);
   }
 
   /** Returns the status of a change while the apply is still running, or undefined if the change has not finished. */
@@ -66,10 +77,10 @@ export class ApplyEventRecorder {
   }
 }
 
-const isHalfReplaced = (change: PlannedChange, last: ApplyCompleteEvent | undefined): boolean =>
+const isHalfReplaced = (change: PlannedChange, last: Completion | undefined): boolean =>
   classifyEffect(change) === "replaced" && last?.action === "delete" && last.kept !== true;
 
-function toFinishedResult(change: PlannedChange, last: ApplyCompleteEvent | undefined): AppliedChangeResult {
+function toFinishedResult(change: PlannedChange, last: Completion | undefined): AppliedChangeResult {
   const effect = classifyEffect(change);
   if (change.condition !== undefined) {
     // A procedure checks every step again, and emits no event for an action or handler that it does not need.
@@ -89,11 +100,7 @@ function toFinishedResult(change: PlannedChange, last: ApplyCompleteEvent | unde
 const asActive = ({ isIdle: _, ...decision }: PlannedChange["decision"]): PlannedChange["decision"] =>
   decision;
 
-function wasUnneeded(
-  change: PlannedChange,
-  effect: ChangeEffect,
-  last: ApplyCompleteEvent | undefined,
-): boolean {
+function wasUnneeded(change: PlannedChange, effect: ChangeEffect, last: Completion | undefined): boolean {
   const { decision } = change;
   if (effect === "left_out" || effect === "recorded" || runsBeforeAction(change)) return false;
   // OpenTofu emits no event for an update that turns out to be a no-op.
