@@ -66,9 +66,11 @@ const idleHeapGrowthPercent = 30;
  * V8 collects garbage about twice as often, and the young generation keeps its current size instead of growing to 48
  * MB. In separate measurements with a plan of 2,000 instances, the first setting reduced memory use from 147 to 139 MB
  * and the second from 154 to 126 MB, without slowing the plan.
+ *
+ * @param growthPercent see {@link heapGrowthPercent}
  */
-export function keepHeapSmallWhileWaiting(): void {
-  setFlagsFromString(`--heap-growing-percent=${idleHeapGrowthPercent}`);
+export function keepHeapSmallWhileWaiting(growthPercent = idleHeapGrowthPercent): void {
+  setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
   setFlagsFromString("--semi-space-growth-factor=1");
 }
 

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ProviderSchema } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { adaptOptimization } from "../../../platform/v8/flags.ts";
 import type { ApplyOutcome, EventSink, Plan, Project, RunAwaitingApply } from "../../index.ts";
 import {
   hasUnfinishedStage,
@@ -17,7 +18,7 @@ import { BackendError } from "../../state/state-backend.ts";
 import { createFleetMaintenanceStore, readAllDrainedHosts } from "../storage/fleet-maintenance-store.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { openScratchState } from "../storage/scratch-state.ts";
-import { deferUnchangedValues } from "./defer-unchanged-values.ts";
+import { compactPlan } from "./compact-plan.ts";
 import { createEventReader, type RunPhase } from "./event-log.ts";
 import type { ObservedRunStatus, RunHandle } from "./run-handle.ts";
 import { type FleetPlan, getScratchPrefix, RunRecords } from "./run-records.ts";
@@ -133,8 +134,11 @@ async function readPlan(records: RunRecords, request: FleetRunRequest, digest: s
   const { combined, diagnostics, shards } = await records.readPlan(digest);
   const parts: Plan[] = [];
   const decode = (text: string): Plan => records.decode<ShardPlan>(text).plan!;
-  for (const { id } of request.shards)
-    parts.push(deferUnchangedValues(await records.readBlobText(shards.get(id)!.plan), decode));
+  for (const { id } of request.shards) {
+    const part = compactPlan(await records.readBlobText(shards.get(id)!.plan), decode);
+    adaptOptimization(part.changes.length * request.shards.length);
+    parts.push(part);
+  }
   return { digest, combined, parts, plan: mergePlans(parts, combined, diagnostics) };
 }
 

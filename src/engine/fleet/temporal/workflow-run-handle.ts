@@ -1,7 +1,9 @@
 /** @module Follows and controls a run that workers execute. */
+
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { keepHeapSmallWhileWaiting } from "../../../platform/v8/flags.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import type { Approval, RunReference } from "../run/protocol.ts";
 import type { ObservedRunStatus, RunHandle } from "../run/run-handle.ts";
@@ -25,6 +27,9 @@ export interface WorkflowRunOptions {
 
 const pollIntervalMs = 200;
 
+/** The client's heap consists mostly of the plan, which takes 300 MB for 10,000 hosts and never becomes garbage. */
+const heapGrowthPercent = 15;
+
 /** The time in milliseconds for which requests are repeated while Temporal is unavailable. */
 const outageToleranceMs = 120_000;
 
@@ -44,6 +49,7 @@ export class WorkflowRunHandle implements RunHandle {
   #lateRefusal: unknown;
 
   constructor(options: WorkflowRunOptions) {
+    keepHeapSmallWhileWaiting(heapGrowthPercent);
     this.#options = options;
     this.#detectUnservedZones = createUnservedZoneDetector(options.zones);
   }
