@@ -56,7 +56,15 @@ export async function detectDrift(
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
   const loaded = loadForEvaluation(
-    { configuration, schema: provider.schema, variables, functions, planTime, shard },
+    {
+      configuration,
+      schema: provider.schema,
+      variables,
+      functions,
+      planTime,
+      shard,
+      runCache: shard?.runCache,
+    },
     problems,
   );
   await prepareProvider(loaded, options, problems, { listUses: () => [], checksLogins: false });

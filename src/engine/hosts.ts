@@ -100,6 +100,7 @@ function loadHostSource(
       planTime,
       ignoreUnsupportedBlocks,
       shard: options.shard,
+      runCache: options.shard?.runCache,
     },
     problems,
   );

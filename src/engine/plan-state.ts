@@ -44,7 +44,15 @@ export async function loadForRun(
   const { configuration, provider, variables, saved, shard } = options;
   const functions = createFunctions(configuration.directory, { planTime });
   const loaded = loadForEvaluation(
-    { configuration, schema: provider.schema, variables, functions, planTime, shard },
+    {
+      configuration,
+      schema: provider.schema,
+      variables,
+      functions,
+      planTime,
+      shard,
+      runCache: shard?.runCache,
+    },
     problems,
   );
   // Displaying a saved plan needs no secrets.

@@ -257,7 +257,7 @@ export function validateHosts(options: HostValidationOptions): readonly Diagnost
   const ignoredProblems = new DiagnosticCollector();
   const { modules, evalContext } = loadTolerantly(options, ignoredProblems);
   const problems = new DiagnosticCollector();
-  checkCircuitHosts(modules, evalContext, options.provider.schema, problems);
+  problems.reportAll(checkCircuitHosts(modules, evalContext, options.provider.schema));
   return problems.all;
 }
 

@@ -23,6 +23,7 @@ import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { DiagnosticCollector } from "./diagnostic-collector.ts";
 import { withDirectLookups } from "./hosts/optimize-step-references.ts";
+import { precomputeHosts } from "./hosts/precompute-hosts.ts";
 import { checkCircuitHosts } from "./hosts/validate-hosts-argument.ts";
 import { expandCall } from "./modules/expand-module-call.ts";
 import { withCallSettings } from "./modules/inherit-module-settings.ts";
@@ -41,6 +42,7 @@ import { qualifyResource } from "./resources/instance-identity.ts";
 import { type Lifecycle, readLifecycle } from "./resources/lifecycle.ts";
 import { findResourceReferences, type ResourceReferences } from "./resources/resource-references.ts";
 import type { ResourceInShard, ShardBoundary } from "./resources/shard-boundary.ts";
+import { oncePerRun, type RunCache } from "./run-cache.ts";
 import { checkUnsupportedBlocks } from "./unsupported-blocks.ts";
 import { checkFixedInputs, checkRootVariables } from "./variables/early-validation.ts";
 import type { VariableInput } from "./variables/input-value.ts";
@@ -119,6 +121,8 @@ export interface LoadForEvaluationOptions {
   readonly ignoreUnsupportedBlocks?: boolean;
   /** Restricts the instances to those of one shard. */
   readonly shard?: ShardBoundary | undefined;
+  /** Shares the evaluation of the hosts with other calls that differ only in their shard. */
+  readonly runCache?: RunCache | undefined;
 }
 
 /**
@@ -129,7 +133,7 @@ export function loadForEvaluation(
   options: LoadForEvaluationOptions,
   problems: DiagnosticCollector,
 ): LoadedConfiguration {
-  const { configuration, schema, functions } = options;
+  const { configuration, schema, functions, runCache } = options;
   // Copy the compiler's errors, because they prevent evaluation. Its warnings are reported elsewhere.
   const errors = configuration.diagnostics.filter(({ severity }) => severity === "error");
   problems.reportAll(errors);
@@ -184,7 +188,10 @@ export function loadForEvaluation(
     : complete;
   if (!problems.failed) checkFixedInputs(modules, withoutDecryption, problems);
   if (!options.ignoreUnsupportedBlocks) checkRootVariables(complete, options.variables, problems);
-  if (unset === "error" && errors.length === 0) checkCircuitHosts(modules, complete, schema, problems);
+  if (unset === "error" && errors.length === 0)
+    problems.reportAll(
+      oncePerRun(runCache, "host problems", () => checkCircuitHosts(modules, complete, schema)),
+    );
   return {
     configuration,
     planTime: options.planTime,
@@ -203,7 +210,14 @@ export function loadForEvaluation(
       ofText,
       options.shard,
     ),
-    evalContext: complete,
+    evalContext:
+      runCache === undefined || problems.failed
+        ? complete
+        : {
+            ...complete,
+            runCache,
+            precomputed: oncePerRun(runCache, "host values", () => precomputeHosts(modules, complete)),
+          },
   };
 }
 

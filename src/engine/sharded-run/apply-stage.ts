@@ -70,7 +70,7 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
     problems.report(
       stalePlanError(`The state of shard ${options.shard} has changed since the plan was created.`),
     );
-  const imports = new ShardImports(options.hosts, options.imports);
+  const imports = new ShardImports(options.hosts, options.imports, options.runCache);
   const replayed = problems.failed ? undefined : await replayShardPlan(options, imports, problems);
   if (store === undefined || replayed === undefined) {
     const stopped = withFatalErrors(

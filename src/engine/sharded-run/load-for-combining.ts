@@ -8,11 +8,14 @@ import type { FleetRunSettings } from "./shard-run-options.ts";
 
 /** Returns the loaded configuration, or the errors that prevent it from being used. */
 export function loadForCombining(
-  { project: { configuration, variables }, planTime }: FleetRunSettings,
+  { project: { configuration, variables }, planTime, runCache }: FleetRunSettings,
   { schema }: Pick<Provider, "schema">,
 ): { readonly loaded: LoadedConfiguration | undefined; readonly errors: readonly Diagnostic[] } {
   const problems = new DiagnosticCollector();
   const functions = createFunctions(configuration.directory, { planTime });
-  const loaded = loadForEvaluation({ configuration, schema, variables, functions, planTime }, problems);
+  const loaded = loadForEvaluation(
+    { configuration, schema, variables, functions, planTime, runCache },
+    problems,
+  );
   return problems.failed ? { loaded: undefined, errors: problems.all } : { loaded, errors: [] };
 }

@@ -58,7 +58,7 @@ export interface PlanShardResult {
  * @throws BackendError if the state cannot be read or recovered, so that another attempt may succeed
  */
 export async function planShard(options: PlanShardOptions): Promise<PlanShardResult> {
-  const imports = new ShardImports(options.hosts, options.imports);
+  const imports = new ShardImports(options.hosts, options.imports, options.runCache);
   const problems = new DiagnosticCollector();
   const finish = (parts: Partial<ShardPlan>, more: Partial<PlanShardResult> = {}): PlanShardResult => ({
     plan: {

@@ -1,4 +1,5 @@
 /** @module Gives one shard access to the instances of other shards, and records which of them it needs. */
+
 import type { Provider } from "../../core/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { unmarkDeep } from "../../values/marks.ts";
@@ -8,6 +9,7 @@ import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { getHostPlacements } from "../evaluate/hosts/host-zones.ts";
 import type { LoadedConfiguration, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
 import { ownsInstance, type ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
+import type { RunCache } from "../evaluate/run-cache.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { ShardPlanning } from "../plan/shard-planning.ts";
 import { listInstanceMachines, toForeignInstance } from "./foreign-instance.ts";
@@ -31,7 +33,11 @@ export class ShardImports implements ShardBoundary {
   readonly #needed = new Set<ImportName>();
   readonly #machines = new Set<string>();
 
-  constructor(hosts: ShardHosts, lists: ShardImportLists) {
+  constructor(
+    hosts: ShardHosts,
+    lists: ShardImportLists,
+    readonly runCache?: RunCache,
+  ) {
     this.#hosts = hosts === "root" ? hosts : new Set(hosts);
     const isForeign = (change: SharedChange) => !ownsInstance(this, change);
     this.#lists = new Map([...lists].map(([name, changes]) => [name, changes.filter(isForeign)]));

@@ -1,6 +1,7 @@
 /** @module The options that planning and applying one shard have in common. */
 
 import type { HostConnections, Project } from "../engine.ts";
+import type { RunCache } from "../evaluate/run-cache.ts";
 import type { EventSink } from "../event.ts";
 import type { Plan } from "../plan.ts";
 import type { PlanStateOptions } from "../plan-state.ts";
@@ -17,6 +18,7 @@ export interface FleetRunSettings {
   readonly replace: readonly string[];
   readonly selection: RunFilterOptions;
   readonly planTime: Date;
+  readonly runCache: RunCache;
 }
 
 export interface ShardRunOptions extends FleetRunSettings {

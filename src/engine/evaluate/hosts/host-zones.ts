@@ -2,6 +2,7 @@
  * @module Reads the zones of the hosts. They come from the `hosts` arguments as written, because the compiled hosts
  * omit `zone`. This keeps it out of the generated files, the logins and the state.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
@@ -12,6 +13,7 @@ import { memoize } from "../../../values/memoize.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import { getEarlyScopes } from "../names/early-scopes.ts";
+import { oncePerRun } from "../run-cache.ts";
 import { readHostGroups } from "./host-groups.ts";
 import { findHostRenames, type HostRename } from "./host-renames.ts";
 import { createHostRanges } from "./host-source-ranges.ts";
@@ -44,7 +46,11 @@ export interface HostPlacements {
 }
 
 /** Returns the placement of every host, and caches the result. Host validation reports evaluation errors. */
-export const getHostPlacements = memoize((loaded: LoadedConfiguration): HostPlacements => {
+export const getHostPlacements = memoize((loaded: LoadedConfiguration) =>
+  oncePerRun(loaded.evalContext.runCache, "host placements", () => placeHosts(loaded)),
+);
+
+function placeHosts(loaded: LoadedConfiguration): HostPlacements {
   const { evalContext, circuits, references } = loaded;
   const scopes = getEarlyScopes(evalContext);
   const hosts = new Map<string, HostPlacement & { readonly circuit: string }>();
@@ -78,7 +84,7 @@ export const getHostPlacements = memoize((loaded: LoadedConfiguration): HostPlac
   }
   const moves = findHostRenames(loaded.configuration, (host) => hosts.get(host)?.zone);
   return { hosts, groups, renames: moves.renames, problems: [...problems, ...moves.problems], unresolved };
-});
+}
 
 const unknownZone = Symbol("unknown zone");
 

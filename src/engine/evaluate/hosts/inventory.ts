@@ -9,6 +9,7 @@ import { isEntries } from "../../../values/compact-entries.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import { getEarlyScopes } from "../names/early-scopes.ts";
 import { circuitNames } from "../resources/instance-identity.ts";
+import { oncePerRun } from "../run-cache.ts";
 import { readHostGroups } from "./host-groups.ts";
 import { defaultZone, getHostPlacements } from "./host-zones.ts";
 
@@ -71,7 +72,9 @@ const inventories = new WeakMap<LoadedConfiguration, Inventory>();
  * host validation reports them.
  */
 export function getInventory(loaded: LoadedConfiguration): Inventory {
-  const inventory = inventories.get(loaded) ?? evaluateInventory(loaded);
+  const inventory =
+    inventories.get(loaded) ??
+    oncePerRun(loaded.evalContext.runCache, "inventory", () => evaluateInventory(loaded));
   inventories.set(loaded, inventory);
   return inventory;
 }

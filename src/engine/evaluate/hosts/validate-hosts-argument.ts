@@ -2,8 +2,10 @@
  * @module Validates the `hosts` argument of each `circuit` block, which defines the hosts that the block's steps run
  * on.
  */
+
 import { type Circuit, hostsLocalName } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
@@ -18,21 +20,19 @@ import { anyTypeConstraint } from "../variables/type-constraint.ts";
 import { checkHosts, type HostValidationResult } from "./validate-host-definition.ts";
 
 /**
- * Reports invalid host definitions in the `hosts` argument of every `circuit` block. Values that depend on resources
- * are skipped, because they are still unknown.
+ * Returns the errors for invalid host definitions in the `hosts` argument of every `circuit` block. Values that depend
+ * on resources are skipped, because they are still unknown.
  */
 export function checkCircuitHosts(
   modules: readonly ModuleInstance[],
   evalContext: EvaluationContext,
   schema: ProviderSchema,
-  problems: DiagnosticCollector,
-): void {
+): readonly Diagnostic[] {
   const check = createHostsChecker(evalContext, schema);
-  for (const module of modules) {
-    // Errors from evaluating the `hosts` expression are not reported here. They are reported later, when a step uses
-    // it.
-    for (const circuit of module.configuration.circuits) problems.reportAll(check(circuit, module).problems);
-  }
+  // Errors from evaluating the `hosts` expression are reported later, when a step uses it.
+  return modules.flatMap((module) =>
+    module.configuration.circuits.flatMap((circuit) => check(circuit, module).problems),
+  );
 }
 
 /**

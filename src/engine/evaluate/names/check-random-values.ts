@@ -1,14 +1,16 @@
 /** @module Rejects random values that the shards of a fleet would have to share. */
+
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { forEachSubexpression, noBoundNames } from "../../../lang/hcl/subexpressions.ts";
 import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
+import { memoize } from "../../../values/memoize.ts";
 
 /**
  * Returns an error for each call of `uuid()` in a local value, a module argument or a module output, if the configuration
  * has a `fleet` block. One process evaluates such a value once, but a sharded run does so in every shard and stage.
  */
-export function checkRandomValues(root: Configuration): readonly Diagnostic[] {
+export const checkRandomValues = memoize((root: Configuration): readonly Diagnostic[] => {
   if (root.fleet === undefined) return [];
   const calls = new Map<string, Expression>();
   const visit = (expression: Expression): void => {
@@ -34,4 +36,4 @@ export function checkRandomValues(root: Configuration): readonly Diagnostic[] {
       { range },
     ),
   );
-}
+});

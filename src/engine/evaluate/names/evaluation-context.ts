@@ -1,4 +1,5 @@
 /** @module Defines the data for evaluating expressions that is shared between plan and apply. */
+
 import type { VariableBlock } from "../../../compiler/index.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
 import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
@@ -6,6 +7,7 @@ import type { PathStep } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { RecordedResourceReference } from "../resources/resource-values.ts";
+import type { RunCache } from "../run-cache.ts";
 import type { VariableTypeConstraint } from "../variables/type-constraint.ts";
 
 /** The modules, variables and functions that expressions can use during both plan and apply. */
@@ -39,6 +41,10 @@ export interface EvaluationContext {
   ) => ReferenceResolution | undefined;
   /** The cache for locals, variables and outputs that do not depend on any resource. */
   readonly fixed: Map<string, CachedExpressionValue>;
+  /** The wholly known values that are valid in every phase. Remove them if you replace the variables. */
+  readonly precomputed?: ReadonlyMap<string, CachedExpressionValue> | undefined;
+  /** Is present only in a sharded run. */
+  readonly runCache?: RunCache | undefined;
 }
 
 /** The cached value of a local, variable or output, together with the resources that were read to compute it. */

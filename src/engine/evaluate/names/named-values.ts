@@ -51,6 +51,7 @@ export function createValueResolver(
     evalContext,
     named(name, accesses, find, key = name) {
       const cache = evalContext.isFixed(name) ? evalContext.fixed : phaseCache;
+      if (evalContext.precomputed?.has(key)) cache.set(key, evalContext.precomputed.get(key)!);
       let found = cache.get(key);
       if (
         found === undefined ||

@@ -14,7 +14,7 @@ export interface ActivityConnections extends Pick<HostConnections, "provider" | 
   close(): Promise<void>;
 }
 
-export interface ActivityContext {
+export interface ActivityContext extends Pick<FleetRunSettings, "runCache"> {
   readonly project: Pick<Project, "configuration" | "variables" | "root">;
   readonly request: FleetRunRequest;
   readonly storage: FleetStorage;
@@ -29,9 +29,10 @@ export interface ActivityContext {
   connect(lease?: ShardLease): ActivityConnections;
 }
 
-export const getRunSettings = ({ project, request }: ActivityContext): FleetRunSettings => ({
+export const getRunSettings = ({ project, request, runCache }: ActivityContext): FleetRunSettings => ({
   ...request,
   project,
+  runCache,
   planTime: new Date(request.planTime),
 });
 

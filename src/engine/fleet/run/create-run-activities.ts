@@ -12,7 +12,7 @@ import { runPlanShard } from "./plan-shard-activity.ts";
 import type { RunActivities } from "./protocol.ts";
 import { RunRecords } from "./run-records.ts";
 
-export interface RunActivityOptions extends Omit<ActivityContext, "records" | "connect"> {
+export interface RunActivityOptions extends Omit<ActivityContext, "records" | "connect" | "runCache"> {
   /** The options for the SSH sessions. Each activity opens and closes its own sessions. */
   readonly poolOptions: SessionPoolOptions;
   /** Abandons the running operations. */
@@ -34,12 +34,13 @@ export function createActivityContext(options: RunActivityOptions): ActivityCont
   const poolOptions = sharePoolOptions(options.poolOptions);
   return {
     ...options,
+    runCache: new Map(),
     records: new RunRecords(storage.objects, request.id, project.configuration),
     connect: options.connect ?? ((lease) => connect({ ...options, poolOptions }, lease)),
   };
 }
 
-/** Creates the activities of one run. They keep nothing in memory between calls. */
+/** Creates the activities of one run. Between calls, they keep only the evaluated hosts in memory. */
 export function createRunActivities(options: RunActivityOptions): WorkerActivities {
   const { storage, request } = options;
   const context = createActivityContext(options);
