@@ -55,6 +55,7 @@ function findUnreadAfterApply(
   { changes }: Pick<Plan, "changes">,
   { confirmed, failed, notDone }: ApplyOutcome,
 ): readonly PlannedChange[] {
+  if (wereAllHostsReached({ changes })) return [];
   const missed = new Set([...notDone, ...failed.map(({ address }) => address)]);
   // Changes that only affect the state do not contact the host, so they do not prove that it was reached.
   const reached = collectHosts(
@@ -113,8 +114,11 @@ const formatUnreadSentence = (hosts: readonly string[], all: number, how: string
     ? ""
     : ` ${hosts.length} of ${formatHostCount(all)} ${hosts.length === 1 ? "was" : "were"} ${how}: ${formatNameList(hosts)}.`;
 
-export const collectHosts = (changes: readonly PlannedChange[]): Set<string> =>
-  new Set(changes.flatMap(({ host }) => (host === undefined ? [] : [host])));
+export function collectHosts(changes: readonly PlannedChange[]): Set<string> {
+  const hosts = new Set<string>();
+  for (const { host } of changes) if (host !== undefined) hosts.add(host);
+  return hosts;
+}
 
 /** Returns a suffix such as ` on 3 hosts`, or an empty string if the count is zero. */
 export const formatOnHosts = (count: number): string => (count === 0 ? "" : ` on ${formatHostCount(count)}`);

@@ -29,10 +29,11 @@ export function summarizeHostResults(
   results: readonly AppliedChangeResult[],
   width: number,
 ): HostApplyResults {
+  const empty = { table: "", notStarted: new Set<string>() };
+  if (rollouts.length === 0 && !results.some(isUnfinished)) return empty;
   const work = results.filter(({ change }) => change.host !== undefined && change.decision.action !== "none");
   const byHost = groupBy(work, ({ change }) => change.host!);
-  if (byHost.size < 2 || (rollouts.length === 0 && !work.some(isUnfinished)))
-    return { table: "", notStarted: new Set() };
+  if (byHost.size < 2 || (rollouts.length === 0 && !work.some(isUnfinished))) return empty;
   const hosts = new Set([
     ...rollouts.flatMap(({ batches }) => batches.flat()),
     ...[...byHost.keys()].sort(compareText),

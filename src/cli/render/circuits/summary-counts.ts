@@ -96,9 +96,9 @@ function formatEffectCounts(
   imported: number,
   wording: SummaryWording,
 ): string {
-  const steps = countedEffects.map((one) =>
-    formatNonZeroCount(filterByEffect(all, (effect) => effect === one).length, wording.label(one)),
-  );
+  const counts = new Map<ChangeEffect, number>();
+  for (const { effect } of all) counts.set(effect, (counts.get(effect) ?? 0) + 1);
+  const steps = countedEffects.map((one) => formatNonZeroCount(counts.get(one) ?? 0, wording.label(one)));
   const running = filterByEffect(all, (effect) => effect === "runs");
   return joinNonEmpty(
     [
@@ -115,7 +115,7 @@ function formatSummary(
   wording: SummaryWording,
   unneeded = 0,
 ): string {
-  const hosts = collectHosts(filterByEffect(all, () => true)).size;
+  const hosts = collectHosts(all.map(({ change }) => change)).size;
   const changing = collectHosts(filterByEffect(all, (effect) => stateAppearances[effect].counts)).size;
   const effectCounts = joinNonEmpty(
     [formatEffectCounts(all, imported, wording), formatNonZeroCount(unneeded, "not needed")],
