@@ -50,7 +50,7 @@ const layers = parseTable({
     lang/eval host/ssh revision compiler core provider engine engine/json`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
-  "engine/fleet": `values values/schema diagnostics platform/files platform/process platform/http lang/hcl lang/eval lang/decryption
+  "engine/fleet": `values values/schema diagnostics platform/files platform/v8 platform/process platform/http lang/hcl lang/eval lang/decryption
     lang/regexp host/ssh revision compiler core engine engine/sharded-state engine/sharded-run engine/history`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
