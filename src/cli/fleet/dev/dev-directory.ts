@@ -1,8 +1,9 @@
 /** @module The private directory in which `conn3x dev-fleet` keeps its databases, keys and settings. */
+
 import { randomBytes } from "node:crypto";
-import { existsSync, statSync } from "node:fs";
+import { existsSync, lstatSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { BackendError } from "../../../engine/fleet/index.ts";
 import { quote } from "../../../host/shell/script.ts";
@@ -63,7 +64,12 @@ export class DevDirectory {
       TEMPORAL_TLS: "false",
     };
     const variables = Object.entries({ ...shared, CONN3X_SIGNING_KEY: this.locate("signing-key") });
-    this.writeFile("env.sh", variables.map(([name, value]) => `export ${name}=${quote(value)}\n`).join(""));
+    const lines = [
+      ...variables.map(([name, value]) => `export ${name}=${quote(value)}`),
+      // The key for another service would be sent without TLS to any program that listens on the local port.
+      "unset TEMPORAL_API_KEY CONN3X_TEMPORAL_API_KEY_FILE",
+    ];
+    this.writeFile("env.sh", `${lines.join("\n")}\n`);
     return shared;
   }
 }
@@ -75,11 +81,27 @@ function prepareDirectory(path: string): string | undefined {
   try {
     makeDirectory(path, 0o700);
     const { uid, mode } = statSync(path);
-    if (uid === process.getuid?.() && (mode & 0o077) === 0) return undefined;
-    return "The directory will contain keys, so it must belong to you and have the mode 0700.";
+    if (uid !== process.getuid?.() || (mode & 0o077) !== 0)
+      return "The directory will contain keys, so it must belong to you and have the mode 0700.";
+    const unsafe = [path, realpathSync(path)].flatMap(listAncestors).find(isReplaceableByOthers);
+    return unsafe && `Another user controls ${unsafe}, and could therefore replace the directory.`;
   } catch (error) {
     return systemErrorSentence(error);
   }
+}
+
+const listAncestors = (path: string): readonly string[] =>
+  path === dirname(path) ? [path] : [path, ...listAncestors(dirname(path))];
+
+/**
+ * Checks whether another user can redirect a path or rename its entries. The sticky bit, as on /tmp, prevents renaming.
+ * Write access for the user's own group is accepted, because many distributions give each user a private group.
+ */
+function isReplaceableByOthers(path: string): boolean {
+  const status = lstatSync(path);
+  if (status.uid !== 0 && status.uid !== process.getuid?.()) return true;
+  const othersWrite = status.gid === process.getgid?.() ? 0o002 : 0o022;
+  return status.isDirectory() && (status.mode & othersWrite) !== 0 && (status.mode & 0o1000) === 0;
 }
 
 const formatEncryption = (passphrase: string): string => `key_provider "pbkdf2" "dev_fleet" {
