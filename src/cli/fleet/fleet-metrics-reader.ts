@@ -40,21 +40,17 @@ export class FleetMetricsReader {
   /** Returns the lines of the metrics. It never rejects. */
   async read(): Promise<readonly string[]> {
     this.#reading ??= this.#readWorkspaces()
-      .catch(async (error: unknown) => {
-        const problem = error instanceof BackendError ? error.diagnostic : internalErrorDiagnostic(error);
-        logDiagnostic(this.#log, problem, { source: "metrics" });
-        await this.close();
-        return undefined;
-      })
+      .catch((error: unknown) => this.#report(error))
       .finally(() => setTimeout(() => (this.#reading = undefined), cacheTime).unref());
     const statuses = await Promise.race([this.#reading, delay(timeLimit, undefined, { ref: false })]);
     return formatFleetMetrics(statuses, Date.now());
   }
 
-  async close(): Promise<void> {
-    const storages = [...this.#storages.values()];
-    this.#storages.clear();
-    await Promise.allSettled(storages.map((storage) => storage.close()));
+  /** Closes the storage of one workspace, or by default those of all workspaces. */
+  async close(workspace?: string): Promise<void> {
+    const closing = [...this.#storages].filter(([name]) => name === (workspace ?? name));
+    for (const [name] of closing) this.#storages.delete(name);
+    await Promise.allSettled(closing.map(([, storage]) => storage.close()));
   }
 
   async #readWorkspaces(): Promise<WorkspaceStatuses> {
@@ -66,13 +62,25 @@ export class FleetMetricsReader {
       lockTimeout: 0,
     });
     throwFirstError(problem === undefined ? [] : [problem]);
-    const statuses = new Map<string, readonly CheckStatus[]>();
-    for (const name of names) {
-      const storage = this.#storages.get(name) ?? (await this.#open(name));
-      if ((await listScheduleNames(storage.objects)).length > 0)
-        statuses.set(name, await readFleetStatus(storage));
-    }
+    const statuses = new Map<string, readonly CheckStatus[] | undefined>();
+    for (const name of names)
+      statuses.set(
+        name,
+        await this.#readWorkspace(name).catch((error: unknown) => this.#report(error, name)),
+      );
     return statuses;
+  }
+
+  async #readWorkspace(name: string): Promise<readonly CheckStatus[]> {
+    const storage = this.#storages.get(name) ?? (await this.#open(name));
+    return (await listScheduleNames(storage.objects)).length > 0 ? readFleetStatus(storage) : [];
+  }
+
+  /** Logs an error, and closes the connections of its workspace, or all of them, so that the next request opens new ones. */
+  async #report(error: unknown, workspace?: string): Promise<undefined> {
+    const problem = error instanceof BackendError ? error.diagnostic : internalErrorDiagnostic(error);
+    logDiagnostic(this.#log, problem, { source: "metrics", workspace });
+    await this.close(workspace);
   }
 
   async #open(workspace: string): Promise<FleetStorage> {

@@ -3,12 +3,12 @@ import { formatFamily, formatLabels } from "../worker/worker-metrics.ts";
 import { countHosts, findingStates } from "./check-summary.ts";
 import type { CheckStatus } from "./fleet-status.ts";
 
-/** The status of each workspace by name, or undefined if the backend could not be read. */
-export type WorkspaceStatuses = ReadonlyMap<string, readonly CheckStatus[]> | undefined;
+/** The status of each workspace by name. It is undefined for a workspace, or for the whole backend, that could not be read. */
+export type WorkspaceStatuses = ReadonlyMap<string, readonly CheckStatus[] | undefined> | undefined;
 
 /** Returns the lines of the metric families. Ages are relative to `now`, in milliseconds since the epoch. */
 export function formatFleetMetrics(workspaces: WorkspaceStatuses, now: number): readonly string[] {
-  const checks = [...(workspaces ?? [])].flatMap(([workspace, statuses]) =>
+  const checks = [...(workspaces ?? [])].flatMap(([workspace, statuses = []]) =>
     statuses.flatMap(({ schedule, ...status }) =>
       schedule === undefined ? [] : { ...status, schedule, labels: { workspace, schedule: status.name } },
     ),
@@ -34,8 +34,8 @@ export function formatFleetMetrics(workspaces: WorkspaceStatuses, now: number): 
     ...formatFamily(
       "conn3x_drift_backend_up",
       "gauge",
-      "Whether the results could be read from the backend.",
-      [["", Number(workspaces !== undefined)]],
+      "Whether the results of all workspaces could be read from the backend.",
+      [["", Number(workspaces !== undefined && ![...workspaces.values()].includes(undefined))]],
     ),
     ...(["hosts", ...findingStates] as const).flatMap((state) =>
       formatFamily(
