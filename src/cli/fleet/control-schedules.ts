@@ -46,7 +46,10 @@ export async function runSchedulesSet(context: CommandContext<ScheduleSetOption>
         const store = new CheckStore(storage.objects, name);
         const previous = await store.read("schedule");
         if (previous && !hasSameSelection(previous.selection, selection))
-          await store.remove("result", "progress");
+          await store.remove("result", "progress", "notified");
+        // The webhook may have been removed, and then no check would clear its failure.
+        const progress = await store.read("progress");
+        if (progress !== undefined) await store.write("progress", { ...progress, webhookFailure: undefined });
         await store.replaceSchedule(schedule, archive);
         await handle.trigger();
         terminal.out(

@@ -22,6 +22,7 @@ import {
   openBundle,
   type PlainDiagnostic,
   type RunActivityOptions,
+  type RunStatus,
   readWebhookUrl,
   recordRun,
   type ShardFailures,
@@ -133,8 +134,11 @@ class RunExecutor {
     const load = () => (this.#options ??= this.#load(bundle, storage));
     const loadActivities = () =>
       load().then((options) => (this.#activities ??= createRunActivities(options)));
-    if (name === "verifyApproval" || name === "applyStage") {
-      const { approval } = task as unknown as { readonly approval: Approval };
+    const { approval, result } = task as unknown as { readonly approval: Approval } & Pick<
+      RunStatus,
+      "result"
+    >;
+    if (name === "verifyApproval" || name === "applyStage" || name === "finishRun") {
       // An apply without changes only saves the state. Each stage checks that again for the plan that it executes.
       const requiresSecondPerson = async () =>
         requireSecondApprover && (await loadActivities()).hasChanges(approval.plan, task.shard);
@@ -142,8 +146,8 @@ class RunExecutor {
     }
     if (name === "verifyApproval") return undefined;
     if (name === "finishRun") {
-      await finishApply(storage.objects, run.id);
-      return recordRun(createActivityContext(await load()), await this.#history, task as never);
+      await finishApply(storage.objects, bundle.request, result);
+      return recordRun(createActivityContext(await load()), await this.#history, approval.plan, result);
     }
     if (name === "startCheck" || name === "finishCheck" || name === "checkShard" || name === "combineChecks")
       throw unexpectedActivityError(name);

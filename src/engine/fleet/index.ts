@@ -19,7 +19,8 @@ export { finishCheck } from "./check/finish-check.ts";
 export { formatFleetMetrics, type WorkspaceStatuses } from "./check/fleet-metrics.ts";
 export { type CheckStatus, readFleetStatus } from "./check/fleet-status.ts";
 export { readWebhookUrl } from "./check/notify-webhook.ts";
-export { finishApply, signSchedule } from "./check/sign-schedule.ts";
+export { finishApply } from "./check/renew-schedules.ts";
+export { signSchedule } from "./check/sign-schedule.ts";
 export { startCheck } from "./check/start-check.ts";
 export { fleetEngine } from "./fleet-engine.ts";
 export {
@@ -28,7 +29,7 @@ export {
   type RunActivityOptions,
 } from "./run/create-run-activities.ts";
 export { followRun } from "./run/follow-run.ts";
-export type { Approval } from "./run/protocol.ts";
+export type { Approval, RunStatus } from "./run/protocol.ts";
 export { recordRun } from "./run/record-run-activity.ts";
 export type { RunHandle } from "./run/run-handle.ts";
 export { defaultZone, getShardWorkspace, type Shard } from "./shard.ts";

@@ -108,7 +108,7 @@ describeLab("scheduled drift checks", () => {
       "follow applies and moves, and report a schedule that an apply has not renewed",
       exhaustive,
       async () => {
-        const { run, startWorker, check, readCheck, replace } = await prepare();
+        const { run, startWorker, check, replace } = await prepare();
         await Promise.all([startWorker(), run("apply -auto-approve -local")]);
         expect(await run("schedules set renewed -cron=never", 1)).toContain("Invalid schedule");
         await lab.hosts[0]!.must("rm /srv/one");
@@ -136,7 +136,11 @@ describeLab("scheduled drift checks", () => {
         const unsigned = { env: { CONN3X_SIGNING_KEY: "" } };
         expect(await run("apply -auto-approve -local", 0, unsigned)).toContain("Failed to renew a schedule");
         await run("drift -local");
-        expect(await readCheck()).toMatchObject({ outdated: true, result: { manual: true, findings: [] } });
+        expect(JSON.parse(await run("status -json")).checks).toMatchObject([
+          { outdated: true, result: { manual: false, findings: [{ reason: "deleted" }] } },
+          { name: "manual", result: { manual: true, findings: [] } },
+        ]);
+        expect(await run("shards merge", 1)).toContain('Run "conn3x schedules delete renewed"');
         expect(await run("schedules list")).toContain('renewed at "@yearly" outdated');
         await run("schedules delete renewed");
         expect(await servers.temporal.run("schedule", "list")).not.toContain("renewed");

@@ -1,10 +1,12 @@
 /** @module The activities of a scheduled check that execute its bundle on the workers of a zone. */
+
 import type { ActivityContext } from "../run/activity-context.ts";
 import { runCombinePlans } from "../run/combine-plans-activity.ts";
 import { createActivityContext, type RunActivityOptions } from "../run/create-run-activities.ts";
 import { runPlanShard } from "../run/plan-shard-activity.ts";
 import type { RunReference } from "../run/protocol.ts";
 import { RunRecords } from "../run/run-records.ts";
+import { createFleetMaintenanceStore } from "../storage/fleet-maintenance-store.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { extractBundle, type OpenedBundle, readVerified, verifyBundle } from "../trust/bundle.ts";
 import { TrustError } from "../trust/trust-error.ts";
@@ -87,9 +89,13 @@ export function createCheckActivities(options: RunActivityOptions): ZoneCheckAct
   return {
     async checkShard({ shard, round }) {
       let hasUnmatched = false;
+      const drained = await createFleetMaintenanceStore(storage.objects, project).read();
       const result = await runPlanShard(context, shard, round, async ({ plan, diagnostics, unmatched }) => {
         hasUnmatched = unmatched.length > 0;
-        await writeSummary(shard, plan === undefined ? summarizeErrors(diagnostics) : summarizeDrift(plan));
+        await writeSummary(
+          shard,
+          plan === undefined ? summarizeErrors(diagnostics) : summarizeDrift(plan, drained),
+        );
       });
       return { ...result, hasUnmatched };
     },

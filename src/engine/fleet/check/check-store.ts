@@ -81,10 +81,12 @@ interface ObjectTypes {
   readonly notified: NotifiedHosts;
 }
 
-/** The name under which `conn3x drift` stores its result if no schedule has the same selection. */
+/** The name under which `conn3x drift` stores its result. */
 export const manualCheckName = "manual";
 
 const formatVersion = 1;
+
+const namePattern = /^[\w-]+$/;
 
 /** The objects of one schedule. Every method throws a `BackendError` on failure. */
 export class CheckStore {
@@ -92,7 +94,7 @@ export class CheckStore {
   readonly name: string;
 
   constructor(objects: ObjectStore, name: string) {
-    if (!/^[\w-]+$/.test(name)) throw new Error("Invalid name of a schedule");
+    if (!namePattern.test(name)) throw new Error("Invalid name of a schedule");
     this.objects = objects;
     this.name = name;
   }
@@ -160,7 +162,19 @@ export class CheckStore {
 
 export async function listScheduleNames(objects: ObjectStore): Promise<readonly string[]> {
   const prefix = "checks/schedule/";
-  return (await objects.list(prefix)).map((key) => key.slice(prefix.length));
+  // Keys are not encrypted, so anyone who can write to the backend can add one.
+  return (await objects.list(prefix))
+    .map((key) => key.slice(prefix.length))
+    .filter((name) => namePattern.test(name));
+}
+
+/**
+ * Reads the lasting objects of all checks, which encrypts them with the current key. An apply must do so, because users
+ * remove the `fallback` method after it.
+ */
+export async function reencryptChecks(objects: ObjectStore): Promise<void> {
+  for (const key of await objects.list("checks/"))
+    if (!key.startsWith("checks/work/")) await objects.read(key);
 }
 
 /** Returns the schedules of a workspace in the order of their names. */

@@ -7,6 +7,7 @@ import { groupBy } from "../../../values/group-by.ts";
 import { formatPath } from "../../../values/path.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { stepPath } from "../../../values/step-name.ts";
+import type { HostInMaintenance } from "../../apply-outcome.ts";
 import type { Plan, PlannedChange } from "../../index.ts";
 
 /** The states in which a host needs attention. A `failed` host could not be checked for another reason than its login. */
@@ -43,8 +44,14 @@ export interface CheckSummary {
 
 const maxErrors = 10;
 
-/** Summarises the `refresh-only` plan of a drift check. */
-export function summarizeDrift({ changes, diagnostics, coverage, leftOut = [] }: Plan): CheckSummary {
+/**
+ * Summarises the `refresh-only` plan of a drift check.
+ * @param drained the hosts that procedures have left in maintenance. Those that the plan does not cover are ignored.
+ */
+export function summarizeDrift(
+  { changes, diagnostics, coverage, leftOut = [] }: Plan,
+  drained: readonly HostInMaintenance[],
+): CheckSummary {
   const skipped = new Set(coverage?.skipped);
   const absent = leftOut.filter(({ host }) => skipped.has(host!));
   const warnings = groupBy(diagnostics, ({ host }) => host);
@@ -55,7 +62,32 @@ export function summarizeDrift({ changes, diagnostics, coverage, leftOut = [] }:
     ...absent.map((change) => describeUnread(change, [])),
   ];
   const circuits = [...changes, ...absent].filter(({ host }) => host !== undefined).map(locate);
-  return mergeSummaries([{ circuits, findings, errors: [] }]);
+  const covered = new Set(listHosts(circuits));
+  const maintenance = drained
+    .filter(({ host }) => covered.has(host))
+    .map(({ circuit, block, host }): Finding => {
+      const reason = "left in maintenance by a procedure";
+      return { state: "drifted", circuit, step: `${circuit}/${block}`, reason, hosts: [host] };
+    });
+  return mergeSummaries([
+    { circuits, findings, errors: [] },
+    {
+      circuits: maintenance.map(({ circuit, hosts }) => ({ circuit, hosts })),
+      findings: maintenance,
+      errors: [],
+    },
+  ]);
+}
+
+/** Keeps the previous drift of the hosts that a check could not read, so that an outage does not resolve their alerts. */
+export function withLastKnownDrift(summary: CheckSummary, previous: readonly Finding[]): CheckSummary {
+  const unread = new Set(
+    listHosts(summary.findings.filter(({ state, step }) => state !== "drifted" && step === undefined)),
+  );
+  const findings = previous
+    .map((finding) => ({ ...finding, hosts: finding.hosts.filter((host) => unread.has(host)) }))
+    .filter(({ state, hosts }) => state === "drifted" && hosts.length > 0);
+  return mergeSummaries([summary, { circuits: [], findings, errors: [] }]);
 }
 
 const locate = ({ circuit = "", host }: PlannedChange): CircuitHosts => ({

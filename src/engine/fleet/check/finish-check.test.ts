@@ -46,7 +46,11 @@ async function prepare(webhook?: URL) {
     rootZone: "default",
   });
   /** Runs a check that finds drift on the given hosts. `meanwhile` runs before it finishes. */
-  async function check(drifted: readonly string[], meanwhile?: () => Promise<unknown>): Promise<void> {
+  async function check(
+    drifted: readonly string[],
+    meanwhile?: () => Promise<unknown>,
+    failures: [string, string][] = [],
+  ): Promise<void> {
     const started = await startCheck(storage, "hourly");
     if (started === null) return;
     for (const { id, hosts } of (await store.read("running"))!.shards) {
@@ -60,16 +64,16 @@ async function prepare(webhook?: URL) {
       await objects.write(getSummaryKey(store, started.run.id, id), JSON.stringify(summary));
     }
     await meanwhile?.();
-    await finishCheck({ storage, history: {} as HistoryStore, webhook, warn() {} }, started.run, []);
+    await finishCheck({ storage, history: {} as HistoryStore, webhook, warn() {} }, started.run, failures);
   }
   async function readStatus() {
     const { result, diagnostics } = (await readFleetStatus(storage))[0]!;
     return {
-      drifted: result?.findings.flatMap(({ hosts }) => hosts),
+      drifted: result?.findings.flatMap(({ state, hosts }) => (state === "drifted" ? hosts : [])),
       codes: diagnostics.map(({ code }) => code),
     };
   }
-  return { objects, assign, check, readStatus };
+  return { storage, objects, assign, check, readStatus };
 }
 
 function advanceClock(hours: number): void {
@@ -114,6 +118,23 @@ test("discards a check during which a host moved, and finds the host in its new 
   expect(await readStatus()).toEqual({ drifted: undefined, codes: ["check-skipped"] });
   await check(["b"], () => assign(["a", "new"], [], ["b"]));
   expect(await readStatus()).toEqual({ drifted: ["b"], codes: [] });
+});
+
+test("keeps the drift of a host until a check has read the host again", async () => {
+  const { check, readStatus } = await prepare();
+  await check(["a", "b"]);
+  for (let i = 0; i < 2; i++) await check([], undefined, [["default-1", "zone-without-worker"]]);
+  expect(await readStatus()).toEqual({ drifted: ["a"], codes: ["zone-without-worker"] });
+  await check([]);
+  expect(await readStatus()).toEqual({ drifted: [], codes: [] });
+});
+
+test("does not let a forged activity delete the manual result", async () => {
+  const { storage, objects } = await prepare();
+  await objects.write("checks/result/manual", "result");
+  const run = { id: "forged", workspace: "default", version: "", bundle: "", schedule: "manual" };
+  await finishCheck({ storage, history: {} as HistoryStore, webhook: undefined, warn() {} }, run, []);
+  expect(await objects.read("checks/result/manual")).toBeDefined();
 });
 
 test("reports a schedule whose checks have stopped", async () => {

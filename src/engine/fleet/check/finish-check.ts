@@ -1,4 +1,5 @@
 /** @module The activity that ends a scheduled check. It reads only the summaries of the shards, and none of their plans. */
+
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type HistoryStore, WorkerHistory } from "../../history/index.ts";
@@ -8,8 +9,20 @@ import type { Shard } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { combinedSummaryName, getSummaryKey } from "./check-activities.ts";
 import type { ShardFailures } from "./check-protocol.ts";
-import { type CheckResult, CheckStore, type RunningCheck, type Schedule } from "./check-store.ts";
-import { type CheckSummary, listHosts, mergeSummaries, summarizeErrors } from "./check-summary.ts";
+import {
+  type CheckResult,
+  CheckStore,
+  manualCheckName,
+  type RunningCheck,
+  type Schedule,
+} from "./check-store.ts";
+import {
+  type CheckSummary,
+  listHosts,
+  mergeSummaries,
+  summarizeErrors,
+  withLastKnownDrift,
+} from "./check-summary.ts";
 import { notifyWebhook } from "./notify-webhook.ts";
 import { markSkipped, selectCheckShards } from "./start-check.ts";
 
@@ -29,14 +42,19 @@ export async function finishCheck(
 ): Promise<void> {
   const store = new CheckStore(storage.objects, run.schedule!);
   const [schedule, running] = await Promise.all([store.read("schedule"), store.read("running")]);
-  if (schedule === undefined) return store.removeAll();
+  // Temporal supplies the name, which must not be enough to delete the manual result.
+  if (schedule === undefined) return store.name === manualCheckName ? undefined : store.removeAll();
   if (running?.id !== run.id) return;
   if (await overlapsChange(storage, schedule, running)) {
     await markSkipped(store);
     return store.removeWork();
   }
   const { id, started, apply } = running;
-  const summary = await collectSummaries(store, schedule, running, new Map(failures));
+  const previous = await store.read("result");
+  const summary = withLastKnownDrift(
+    await collectSummaries(store, schedule, running, new Map(failures), previous?.circuits ?? []),
+    previous?.findings ?? [],
+  );
   const result: CheckResult = { ...summary, id, started, finished: new Date().toISOString(), apply };
   await store.write("result", result);
   const { lastSuccess, webhookFailure } = (await store.read("progress")) ?? {};
@@ -72,9 +90,9 @@ async function collectSummaries(
   schedule: Schedule,
   { id, shards }: RunningCheck,
   failures: ReadonlyMap<string, string>,
+  known: CheckSummary["circuits"],
 ): Promise<CheckSummary> {
   const selected = new Map(schedule.hosts);
-  const known = (await store.read("result"))?.circuits ?? [];
   if (shards.length === 0) return failHosts(summarizeErrors([noShardsError]), [...selected.keys()], known);
   const read = async (name: string): Promise<CheckSummary | undefined> => {
     const stored = await store.objects.read(getSummaryKey(store, id, name));

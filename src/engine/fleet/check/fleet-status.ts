@@ -35,7 +35,7 @@ export interface CheckStatus {
 const gracePeriod = 600_000;
 
 /**
- * Returns the status of each schedule. The last manual check is included unless a schedule covers the whole fleet.
+ * Returns the status of each schedule. The last manual check is included unless a schedule has checked the whole fleet since.
  * @throws BackendError
  */
 export async function readFleetStatus(storage: FleetStorage): Promise<readonly CheckStatus[]> {
@@ -53,7 +53,7 @@ export async function readFleetStatus(storage: FleetStorage): Promise<readonly C
       ...(result?.errors ?? []).map((error) => ({ ...error, severity: "error" }) as const),
       ...(outdated ? [outdated] : []),
       ...(isOlderThanApply ? [olderThanApplyWarning(apply, schedule)] : []),
-      ...(schedule ? checkProgress(schedule, progress, result) : []),
+      ...(schedule ? checkProgress(schedule, progress) : []),
     ];
     return {
       name,
@@ -66,10 +66,12 @@ export async function readFleetStatus(storage: FleetStorage): Promise<readonly C
     };
   };
   const statuses = await Promise.all(schedules.map((schedule) => read(schedule.name, schedule)));
-  const manual = schedules.every(({ selection }) => !selectsWholeFleet(selection))
-    ? await read(manualCheckName)
-    : undefined;
-  return manual?.result === undefined ? statuses : [...statuses, manual];
+  const manual = await read(manualCheckName);
+  const isSuperseded = statuses.some(
+    ({ schedule, result }) =>
+      selectsWholeFleet(schedule!.selection) && (result?.started ?? "") > (manual.result?.started ?? ""),
+  );
+  return manual.result === undefined || isSuperseded ? statuses : [...statuses, manual];
 }
 
 function checkOutdated(
@@ -87,7 +89,7 @@ function checkOutdated(
     return warn("This version of Conn3x cannot run the checks that Temporal starts.");
   if (apply !== undefined && apply.run !== afterApply && !isApplyRunning(apply))
     return warn(
-      `The apply ${apply.run} did not renew the schedule, so its checks can miss new hosts and steps, and report removed ones as drift.`,
+      `The apply ${apply.run} ${apply.isFinished ? "did not renew the schedule" : "has not finished"}, so the checks can miss new hosts and steps, and report removed ones as drift.`,
     );
   const moved = hosts.find(([host, zone]) => (shards.get(host)?.zone ?? zone) !== zone);
   return moved && warn(`The host ${moved[0]} has moved to another zone.`);
@@ -107,8 +109,7 @@ function olderThanApplyWarning(apply: ApplyMarker | undefined, schedule: Schedul
 
 function checkProgress(
   { timing, created }: Schedule,
-  { lastCheck, lastSuccess, isSkipped, webhookFailure }: CheckProgress,
-  result: CheckResult | undefined,
+  { lastCheck, isSkipped, webhookFailure }: CheckProgress,
 ): readonly Diagnostic[] {
   const silence = Date.now() - Math.max(Date.parse(lastCheck ?? created), Date.parse(created));
   const warnings = [
@@ -124,15 +125,6 @@ function checkProgress(
         "check-skipped",
         "Last check was skipped",
         "The last scheduled check overlapped an apply, or a change to the shards or the schedule. The next check runs as usual.",
-      ),
-    // The result of a manual check has replaced the errors.
-    result?.isManual &&
-      !isSkipped &&
-      lastCheck !== lastSuccess &&
-      warningDiagnostic(
-        "check-failed",
-        "Last scheduled check failed",
-        'Run "conn3x schedules trigger" and then "conn3x status" to see the error.',
       ),
     webhookFailure !== undefined &&
       warningDiagnostic("webhook-failed", "Failed to call the webhook", webhookFailure),

@@ -1,21 +1,19 @@
-/** @module Signs the bundle of a schedule, when the schedule is set and again with each apply. */
+/** @module Signs the bundle of a schedule. */
 import { version } from "../../../core/index.ts";
-import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { createRunAttribution } from "../../../host/ssh/index.ts";
 import { isExecutionForbidden } from "../../../platform/process/start.ts";
 import type { Project } from "../../index.ts";
 import { defaultParallelism } from "../../sharded-run/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
-import { markApplyEnd, readApplyMarker } from "../run/apply-marker.ts";
-import { getRunPrefix } from "../run/run-records.ts";
+import { isApplyRunning, readApplyMarker } from "../run/apply-marker.ts";
 import type { FleetRunRequest, HistoryPolicy } from "../run/run-request.ts";
 import { loadFleetLayout, prepareShards } from "../shards/select-shards.ts";
-import { collectDiagnostics, ShardCommandError } from "../shards/shard-session.ts";
-import type { FleetStorage, ObjectStore } from "../storage/fleet-storage.ts";
+import { ShardCommandError } from "../shards/shard-session.ts";
+import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { rethrowTrustError } from "../temporal/rethrow-trust-error.ts";
 import { createBundle } from "../trust/bundle.ts";
 import { loadSigner } from "../trust/signer.ts";
-import { CheckStore, readSchedules, type Schedule, type ScheduleSettings } from "./check-store.ts";
+import type { Schedule, ScheduleSettings } from "./check-store.ts";
 
 export interface ScheduleAuthor {
   readonly storage: FleetStorage;
@@ -62,67 +60,14 @@ export async function signSchedule(
   const { bundle, digest, archive } = await createBundle({ project, request, version, signer }).catch(
     rethrowTrustError,
   );
+  const apply = await readApplyMarker(storage.objects);
   const schedule: Schedule = {
     ...{ name, timing, selection, queue, created, bundle, digest, signed, history },
     user: request.user,
     hosts: selected.map((host) => [host, layout.placements.get(host)!.zone]),
     rootZone: layout.rootZone,
-    afterApply: (await readApplyMarker(storage.objects))?.run,
+    // The configuration of a running apply may be newer than this one.
+    afterApply: isApplyRunning(apply) ? undefined : apply?.run,
   };
   return { schedule, archive };
 }
-
-interface Renewal extends SignedSchedule {
-  /** The digest of the bundle that the renewal replaces. */
-  readonly replaces: string;
-}
-
-const getRenewalPrefix = (run: string): string => `${getRunPrefix(run)}renewals/`;
-
-/**
- * Signs every schedule with the configuration of an apply. The new bundles are stored with the run until it ends, so that
- * they take effect even if the client is killed, but not if the apply is refused.
- *
- * @returns a warning for each schedule that cannot be renewed
- */
-export async function prepareRenewals(author: ScheduleAuthor, run: string): Promise<readonly Diagnostic[]> {
-  const { objects } = author.storage;
-  const { result: schedules = [], diagnostics } = await collectDiagnostics(() => readSchedules(objects));
-  const warnings = diagnostics.map((problem) => notRenewedWarning("The schedules were", problem));
-  for (const current of schedules) {
-    const { diagnostics: problems } = await collectDiagnostics(async () => {
-      const renewal: Renewal = { ...(await signSchedule(author, current)), replaces: current.digest };
-      await objects.write(getRenewalPrefix(run) + current.name, JSON.stringify(renewal));
-    });
-    warnings.push(...problems.map((one) => notRenewedWarning(`The schedule "${current.name}" was`, one)));
-  }
-  return warnings;
-}
-
-/**
- * Records the end of an apply, and renews the schedules if a stage has run. It can be repeated safely.
- * @throws BackendError
- */
-export async function finishApply(objects: ObjectStore, run: string): Promise<void> {
-  const keys = await objects.list(getRenewalPrefix(run));
-  const hasStarted = keys.length > 0 && (await objects.list(`${getRunPrefix(run)}checkpoints/`)).length > 0;
-  for (const key of hasStarted ? keys : []) {
-    const stored = await objects.read(key);
-    if (stored === undefined) continue;
-    const { schedule, archive, replaces }: Renewal = JSON.parse(stored.text);
-    const store = new CheckStore(objects, schedule.name);
-    // A schedule that has been deleted or replaced in the meantime must not return.
-    if ((await store.read("schedule"))?.digest !== replaces) continue;
-    const afterApply = (await readApplyMarker(objects))?.run === run ? run : schedule.afterApply;
-    await store.replaceSchedule({ ...schedule, afterApply }, archive);
-  }
-  await objects.remove(keys);
-  await markApplyEnd(objects, run);
-}
-
-const notRenewedWarning = (subject: string, { detail }: Diagnostic): Diagnostic =>
-  warningDiagnostic(
-    "schedule-not-renewed",
-    "Failed to renew a schedule",
-    `${subject} not renewed, so the drift checks still use the previous configuration. ${detail}\n\nThe apply was not affected. To renew a schedule, run "conn3x schedules set" again.`,
-  );

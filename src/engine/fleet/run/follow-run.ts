@@ -37,7 +37,7 @@ export interface FollowRunOptions {
   /** Stops waiting for the run. */
   readonly forceSignal?: AbortSignal | undefined;
   /** Is called if this client has followed the apply to its end. It may throw a `BackendError`. */
-  readonly onApplyFinished?: () => Promise<void>;
+  readonly onApplyFinished?: (status: ObservedRunStatus) => Promise<void>;
 }
 
 /** The plan of a run as a client has read it. */
@@ -87,7 +87,7 @@ export async function followRun(options: FollowRunOptions): Promise<RunAwaitingA
       if (!signal?.aborted) await handle.approve(planned.digest).catch(ignoreEarlierApproval);
       const status = await waitFor("apply", hasFinished);
       // A failure here does not affect the apply. A worker repeats the work, or the status reports it.
-      if (hasFinished(status)) await catchBackendError(async () => options.onApplyFinished?.());
+      if (hasFinished(status)) await catchBackendError(async () => options.onApplyFinished?.(status));
       return explainEnd(request, status, signal);
     });
     return readOutcome(records, options, planned, [ended].flat());

@@ -10,10 +10,11 @@ import type { RunStatus } from "./protocol.ts";
 export async function recordRun(
   { records, request, project }: Pick<ActivityContext, "records" | "request" | "project">,
   history: HistoryStore,
-  { plan: digest, result }: Pick<RunStatus, "plan" | "result">,
+  digest: string,
+  result: RunStatus["result"],
 ): Promise<void> {
   if (request.history === undefined) return;
-  const { shards, combined } = await records.readPlan(digest!);
+  const { shards, combined } = await records.readPlan(digest);
   async function* readShards() {
     for (const [id, references] of shards) {
       const plan = (await records.readBlob(references.plan)).plan!;

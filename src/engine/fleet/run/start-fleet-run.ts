@@ -4,10 +4,12 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import { createRunAttribution } from "../../../host/ssh/index.ts";
 import { isExecutionForbidden } from "../../../platform/process/start.ts";
 import { type Engine, type RunAwaitingApply, selectedWorkspace } from "../../index.ts";
+import { planHasChanges } from "../../plan.ts";
 import { defaultParallelism } from "../../sharded-run/index.ts";
 import { createFailedRun, describeProcedureMaintenance } from "../../sharded-state/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
-import { finishApply, prepareRenewals } from "../check/sign-schedule.ts";
+import { selectsWholeFleet } from "../check/check-store.ts";
+import { finishApply, prepareRenewals } from "../check/renew-schedules.ts";
 import { storeManualCheck } from "../check/store-manual-check.ts";
 import { selectShards } from "../shards/select-shards.ts";
 import { collectDiagnostics } from "../shards/shard-session.ts";
@@ -18,6 +20,7 @@ import { reserveShards } from "./activity-context.ts";
 import { readApplyMarker } from "./apply-marker.ts";
 import { followRun } from "./follow-run.ts";
 import { startLocalRun } from "./local-run.ts";
+import type { RunStatus } from "./protocol.ts";
 import type { RunHandle } from "./run-handle.ts";
 import type { FleetRunRequest } from "./run-request.ts";
 import { addToIndex, registerRun, removeRun } from "./run-retention.ts";
@@ -112,12 +115,19 @@ async function startOnShards(
   const isLocal = fleet.isLocal === true || project.configuration.fleet!.temporal === undefined;
   const lastApply = request.isDriftCheck && (await readApplyMarker(objects));
   let handle: RunHandle;
+  let renewalWarnings: readonly Diagnostic[] = [];
   try {
     if (request.isDriftCheck) await addToIndex(objects, request.id, started);
     else {
       await reserveShards(storage, request, signal);
       await registerRun(objects, request.id, started);
     }
+    // The scheduled checks compare the hosts with the circuits, which a procedure does not apply.
+    if (request.operation === "apply" && request.procedure === undefined)
+      renewalWarnings = await prepareRenewals(
+        { storage, project, signingKey: fleet.signingKey, history: request.history },
+        request.id,
+      );
     handle = isLocal
       ? startLocalRun({
           project,
@@ -133,8 +143,8 @@ async function startOnShards(
     throw error;
   }
   let isFinished = false;
-  const onApplyFinished = async (): Promise<void> => {
-    await finishApply(objects, request.id);
+  const onApplyFinished = async ({ result }: RunStatus): Promise<void> => {
+    await finishApply(objects, request, result);
     isFinished = true;
   };
   const run = await followRun({
@@ -147,23 +157,17 @@ async function startOnShards(
     forceSignal,
     onApplyFinished,
   });
-  if (request.isDriftCheck && run.plan !== undefined && !signal?.aborted && !isExecutionForbidden()) {
-    const check = {
-      id: request.id,
-      started: request.planTime,
-      selection: request.selection,
-      apply: lastApply,
-    };
+  const isWholeCheck = request.isDriftCheck && selectsWholeFleet(request.selection);
+  if (isWholeCheck && run.plan !== undefined && !signal?.aborted && !isExecutionForbidden()) {
+    const check = { id: request.id, started: request.planTime, apply: lastApply };
     // The report is complete even if the status cannot be updated, and the status shows the age of its result.
-    await collectDiagnostics(() => storeManualCheck(objects, check, run.plan!));
+    await collectDiagnostics(() => storeManualCheck(objects, check, project, run.plan!));
   }
   return {
     ...run,
     async apply() {
-      const author = { storage, project, signingKey: fleet.signingKey, history: request.history };
-      // The scheduled checks compare the hosts with the circuits, which a procedure does not apply.
-      const warnings = request.procedure === undefined ? await prepareRenewals(author, request.id) : [];
       const outcome = await run.apply();
+      const warnings = planHasChanges(run.plan!) ? renewalWarnings : [];
       return { ...outcome, diagnostics: [...outcome.diagnostics, ...warnings] };
     },
     async close() {

@@ -1,6 +1,8 @@
 /** @module Implements `conn3x shards merge`. */
 
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { hasShardedMarker, listStateEntries, putStateEntry } from "../../sharded-state/index.ts";
+import { listScheduleNames } from "../check/check-store.ts";
 import { removeAllRuns } from "../run/run-retention.ts";
 import { rootShardId } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
@@ -33,6 +35,8 @@ export const mergeShards = (
       return undefined;
     }
     const pending = map?.pending;
+    const [schedule] = pending === undefined ? await listScheduleNames(storage.objects) : [];
+    if (schedule !== undefined) throw new ShardCommandError(scheduleExistsError(schedule));
     if (pending !== undefined && pending.work !== "merge" && pending.work !== "delete")
       throw new ShardCommandError(unfinishedOperationError(pending));
     const shards = new Set([
@@ -68,4 +72,11 @@ const copyToRoot = (session: ShardSession, shards: Iterable<string>, providerSou
       }
     },
     providerSource,
+  );
+
+const scheduleExistsError = (name: string): Diagnostic =>
+  errorDiagnostic(
+    "workspace-has-schedule",
+    "Workspace has a schedule",
+    `The schedule "${name}" cannot check a merged state. Run "conn3x schedules delete ${name}", and then merge the shards.`,
   );

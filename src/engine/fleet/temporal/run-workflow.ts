@@ -62,15 +62,14 @@ class RunWorkflow implements RunEnvironment {
   #approval: Approval | undefined;
   #suspendedAt: RunProgress | undefined;
   #activityCount = 0;
-  /** Whether the run has been approved, and its client has not recorded its end. */
-  #needsRecord: boolean;
-
+  /** The latest approval, until the client has recorded the end of the run. */
+  #unrecorded: Approval | undefined;
   /** Whether a second cancellation has abandoned the `finally` steps of a procedure. */
   #skipsCleanup = false;
 
   constructor(input: WorkflowInput) {
     this.#input = input;
-    this.#needsRecord = input.progress !== undefined;
+    this.#unrecorded = input.progress?.approval;
     this.#status = (workflowInfo().memo as unknown as RunMemo).status ?? {
       phase: "planning",
       completedStages: 0,
@@ -84,7 +83,7 @@ class RunWorkflow implements RunEnvironment {
       this.report({ isPaused: isPaused === true }),
     );
     setHandler(defineSignal(messageNames.recorded), () => {
-      this.#needsRecord = false;
+      this.#unrecorded = undefined;
     });
     setHandler(defineUpdate<void, [Approval]>(messageNames.approve), (approval) => this.#approve(approval), {
       validator: (approval) => this.#checkApproval(approval),
@@ -183,19 +182,18 @@ class RunWorkflow implements RunEnvironment {
       this.#checkApproval(approval);
     }
     this.#approval = approval;
-    this.#needsRecord = true;
+    this.#unrecorded = approval;
   }
 
   /** Lets a worker record the end of an apply if its client has gone. Clients already see the run as finished. */
   async #ensureRecord(): Promise<void> {
-    if (!this.#needsRecord || !patched("record-without-client")) return;
-    if (await condition(() => !this.#needsRecord, recordTimeout)) return;
+    const approval = this.#unrecorded;
+    if (approval === undefined || !patched("record-without-client")) return;
+    if (await condition(() => this.#unrecorded === undefined, recordTimeout)) return;
     const { run, coordinatingZone } = this.#input;
-    const { plan, result } = this.#status;
+    const task = { run, approval, result: this.#status.result };
     // A problem with the history never fails a run. The worker logs it.
-    await scheduleActivity("finishRun", [{ run, plan, result }], this.#getOptions(coordinatingZone)).catch(
-      () => {},
-    );
+    await scheduleActivity("finishRun", [task], this.#getOptions(coordinatingZone)).catch(() => {});
   }
 
   /** Runs an activity on a worker of the zone, and returns `ifCancelled` if a cancellation prevents its result. */

@@ -82,7 +82,9 @@ export interface ZoneActivities extends RunActivities {
   /** Rejects if the worker does not accept the approval. */
   verifyApproval(task: { readonly run: RunReference; readonly approval: Approval }): Promise<void>;
   /** Completes the history record of an apply, and renews the schedules, in place of its client. */
-  finishRun(task: { readonly run: RunReference } & Pick<RunStatus, "plan" | "result">): Promise<void>;
+  finishRun(
+    task: { readonly run: RunReference; readonly approval: Approval } & Pick<RunStatus, "result">,
+  ): Promise<void>;
 }
 
 /** The activities on {@link workflowQueue}. */

@@ -2,9 +2,11 @@
  * @module Stores and opens the signed bundle of a run. A bundle is an SSH signature followed by a JSON manifest. The
  * manifest names the archive of files by its digest. The archive is stored next to the bundle and is deleted with it.
  */
+
 import { createHash } from "node:crypto";
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { mkdirSync } from "../../../platform/files/write.ts";
 import type { Project } from "../../index.ts";
@@ -202,8 +204,17 @@ export async function extractBundle(
  */
 export async function readBundledRequest(objects: ObjectStore, run: RunReference): Promise<FleetRunRequest> {
   const bundle = await readVerified(objects, getBundleKey(run.id, run.bundle), run.bundle);
-  return parseManifest(bundle.slice(bundle.indexOf(signatureEnd) + signatureEnd.length)).request;
+  return readManifest(bundle).request;
 }
+
+/** Checks whether two bundles have the same files and variables. Their signatures are not verified. */
+export function haveSameInputs(first: string, second: string): boolean {
+  const [a, b] = [readManifest(first), readManifest(second)];
+  return a.files === b.files && isDeepStrictEqual(a.variables, b.variables);
+}
+
+const readManifest = (bundle: string): Manifest =>
+  parseManifest(bundle.slice(bundle.indexOf(signatureEnd) + signatureEnd.length));
 
 const matches = (value: unknown, pattern: RegExp): boolean =>
   typeof value === "string" && pattern.test(value);

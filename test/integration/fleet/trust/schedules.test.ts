@@ -1,13 +1,14 @@
 /** Misuses the bundle of a schedule as a user with access to Temporal or the backend. It uses the real `ssh-keygen`. */
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { verifyCheck } from "../../../../src/engine/fleet/check/check-activities.ts";
 import { CheckStore } from "../../../../src/engine/fleet/check/check-store.ts";
-import {
-  finishApply,
-  prepareRenewals,
-  signSchedule,
-} from "../../../../src/engine/fleet/check/sign-schedule.ts";
+import { finishApply, prepareRenewals } from "../../../../src/engine/fleet/check/renew-schedules.ts";
+import { signSchedule } from "../../../../src/engine/fleet/check/sign-schedule.ts";
 import { startCheck } from "../../../../src/engine/fleet/check/start-check.ts";
+import { markApplyStage } from "../../../../src/engine/fleet/run/apply-marker.ts";
 import type { RunReference } from "../../../../src/engine/fleet/run/protocol.ts";
 import { formatCircuit } from "../../../../src/engine/fleet/testing/fleet-project.ts";
 import {
@@ -97,22 +98,47 @@ test("refuses the bundle in an ordinary run", async () => {
   expect(await getRefusal(fixture.open({ ...run, id }))).toContain("permits only the checks of a schedule");
 });
 
-test("renews a schedule only with an apply that has started, and keeps one copy of its files", async () => {
-  await prepareRenewals(await createAuthor(), "refused");
-  await finishApply(objects, "refused");
-  expect(await verify()).toBe("accepted");
-  await prepareRenewals(await createAuthor(), "started");
-  stored.set("runs/started/checkpoints/root", "");
-  await finishApply(objects, "started");
-  expect(await verify()).toMatch(/^check-not-current/);
+const whole = { id: "apply", mode: "normal", selection: {} } as const;
+const limited = { ...whole, selection: { limit: ["web1"] } };
+
+let edits = 0;
+const editFiles = () => writeFileSync(join(directory, "motd"), `version ${++edits}`);
+
+test.each([
+  ["renews", "a complete apply", whole, "applied", "edited", "changes"],
+  ["renews", "an apply with a failed host", whole, "incomplete", "edited", "changes"],
+  ["renews", "a limited apply of the same files", limited, "applied", "unedited", "changes"],
+  ["keeps", "a limited apply of other files", limited, "applied", "edited", "changes"],
+  ["keeps", "a cancelled apply", whole, "cancelled", "edited", "changes"],
+  ["keeps", "a destroy", { ...whole, mode: "destroy" }, "applied", "edited", "changes"],
+  ["keeps", "an apply without changes, which needs no second approver", whole, "applied", "edited", "none"],
+] as const)("%s the bundle after %s", async (effect, _title, request, result, files, changes) => {
+  if (files === "edited") editFiles();
+  await prepareRenewals(await createAuthor(), request.id);
+  if (changes === "changes") await markApplyStage(objects, request.id);
+  await finishApply(objects, request, result);
+  expect(await verify()).toMatch(effect === "renews" ? /^check-not-current/ : /^accepted/);
+  expect((await store.read("schedule"))!.afterApply).toBe(effect === "renews" ? request.id : undefined);
   expect(await verify((await startCheck(storage, "daily"))!.run)).toBe("accepted");
   expect(await objects.list("checks/files/")).toHaveLength(1);
 });
 
 test("does not restore a schedule that was deleted during an apply", async () => {
-  await prepareRenewals(await createAuthor(), "started");
-  stored.set("runs/started/checkpoints/root", "");
+  await prepareRenewals(await createAuthor(), whole.id);
+  await markApplyStage(objects, whole.id);
   await store.removeAll();
-  await finishApply(objects, "started");
+  await finishApply(objects, whole, "applied");
   expect(await objects.list("checks/")).toEqual([]);
+});
+
+test("does not assume that a schedule which was set during an apply has that apply's configuration", async () => {
+  await markApplyStage(objects, whole.id);
+  await setSchedule();
+  await finishApply(objects, whole, "applied");
+  expect((await store.read("schedule"))!.afterApply).toBeUndefined();
+});
+
+test("ignores a key with an invalid name", async () => {
+  stored.set("checks/schedule/a.b", "");
+  expect(await prepareRenewals(await createAuthor(), whole.id)).toEqual([]);
 });
