@@ -12,13 +12,6 @@ export type {
   UnlockResult,
 } from "../engine.ts";
 export { importInstance } from "../import-instance.ts";
-export { getMaintenanceKey } from "../maintenance/hosts-in-maintenance.ts";
-export {
-  describeProcedureMaintenance,
-  type ProcedureMaintenanceStore,
-  selectDeclared,
-  summarizeProcedureMaintenance,
-} from "../maintenance/procedure-maintenance.ts";
 export { createFailedRun } from "../run.ts";
 export { checkPushAllowed, editState, pushState } from "../state/edit.ts";
 export { type PendingStateEdit, prepareMoves, prepareRemoval } from "../state/instance-edits.ts";
@@ -27,7 +20,6 @@ export { readState } from "../state/read-state.ts";
 export { peekState } from "../state/read-without-lock.ts";
 export { hasShardedMarker, withShardedMarker } from "../state/sharded-marker.ts";
 export { MutableState } from "../state/state.ts";
-export { BackendError } from "../state/state-backend.ts";
 export {
   listStateEntries,
   putStateEntry,

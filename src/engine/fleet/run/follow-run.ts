@@ -5,6 +5,7 @@ import type { ProviderSchema } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { adaptOptimization } from "../../../platform/v8/flags.ts";
 import type { ApplyOutcome, EventSink, Plan, Project, RunAwaitingApply } from "../../index.ts";
+import { summarizeProcedureMaintenance } from "../../maintenance/procedure-maintenance.ts";
 import {
   hasUnfinishedStage,
   initialCheckpoint,
@@ -13,7 +14,6 @@ import {
   mergePlans,
   type ShardPlan,
 } from "../../sharded-run/index.ts";
-import { summarizeProcedureMaintenance } from "../../sharded-state/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { createFleetMaintenanceStore, readAllDrainedHosts } from "../storage/fleet-maintenance-store.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";

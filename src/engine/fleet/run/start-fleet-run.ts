@@ -4,9 +4,10 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import { createRunAttribution } from "../../../host/ssh/index.ts";
 import { isExecutionForbidden } from "../../../platform/process/start.ts";
 import { type Engine, type RunAwaitingApply, selectedWorkspace } from "../../index.ts";
+import { describeProcedureMaintenance } from "../../maintenance/procedure-maintenance.ts";
 import { planHasChanges } from "../../plan.ts";
 import { defaultParallelism } from "../../sharded-run/index.ts";
-import { createFailedRun, describeProcedureMaintenance } from "../../sharded-state/index.ts";
+import { createFailedRun } from "../../sharded-state/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { selectsWholeFleet } from "../check/check-store.ts";
 import { finishApply, prepareRenewals } from "../check/renew-schedules.ts";

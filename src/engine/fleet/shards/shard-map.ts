@@ -1,6 +1,6 @@
 /** @module Stores the assignment of hosts to shards. */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { BackendError } from "../../sharded-state/index.ts";
+import { BackendError } from "../../state/state-backend.ts";
 import { defaultZone, rootShardId, type Shard } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 

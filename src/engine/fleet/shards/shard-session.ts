@@ -1,8 +1,9 @@
 /** @module Gives a command exclusive access to the states of a sharded workspace. */
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { StateFile } from "../../index.ts";
-import { BackendError, editState, peekState, type StateStore } from "../../sharded-state/index.ts";
+import { editState, peekState, type StateStore } from "../../sharded-state/index.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
+import { BackendError } from "../../state/state-backend.ts";
 import { rootShardId } from "../shard.ts";
 import type { FleetStorage, ObjectStore, ShardLease } from "../storage/fleet-storage.ts";
 

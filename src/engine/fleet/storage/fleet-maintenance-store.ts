@@ -4,11 +4,8 @@
  */
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Project } from "../../index.ts";
-import {
-  getMaintenanceKey,
-  type ProcedureMaintenanceStore,
-  selectDeclared,
-} from "../../sharded-state/index.ts";
+import { getMaintenanceKey } from "../../maintenance/hosts-in-maintenance.ts";
+import { type ProcedureMaintenanceStore, selectDeclared } from "../../maintenance/procedure-maintenance.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { editObject } from "./edit-object.ts";
 import type { ObjectStore } from "./fleet-storage.ts";
