@@ -17,13 +17,13 @@ const maxRetryInterval = 500;
  * Opens the storage with the backend settings and the encryption of the current directory and environment. The storage
  * does not depend on the current directory afterwards, and writes no local files. The caller must close it.
  *
- * @param leaseDuration in milliseconds. Tests can also shorten it with `CONN3X_TEST_LEASE_MS`.
+ * @param leaseDuration in milliseconds
  * @throws BackendError if the backend is not `pg` or `s3`, is not initialised, has invalid settings, or is not allowed
  */
 export async function openFleetStorage(
   project: Parameters<typeof openShardDriver>[0],
   workspace: string,
-  leaseDuration = Number(process.env.CONN3X_TEST_LEASE_MS) || defaultLeaseDuration,
+  leaseDuration = defaultLeaseDuration,
 ): Promise<FleetStorage> {
   const getStateWorkspace = (shard: string): string => getShardWorkspace(workspace, checkShardId(shard));
   const driver = await openShardDriver(project, { workspace, getStateWorkspace });
