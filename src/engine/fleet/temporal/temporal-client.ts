@@ -14,12 +14,12 @@ export interface TemporalClient {
   close(): Promise<void>;
 }
 
-const connectTimeoutMs = 5000;
+const connectTimeoutMs = 10_000;
 
 /**
  * Connects to Temporal, and checks that the namespace exists.
  * @param advice a sentence that is appended to the error
- * @throws BackendError within a few seconds if Temporal is unavailable
+ * @throws BackendError within ten seconds if Temporal is unavailable
  */
 export async function connectToTemporal(settings: TemporalSettings, advice = ""): Promise<TemporalClient> {
   const library = await import("./client-library.ts");
