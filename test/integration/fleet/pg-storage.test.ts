@@ -1,9 +1,11 @@
 /** Tests the connections, statements and permissions of a sharded state in PostgreSQL. */
+
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { Client } from "pg";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { target, useEmptyDirectory } from "../../../src/engine/encryption/testing/settings.ts";
 import { openFleetStorage } from "../../../src/engine/fleet/storage/open-fleet-storage.ts";
+import { retryReads } from "../../../src/engine/fleet/storage/retry-reads.ts";
 import { initializeBackend } from "../../../src/engine/fleet/testing/backend-project.ts";
 import { findPostgres, type PostgresServer, startPostgres } from "../../../src/engine/testing/postgres.ts";
 import { listInstanceKeys, storeInstances } from "../../../src/engine/testing/store-instances.ts";
@@ -86,6 +88,17 @@ describe.skipIf(programs === undefined)("a sharded state in PostgreSQL", () => {
     await expect.poll(countSharedLocks).toBe(1);
     await lease.release("end");
     expect([lease.lost.aborted, await countSharedLocks()]).toEqual([false, 0]);
+  });
+
+  test("lets a client read across a restart, unless it has been interrupted", async () => {
+    const { objects } = await open("client");
+    await objects.write("plan", "text");
+    const restarted = server.restart(1500);
+    await expect.poll(() => query("SELECT").catch(() => "down")).toBe("down");
+    const read = retryReads(objects, undefined).read("plan");
+    await expect(retryReads(objects, AbortSignal.abort()).read("plan")).rejects.toThrow();
+    expect(await read).toMatchObject({ text: "text" });
+    await restarted;
   });
 
   test("waits for the server while its lease is valid, and no longer", async () => {
