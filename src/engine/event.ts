@@ -118,3 +118,9 @@ export const createProgressReporter =
   (events: EventSink, subject: EventSubject) =>
   (progress: StepProgress): void =>
     events({ kind: "apply_progress", subject, progress, at: now() });
+
+/** An event that reports the end of an operation. */
+export type ResultEvent = Extract<Event, { readonly kind: "apply_complete" | "apply_errored" }>;
+
+export const isResultEvent = (event: Event): event is ResultEvent =>
+  event.kind === "apply_complete" || event.kind === "apply_errored";

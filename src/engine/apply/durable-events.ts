@@ -2,9 +2,11 @@
  * @module Delays the report of each result until its journal entry is stored in the backend. The host does not wait, so
  * a result and the intent of the host's next step can share one write.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { displayName } from "../../values/step-name.ts";
 import type { Event, EventSink } from "../event.ts";
+import { isResultEvent } from "../event.ts";
 import type { StateStore } from "../state/store.ts";
 
 type CompletionEvent = Extract<Event, { kind: "apply_complete" }>;
@@ -29,8 +31,9 @@ export function createDurableEvents(store: StateStore, events: EventSink): Durab
   let queue: Promise<unknown> = Promise.resolve();
   return {
     emit(event) {
-      const isResult = event.kind === "apply_complete" || event.kind === "apply_errored";
-      const stored = isResult ? store.durable().then(() => store.problem === undefined) : undefined;
+      const stored = isResultEvent(event)
+        ? store.durable().then(() => store.problem === undefined)
+        : undefined;
       queue = queue.then(async () => {
         if ((await stored) === false && event.kind === "apply_complete") held.push(event);
         else events(event);

@@ -110,7 +110,11 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
   );
   // After a failed write, the apply reports its remaining tasks as skipped, although the next attempt runs them.
   const events = createDurableEvents(context.store, (event) => journal.problem ?? options.events(event));
-  emit = events.emit;
+  emit = (event) => {
+    journal.recordEvent(event);
+    events.emit(event);
+  };
+  await options.eventLog?.restore(journal.restoreEvents(context.decided));
   const stop = () => provider.stop();
   signal?.addEventListener("abort", stop);
   const checkpoint = await runStage(context, options, journal, procedure).finally(() =>
@@ -120,6 +124,8 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
   await events.finish();
   try {
     throwIfDefined(journal.problem);
+    // The summary and the history are built from the events, and the checkpoint ends the chance to restore them.
+    await options.eventLog?.flush();
     await saveCheckpoint(checkpoint);
   } catch (error) {
     await store.close();

@@ -15,7 +15,7 @@ export { mergeDiagnostics, mergePlans } from "./merge-plans.ts";
 export { type CombinedPlan, PlanCombiner } from "./plan-combiner.ts";
 export { createFailedShardPlan, type PlanShardResult, planShard } from "./plan-shard.ts";
 export type { ImportName, ShardNeeds, ShardPlan, ShardRecording, SharedChange } from "./shard-plan.ts";
-export type { FleetRunSettings, ShardRunOptions } from "./shard-run-options.ts";
+export type { EventLog, FleetRunSettings, ShardRunOptions } from "./shard-run-options.ts";
 export { listSourceFiles } from "./source-files.ts";
 export {
   initialCheckpoint,

@@ -2,7 +2,7 @@
 
 import type { HostConnections, Project } from "../engine.ts";
 import type { RunCache } from "../evaluate/run-cache.ts";
-import type { EventSink } from "../event.ts";
+import type { EventSink, ResultEvent } from "../event.ts";
 import type { Plan } from "../plan.ts";
 import type { PlanStateOptions } from "../plan-state.ts";
 import { normalizeSelection, type RunFilterOptions } from "../select/selection-options.ts";
@@ -30,6 +30,16 @@ export interface ShardRunOptions extends FleetRunSettings {
   readonly zones?: readonly string[] | undefined;
   readonly connections: Pick<HostConnections, "provider" | "sessions">;
   readonly events: EventSink;
+  /** Is present if the events reach the client through the backend. */
+  readonly eventLog?: EventLog | undefined;
+}
+
+/** The stored events of one shard. Both methods throw a `BackendError` on failure. */
+export interface EventLog {
+  /** Emits those results of an earlier attempt that it has failed to store. */
+  restore(results: readonly ResultEvent[]): Promise<void>;
+  /** Stores all events that have been emitted. */
+  flush(): Promise<void>;
 }
 
 /**

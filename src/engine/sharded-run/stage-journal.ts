@@ -12,6 +12,7 @@ import { isUnknown } from "../../values/value.ts";
 import type { ApplyContext } from "../apply/apply-context.ts";
 import type { OutcomeLogEntry } from "../apply/apply-outcome-collector.ts";
 import type { ChangePhase, ShardApply } from "../apply/shard-apply.ts";
+import { type Event, isResultEvent, now, type ResultEvent } from "../event.ts";
 import { objectName, type PlannedInstance } from "../plan/planned-instance.ts";
 import type { ProcedureLogEntry } from "../procedure/procedure-run.ts";
 import { createLeaseLostError } from "../state/backend/reservation.ts";
@@ -35,7 +36,11 @@ interface Note extends Pick<StageEffects, "failures" | "values" | "idleRevisions
   readonly outcome: readonly OutcomeLogEntry[];
   readonly deposedKeys: readonly (readonly [address: string, key: string])[];
   readonly sshdChanges: readonly (readonly [route: string, SshdChange])[];
+  readonly results: readonly StoredResult[];
 }
+
+/** The event that reports the end of an operation, with the address in place of its subject. */
+type StoredResult = readonly [address: string, Omit<ResultEvent, "subject" | "at">];
 
 const nameOperation = (instance: PlannedInstance, phase: ChangePhase): string =>
   `${phase} ${objectName(instance)}`;
@@ -86,6 +91,7 @@ export class StageJournal {
   /** The new ports and host keys that the notes contain. */
   readonly sshdChanges: Map<string, SshdChange>;
   #milestones: Milestone[] = [];
+  #results: StoredResult[] = [];
   #operations: (readonly [PlannedInstance, ChangePhase, Progress])[] = [];
   /** The number of entries in each log of the context that have been written. */
   #written = { failures: 0, outcome: 0, procedure: 0 };
@@ -146,6 +152,29 @@ export class StageJournal {
   track(instance: PlannedInstance, phase: ChangePhase, progress: Progress): void {
     this.#operations.push([instance, phase, progress]);
     this.#progress.set(nameOperation(instance, phase), progress);
+    this.#scheduleWrite();
+  }
+
+  /** Records an event if it reports a result. A killed worker loses the events that it has not stored yet. */
+  recordEvent(event: Event): void {
+    if (!isResultEvent(event)) return;
+    const { subject, at: _, ...result } = event;
+    this.#results.push([subject.address, result]);
+    this.#scheduleWrite();
+  }
+
+  /** Returns the result events of earlier attempts. */
+  restoreEvents({ deletes, others }: ApplyContext["decided"]): readonly ResultEvent[] {
+    const results = this.list("results");
+    if (results.length === 0) return [];
+    const subjects = new Map([...deletes, ...others].map(({ subject }) => [subject.address, subject]));
+    return results.flatMap(([address, result]) => {
+      const subject = subjects.get(address);
+      return subject === undefined ? [] : { ...result, subject, at: now() };
+    });
+  }
+
+  #scheduleWrite(): void {
     if (this.#isScheduled) return;
     // The results of an operation are recorded by the code that follows its end, so the note has to wait for that code.
     this.#isScheduled = true;
@@ -169,6 +198,7 @@ export class StageJournal {
     const hasNewRevisions = idleRevisions.size > this.#knownRevisions.size;
     const note: Note = {
       milestones: this.#milestones,
+      results: this.#results,
       operations: this.#operations.map(([instance, phase, progress]) => [
         nameOperation(instance, phase),
         progress,
@@ -196,7 +226,7 @@ export class StageJournal {
       outcome: counter.log.length,
       procedure: this.#procedureLog.length,
     };
-    [this.#milestones, this.#operations] = [[], []];
+    [this.#milestones, this.#operations, this.#results] = [[], [], []];
     // After a failed write, the apply skips its remaining tasks. The next attempt must run them instead.
     if (this.problem !== undefined) return;
     this.#notes.push(note);

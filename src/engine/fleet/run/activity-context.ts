@@ -114,6 +114,7 @@ export async function withShardOptions<Result>(
       zones: context.zones,
       connections,
       events: writer?.emit ?? context.events!,
+      eventLog: writer,
     });
   } finally {
     context.signal?.removeEventListener("abort", stopReading);

@@ -1,6 +1,9 @@
 /** @module Carries the progress events of a run from its workers to its clients, in chunks that the backend stores. */
+
 import { randomUUID } from "node:crypto";
+import { isResultEvent, type ResultEvent } from "../../event.ts";
 import type { Event, EventSink } from "../../index.ts";
+import type { EventLog } from "../../sharded-run/index.ts";
 import { encodeGraph } from "../../sharded-run/index.ts";
 import type { RunRecords } from "./run-records.ts";
 
@@ -13,38 +16,58 @@ const chunkInterval = 500;
 /** Stored times count from the epoch, because the monotonic clocks of two processes are unrelated. */
 const shiftTime = (event: Event, offset: number): Event => ({ ...event, at: Math.round(event.at + offset) });
 
-export interface EventWriter {
+export interface EventWriter extends EventLog {
   readonly emit: EventSink;
   /** Stores the remaining events. It never rejects. */
   close(): Promise<void>;
 }
 
-/** Creates the writer for one activity. Events only report progress, so a chunk that cannot be stored is dropped. */
+const identifyResult = ({ kind, subject, action, deposed }: ResultEvent): string =>
+  `${kind} ${action} ${deposed} ${subject.address}`;
+
+/** Creates the writer for one activity. A chunk that cannot be stored is written again before the next one. */
 export function createEventWriter(records: RunRecords, phase: RunPhase, shard: string): EventWriter {
   let pending: Event[] = [];
+  const chunks: (readonly [key: string, text: string])[] = [];
   let timer: NodeJS.Timeout | undefined;
-  let writing: Promise<unknown> = Promise.resolve();
+  let writing: Promise<void> = Promise.resolve();
   let time = 0;
-  const flush = (): void => {
+  const writeChunks = async (): Promise<void> => {
+    while (chunks.length > 0) {
+      await records.objects.write(...chunks[0]!);
+      chunks.shift();
+    }
+  };
+  const flush = (): Promise<void> => {
     clearTimeout(timer);
     timer = undefined;
-    if (pending.length === 0) return;
-    time = Math.max(time + 1, Date.now());
-    const [key, text] = [
-      `${records.prefix}events/${phase}/${time}-${randomUUID()}.${shard}`,
-      encodeGraph(pending),
-    ];
-    pending = [];
-    writing = writing.then(() => records.objects.write(key, text)).catch(() => undefined);
+    if (pending.length > 0) {
+      time = Math.max(time + 1, Date.now());
+      chunks.push([
+        `${records.prefix}events/${phase}/${time}-${randomUUID()}.${shard}`,
+        encodeGraph(pending),
+      ]);
+      pending = [];
+    }
+    writing = writing.then(writeChunks, writeChunks);
+    return writing;
+  };
+  const close = () => flush().catch(() => undefined);
+  const emit: EventSink = (event) => {
+    pending.push(shiftTime(event, performance.timeOrigin));
+    timer ??= setTimeout(close, chunkInterval);
   };
   return {
-    emit(event) {
-      pending.push(shiftTime(event, performance.timeOrigin));
-      timer ??= setTimeout(flush, chunkInterval);
-    },
-    async close() {
-      flush();
-      await writing;
+    emit,
+    flush,
+    close,
+    async restore(results) {
+      if (results.length === 0) return;
+      const missing = new Map(results.map((event) => [identifyResult(event), event]));
+      const forget: EventSink = (event) =>
+        void (isResultEvent(event) && missing.delete(identifyResult(event)));
+      await createEventReader(records, phase, forget, shard)();
+      for (const event of missing.values()) emit(event);
     },
   };
 }

@@ -83,7 +83,12 @@ async function checkKills(writes: "all" | "after a change", stride: number): Pro
       return changes > earlier;
     };
     const { wrap, counter } = killAtWrite(data, n, () => writes === "all" || followsChange());
-    const { outcome, diagnostics } = await runSharded({ ...common, configuration: after, data, wrap });
+    const completed: string[] = [];
+    const { outcome, diagnostics } = await runSharded({
+      ...common,
+      ...{ configuration: after, data, wrap, storesEvents: true },
+      events: (event) => void (event.kind === "apply_complete" && completed.push(event.subject.address)),
+    });
     const title = `killed at write ${n}`;
     const first = [...fleet.done];
     expect(first, title).toEqual([...new Set(first)]);
@@ -93,6 +98,12 @@ async function checkKills(writes: "all" | "after a change", stride: number): Pro
     ).toEqual([]);
     const unknown = new Set(outcome!.failed.map(({ address }) => address));
     for (const host of hosts) {
+      const file = `conn3x_thing.web__config["${host}"]`;
+      if (!unknown.has(file))
+        expect(
+          completed.filter((one) => one === file),
+          `${title}: the results of ${file}`,
+        ).toEqual(first.includes(`${host} put config b`) ? [file] : []);
       const address = `conn3x_runner.web__migrate["${host}"]`;
       if (!unknown.has(address))
         expect(first.includes(`${host} run migrate`), `${title}: ${address}`).toBe(

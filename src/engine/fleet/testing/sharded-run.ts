@@ -38,6 +38,8 @@ export interface ShardedTestRun extends TestRun {
   /** The host names of each shard. */
   readonly layout: readonly (readonly string[])[];
   readonly createSessions?: () => ActivityConnections["sessions"];
+  /** Whether the events pass through the backend, as they do on workers. */
+  readonly storesEvents?: boolean;
   /** Replaces the activities. `createWorker` returns those of another process with its own client of the backend. */
   readonly wrap?: (
     activities: RunActivities,
@@ -89,6 +91,7 @@ export async function runSharded(options: ShardedTestRun): Promise<RunResult> {
     root,
     signal,
     wrap,
+    storesEvents = false,
     createSessions = createSessionPool,
     events = () => {},
     ...settings
@@ -120,7 +123,13 @@ export async function runSharded(options: ShardedTestRun): Promise<RunResult> {
     cleanup: { createProvider, signal: undefined },
     close: async () => {},
   });
-  const activities = { project, request, events, connect, poolOptions: {} };
+  const activities = {
+    project,
+    request,
+    events: storesEvents ? undefined : events,
+    connect,
+    poolOptions: {},
+  };
   const createWorker = (client: FleetStorage, zones?: readonly string[]) =>
     createRunActivities({ ...activities, storage: client, zones });
   const handle = startLocalRun({ ...activities, storage }, wrap && ((own) => wrap(own, createWorker)));
