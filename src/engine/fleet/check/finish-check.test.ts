@@ -17,8 +17,6 @@ import { readFleetStatus } from "./fleet-status.ts";
 import { readWebhookUrl } from "./notify-webhook.ts";
 import { startCheck } from "./start-check.ts";
 
-vi.mock("node:timers/promises", () => ({ setTimeout: async () => {} }));
-
 async function prepare(webhook?: URL) {
   const storage = connectMemoryStorage(createMemoryData());
   const { objects } = storage;
