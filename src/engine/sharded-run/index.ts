@@ -5,7 +5,6 @@
 
 export type { FleetRunOptions } from "../engine.ts";
 export type { CleanupOptions } from "../procedure/procedure-run.ts";
-export { defaultParallelism } from "../run-options.ts";
 export { applyStage } from "./apply-stage.ts";
 export { ExportCollector } from "./export-collector.ts";
 export { decodeGraph, encodeGraph } from "./graph-codec.ts";

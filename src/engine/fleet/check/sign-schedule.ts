@@ -3,7 +3,7 @@ import { version } from "../../../core/index.ts";
 import { createRunAttribution } from "../../../host/ssh/index.ts";
 import { isExecutionForbidden } from "../../../platform/process/start.ts";
 import type { Project } from "../../index.ts";
-import { defaultParallelism } from "../../sharded-run/index.ts";
+import { defaultParallelism } from "../../run-options.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { isApplyRunning, readApplyMarker } from "../run/apply-marker.ts";
 import type { FleetRunRequest, HistoryPolicy } from "../run/run-request.ts";

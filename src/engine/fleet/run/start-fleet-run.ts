@@ -6,7 +6,7 @@ import { isExecutionForbidden } from "../../../platform/process/start.ts";
 import { type Engine, type RunAwaitingApply, selectedWorkspace } from "../../index.ts";
 import { describeProcedureMaintenance } from "../../maintenance/procedure-maintenance.ts";
 import { planHasChanges } from "../../plan.ts";
-import { defaultParallelism } from "../../sharded-run/index.ts";
+import { defaultParallelism } from "../../run-options.ts";
 import { createFailedRun } from "../../sharded-state/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { selectsWholeFleet } from "../check/check-store.ts";
