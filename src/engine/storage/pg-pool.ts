@@ -51,10 +51,19 @@ export const ignoreMissingTables = (session: PgSession): PgSession => ({
 /** The delay in milliseconds before a statement is repeated during an outage. */
 const retryInterval = 250;
 
-/** Returns a session that repeats its statements during an outage, for as long as `mayWait` returns true. */
-export const waitOutOutages = (session: PgSession, mayWait: () => boolean): PgSession => ({
+/**
+ * Returns a session that repeats its statements during an outage, for as long as `isLeaseValid` returns true.
+ * @param maxWaitMs the limit for each statement. It ends the wait if only this statement keeps failing, but not the renewals.
+ */
+export const waitOutOutages = (
+  session: PgSession,
+  isLeaseValid: () => boolean,
+  maxWaitMs: number,
+): PgSession => ({
   ...session,
   async query(...parameters) {
+    const deadline = performance.now() + maxWaitMs;
+    const mayWait = () => isLeaseValid() && performance.now() < deadline;
     for (;;) {
       try {
         return await session.query(...parameters);

@@ -67,8 +67,8 @@ export function createPgShardServer(settings: PgSettings, layout: ShardLayout): 
     const { isValid, ...controls } = controlLease(workspace, token, { ...claim, start }, guard, lock);
     // If a short outage ended the attempt, the results of its running commands would be lost.
     const patient = {
-      reader: waitOutOutages(access.reader, isValid),
-      writer: waitOutOutages(access.writer, isValid),
+      reader: waitOutOutages(access.reader, isValid, claim.duration),
+      writer: waitOutOutages(access.writer, isValid, claim.duration),
     };
     return {
       kind: "granted",
