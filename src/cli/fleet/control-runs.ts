@@ -64,7 +64,7 @@ export const runRunsResume = (context: CommandContext): Promise<ExitCode> =>
   signalRun(context, [messageNames.pause, false], "continues");
 
 export const runRunsCancel = (context: CommandContext): Promise<ExitCode> =>
-  signalRun(context, [messageNames.cancel], "ends after its running operations have finished");
+  signalRun(context, [messageNames.cancel, true], "ends after its running operations have finished");
 
 const signalRun = (
   context: CommandContext,

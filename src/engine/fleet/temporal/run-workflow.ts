@@ -78,7 +78,10 @@ class RunWorkflow implements RunEnvironment {
 
   async execute(): Promise<WorkflowStatus> {
     CancellationScope.current().cancelRequested.catch(() => this.#cancel());
-    setHandler(defineSignal(messageNames.cancel), () => this.#cancel());
+    setHandler(defineSignal<[boolean?]>(messageNames.cancel), (isExplicit) => {
+      this.#skipsCleanup ||= isExplicit === true && this.#status.isCancelled === true;
+      this.#cancel();
+    });
     setHandler(defineSignal<[boolean]>(messageNames.pause), (isPaused) =>
       this.report({ isPaused: isPaused === true }),
     );
@@ -156,7 +159,7 @@ class RunWorkflow implements RunEnvironment {
   }
 
   #cancel(): void {
-    this.#skipsCleanup = this.#status.isCancelled === true;
+    if (this.#status.isCancelled && !this.#skipsCleanup) return;
     this.report({ isCancelled: true });
     this.#stopActivities();
   }

@@ -23,7 +23,10 @@ export const getZoneQueue = (zone: string): string => `conn3x-zone-${zone}`;
 
 export const workflowIdPrefix = "conn3x-";
 
-/** The names of the update that approves a plan, and of the signals. The signal `pause` has a boolean argument. */
+/**
+ * The names of the update that approves a plan, and of the signals. The signal `pause` has a boolean argument.
+ * `cancel` has the argument true if it comes from `conn3x runs cancel`, whose repetition abandons the `finally` steps.
+ */
 export const messageNames = {
   approve: "approve",
   pause: "pause",
