@@ -10,11 +10,6 @@ import { haveSameInputs } from "../trust/bundle.ts";
 import { CheckStore, readSchedules, reencryptChecks, selectsWholeFleet } from "./check-store.ts";
 import { type ScheduleAuthor, type SignedSchedule, signSchedule } from "./sign-schedule.ts";
 
-interface Renewal extends SignedSchedule {
-  /** The digest of the bundle that the renewal replaces. */
-  readonly replaces: string;
-}
-
 const getRenewalPrefix = (run: string): string => `${getRunPrefix(run)}renewals/`;
 
 /**
@@ -29,7 +24,7 @@ export async function prepareRenewals(author: ScheduleAuthor, run: string): Prom
   const warnings = diagnostics.map((problem) => notRenewedWarning("The schedules were", problem));
   for (const current of schedules) {
     const { diagnostics: problems } = await collectDiagnostics(async () => {
-      const renewal: Renewal = { ...(await signSchedule(author, current)), replaces: current.digest };
+      const renewal = await signSchedule(author, current);
       await objects.write(getRenewalPrefix(run) + current.name, JSON.stringify(renewal));
     });
     warnings.push(...problems.map((one) => notRenewedWarning(`The schedule "${current.name}" was`, one)));
@@ -55,11 +50,11 @@ export async function finishApply(
   for (const key of hasChanges ? keys : []) {
     const stored = await objects.read(key);
     if (stored === undefined) continue;
-    const { schedule, archive, replaces }: Renewal = JSON.parse(stored.text);
+    const { schedule, archive }: SignedSchedule = JSON.parse(stored.text);
     const store = new CheckStore(objects, schedule.name);
     const current = await store.read("schedule");
-    // A schedule that has been deleted or replaced in the meantime must not return.
-    if (current?.digest !== replaces) continue;
+    // A schedule that has been deleted or set again in the meantime must not return.
+    if (current?.created !== schedule.created) continue;
     if (coversFleet || haveSameInputs(current.bundle, schedule.bundle))
       await store.replaceSchedule({ ...schedule, afterApply: id }, archive);
   }
