@@ -177,7 +177,12 @@ export const createFailedShardPlan = (diagnostics: readonly Diagnostic[]): PlanS
 });
 
 /** The codes of the errors that show an unavailable backend, as opposed to an invalid state. */
-const outageCodes = new Set(["state-read-failed", "state-write-failed"]);
+const outageCodes = new Set([
+  "state-read-failed",
+  "state-write-failed",
+  "fleet-storage-read-failed",
+  "fleet-storage-write-failed",
+]);
 
 /** Opens the state of a shard, or returns undefined after reporting why it is unusable. */
 export async function openShardStore(

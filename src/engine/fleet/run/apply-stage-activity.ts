@@ -15,6 +15,7 @@ import { BackendError } from "../../state/state-backend.ts";
 import type { Shard } from "../shard.ts";
 import { createFleetMaintenanceStore } from "../storage/fleet-maintenance-store.ts";
 import type { ShardLease } from "../storage/fleet-storage.ts";
+import { retryDuringOutages } from "../storage/retry-during-outages.ts";
 import { openScratchState } from "../storage/scratch-state.ts";
 import { type ActivityContext, getShard, withLease, withShardOptions } from "./activity-context.ts";
 import { markApplyStage } from "./apply-marker.ts";
@@ -107,13 +108,15 @@ async function applyUnderLease(
     lease,
   }: { readonly shard: Shard; readonly stage: number; readonly plan: FleetPlan; readonly lease: ShardLease },
 ): Promise<StageCheckpoint> {
-  const { records, request, signal } = context;
+  const { records, request } = context;
   const { id } = shard;
   const stored = await records.read("checkpoints", id);
   const checkpoint = stored?.record ?? initialCheckpoint;
   if (checkpoint.isFatal) return checkpoint;
   await checkStageOrder(records, plan, id, stage);
   if (checkpoint.stage > stage) return checkpoint;
+  // A cancelled stage skips its tasks. Otherwise, access to Temporal would be enough to skip a canary batch and continue.
+  const signal = (await records.read("cancelled", "run")) ? AbortSignal.abort() : context.signal;
   const effectsVersion = (await records.read("effects", id))?.version ?? null;
   const references = plan.shards.get(id)!;
   const inputs = {
@@ -125,14 +128,16 @@ async function applyUnderLease(
   if (request.procedure === undefined && planHasChanges(inputs.approved))
     await markApplyStage(records.objects, request.id);
   const saveCheckpoint = async (next: StageCheckpoint): Promise<void> => {
+    if (signal?.aborted) await records.write("cancelled", "run", true);
     const hasNewEffects = next.effects.length > checkpoint.effects.length;
     const isSaved =
       (!hasNewEffects || (await records.write("effects", id, next.effects, effectsVersion))) &&
       (await records.write("checkpoints", id, next, stored?.version ?? null));
     if (!isSaved) throw createLeaseLostError(`Another worker has continued the shard ${id}.`);
   };
-  const { objects } = context.storage;
-  const store = createFleetMaintenanceStore(objects, context.project);
+  // If a short outage ended the attempt, the results of its running commands would be lost.
+  const objects = retryDuringOutages(context.storage.objects, lease.lost);
+  const store = createFleetMaintenanceStore(objects, context.project, lease.lost);
   const procedure = request.procedure === undefined ? undefined : { store, drained: await store.read() };
   const backend = procedure
     ? await openScratchState(objects, getScratchPrefix(request.id, id), lease.token)

@@ -17,7 +17,7 @@ import {
 import { BackendError } from "../../state/state-backend.ts";
 import { createFleetMaintenanceStore, readAllDrainedHosts } from "../storage/fleet-maintenance-store.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
-import { retryReads } from "../storage/retry-reads.ts";
+import { retryDuringOutages } from "../storage/retry-during-outages.ts";
 import { openScratchState } from "../storage/scratch-state.ts";
 import { compactPlan } from "./compact-plan.ts";
 import { createEventReader, type RunPhase } from "./event-log.ts";
@@ -55,7 +55,11 @@ interface ReadPlan extends Pick<FleetPlan, "combined"> {
  */
 export async function followRun(options: FollowRunOptions): Promise<RunAwaitingApply> {
   const { handle, storage, request, project, signal } = options;
-  const records = new RunRecords(retryReads(storage.objects, signal), request.id, project.configuration);
+  const records = new RunRecords(
+    retryDuringOutages(storage.objects, signal),
+    request.id,
+    project.configuration,
+  );
   const cancel = () => void handle.cancel().catch(() => undefined);
   if (signal?.aborted) cancel();
   signal?.addEventListener("abort", cancel, { once: true });

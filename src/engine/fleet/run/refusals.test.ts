@@ -115,6 +115,17 @@ describe("an apply", () => {
     expect(done).toEqual([]);
   });
 
+  test("runs no later stage after one that was skipped by a cancellation", async () => {
+    const { done, apply } = await prepare(circuit(runner("a") + runner("b")));
+    await apply({
+      wrap: (activities) => ({
+        ...activities,
+        applyStage: (task) => activities.applyStage(task.stage === 0 ? { ...task, isCancelled: true } : task),
+      }),
+    });
+    expect(done).toEqual([]);
+  });
+
   test("refuses to skip a stage", async () => {
     const { done, apply } = await prepare(circuit(runner("a") + runner("b") + runner("c")));
     const errors = await apply({

@@ -66,6 +66,8 @@ interface RecordTypes {
   readonly effects: readonly StageEffects[];
   /** By `STAGE/SHARD`: marks a stage that a shard has finished. */
   readonly finished: true;
+  /** Has the name `run`, and exists once a stage has been cancelled. */
+  readonly cancelled: true;
   /** By name: times on which all shards must agree. */
   readonly times: Date;
 }

@@ -2,10 +2,12 @@
  * @module Stores the hosts that procedures have left in maintenance in a sharded workspace. An ordinary workspace keeps
  * them in its history, which several workers could not update at the same time.
  */
+
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Project } from "../../index.ts";
 import { getMaintenanceKey } from "../../maintenance/hosts-in-maintenance.ts";
 import { type ProcedureMaintenanceStore, selectDeclared } from "../../maintenance/procedure-maintenance.ts";
+import { createFencedError } from "../../state/backend/reservation.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { editObject } from "./edit-object.ts";
 import type { ObjectStore } from "./fleet-storage.ts";
@@ -23,10 +25,14 @@ const parse = (text = "[]"): DrainedHosts => JSON.parse(text);
 export const readAllDrainedHosts = async (objects: ObjectStore): Promise<DrainedHosts> =>
   parse((await objects.read(key))?.text);
 
-/** Creates the store. Its `read` method rejects with a `BackendError` on failure, so that a worker repeats its activity. */
+/**
+ * Creates the store. Its `read` method rejects with a `BackendError` on failure, so that a worker repeats its activity.
+ * @param lost prevents updates once the worker has lost its lease, because its successor may have made newer ones
+ */
 export function createFleetMaintenanceStore(
   objects: ObjectStore,
   project: Pick<Project, "configuration" | "root">,
+  lost?: AbortSignal,
 ): ProcedureMaintenanceStore {
   const { configuration } = project.root ?? project;
   return {
@@ -36,7 +42,10 @@ export function createFleetMaintenanceStore(
         : [],
     async update(edit) {
       try {
-        await editObject(objects, key, (text) => JSON.stringify(edit(parse(text))));
+        await editObject(objects, key, (text) => {
+          if (lost?.aborted) throw createFencedError("the hosts in maintenance");
+          return JSON.stringify(edit(parse(text)));
+        });
         return undefined;
       } catch (error) {
         if (!(error instanceof BackendError)) throw error;

@@ -1,4 +1,4 @@
-/** @module Lets a client that follows a run wait for a restart of PostgreSQL. The S3 client repeats its own requests. */
+/** @module Lets requests for objects wait for a restart of PostgreSQL. The S3 client repeats its own requests. */
 import { setTimeout as delay } from "node:timers/promises";
 import { isOutageError } from "../../state/backend/pg-session.ts";
 import type { ObjectStore } from "./fleet-storage.ts";
@@ -8,10 +8,10 @@ const outageToleranceMs = 120_000;
 const retryIntervalMs = 500;
 
 /**
- * Returns a store that repeats `read` and `list` while the server is unavailable.
+ * Returns a store that repeats its requests while the server is unavailable.
  * @param signal stops the wait, so that the latest error is thrown
  */
-export function retryReads(objects: ObjectStore, signal: AbortSignal | undefined): ObjectStore {
+export function retryDuringOutages(objects: ObjectStore, signal: AbortSignal | undefined): ObjectStore {
   // The deadline is shared, because a client reads several objects for each shard.
   let deadline: number | undefined;
   async function retry<Result>(request: () => Promise<Result>): Promise<Result> {
@@ -29,8 +29,9 @@ export function retryReads(objects: ObjectStore, signal: AbortSignal | undefined
     }
   }
   return {
-    ...objects,
     read: (key) => retry(() => objects.read(key)),
+    write: (key, text, expected) => retry(() => objects.write(key, text, expected)),
     list: (prefix) => retry(() => objects.list(prefix)),
+    remove: (keys) => retry(() => objects.remove(keys)),
   };
 }
