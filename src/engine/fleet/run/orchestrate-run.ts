@@ -1,7 +1,8 @@
 /**
  * @module Orders the activities of a run. This code runs inside a Temporal workflow, so it must be deterministic and
- * must not import anything but types.
+ * must not import anything that performs I/O.
  */
+import { mapLimited } from "./map-limited.ts";
 import type {
   CombinedPlanResult,
   RunEnvironment,
@@ -49,9 +50,7 @@ export async function orchestrateRun(
       : applyStages(input, environment, report, progress));
   } finally {
     const { run, shards } = input;
-    await settleAll(
-      shards.map(({ id, zone }) => environment.activities(zone).releaseShard({ run, shard: id })),
-    );
+    await mapLimited(shards, ({ id, zone }) => environment.activities(zone).releaseShard({ run, shard: id }));
   }
   report({ phase: "finished", result });
   return status;
@@ -124,8 +123,8 @@ async function planShards(
   environment: RunEnvironment,
 ): Promise<CombinedPlanResult | undefined> {
   for (let round = 0; await environment.mayContinue(); round++) {
-    const results = await settleAll(
-      shards.map(({ id, zone }) => environment.activities(zone).planShard({ run, shard: id, round })),
+    const results = await mapLimited(shards, ({ id, zone }) =>
+      environment.activities(zone).planShard({ run, shard: id, round }),
     );
     if (!(await environment.mayContinue())) break;
     if (results.some(({ status }) => status === "failed")) return { status: "failed" };
@@ -149,7 +148,7 @@ async function applyStage(
     latest.set(position, await environment.activities(zone).applyStage({ run, shard: id, ...task }));
   };
   if (stage.isExclusive) for (const position of stage.shards) await apply(position);
-  else await settleAll(stage.shards.map(apply));
+  else await mapLimited(stage.shards, apply);
 }
 
 /** Returns the time to wait before a stage, in milliseconds. */
@@ -161,9 +160,3 @@ const getPause = ({ pauses = [] }: StageSummary, results: readonly StageResult[]
       return failed > maxFailures ? 0 : milliseconds;
     }),
   );
-
-/** Like `Promise.all`, but waits for all promises, so that no shard is released while one of its activities is running. */
-async function settleAll<T>(promises: readonly Promise<T>[]): Promise<readonly T[]> {
-  await Promise.allSettled(promises);
-  return Promise.all(promises);
-}

@@ -1,4 +1,5 @@
 /** @module The Temporal workflow of a scheduled drift check. It runs in a sandbox, and must be deterministic. */
+
 import {
   ActivityFailure,
   type ActivityOptions,
@@ -9,6 +10,7 @@ import {
   workflowInfo,
 } from "@temporalio/workflow";
 import type { CheckInput, SharedCheckActivities, ZoneCheckActivities } from "../check/check-protocol.ts";
+import { mapLimited } from "../run/map-limited.ts";
 import type { ShardReference } from "../shard.ts";
 import { getZoneQueue } from "./workflow-contract.ts";
 
@@ -74,12 +76,10 @@ async function checkZone(
   check: (shard: ShardReference) => Promise<void>,
   failures: Map<string, string>,
 ): Promise<void> {
-  await Promise.all(
-    shards.map((shard) =>
-      check(shard).then(
-        () => failures.delete(shard.id),
-        (error: unknown) => failures.set(shard.id, getFailureCode(error)),
-      ),
+  await mapLimited(shards, (shard) =>
+    check(shard).then(
+      () => failures.delete(shard.id),
+      (error: unknown) => failures.set(shard.id, getFailureCode(error)),
     ),
   );
   const waiting = shards.filter(({ id }) => failures.get(id) === noWorker);
