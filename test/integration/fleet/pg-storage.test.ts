@@ -101,6 +101,20 @@ describe.skipIf(programs === undefined)("a sharded state in PostgreSQL", () => {
     await restarted;
   });
 
+  test("waits for a server that is read-only during a failover", async () => {
+    const lease = await (await open("failover")).acquireLease("a-1", request);
+    const setReadOnly = async (value: "on" | "off") => {
+      await query(`ALTER SYSTEM SET default_transaction_read_only = ${value}`);
+      await query("SELECT pg_reload_conf()");
+    };
+    await setReadOnly("on");
+    await expect.poll(() => query("SHOW transaction_read_only")).toEqual([{ transaction_read_only: "on" }]);
+    const stored = storeInstances(lease.backend, "x");
+    await query("SELECT pg_sleep(1)");
+    await setReadOnly("off");
+    expect(await stored).toEqual([]);
+  });
+
   test("waits for the server while its lease is valid, and no longer", async () => {
     const [patient, expiring] = [await open("outage"), await open("outage", {}, 500)];
     const leases = [await patient.acquireLease("a-1", request), await expiring.acquireLease("a-2", request)];

@@ -169,9 +169,17 @@ function isDisconnection(error: unknown): boolean {
   return /^(?:57P0\d|ECONNRESET|EPIPE)$/.test(code) || message.startsWith("Connection terminated");
 }
 
+/**
+ * The SQLSTATE codes of a failover: PgBouncer reports a missing server as 08P01, a standby refuses writes with 25006, and
+ * a new primary that is flooded with clients returns 53300.
+ */
+const failoverCodes = new Set(["08P01", "25006", "53300"]);
+
 /** Checks whether a query failed because the server was unavailable, as opposed to rejecting the statement. */
 export const isOutageError = (error: unknown): boolean =>
-  error instanceof BackendError && error.cause instanceof Error && !isStatementError(error.cause);
+  error instanceof BackendError &&
+  error.cause instanceof Error &&
+  (!isStatementError(error.cause) || failoverCodes.has((error.cause as NodeJS.ErrnoException).code ?? ""));
 
 /** Returns the SQLSTATE code of a failed query, or an empty string if the error has none. */
 export const getSqlState = (error: unknown): string =>
