@@ -103,7 +103,11 @@ function subtract(names: readonly string[], others: readonly string[]): readonly
 async function post(url: URL, message: object, delays = retryDelays): Promise<string | undefined> {
   const body = Buffer.from(JSON.stringify(message));
   const request = { method: "POST", url, headers: { "Content-Type": "application/json" }, body };
-  const failure = await sendHttpRequest(request, { timeLimit, maxResponseBytes: "discard" }).then(
+  const failure = await sendHttpRequest(request, {
+    timeLimit,
+    maxResponseBytes: "discard",
+    followsRedirects: true,
+  }).then(
     ({ status }) => (status >= 200 && status < 300 ? undefined : `the server returned HTTP status ${status}`),
     (error: unknown) => (error instanceof HttpError ? error.message : "the request could not be sent"),
   );
