@@ -1,4 +1,5 @@
 /** @module Implements the `conn3x schedules` subcommands. */
+
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   BackendError,
@@ -16,6 +17,7 @@ import { type BooleanOptionSpec, parseDuration } from "../command-line/option.ts
 import { getSelectionNames } from "../engine-requests.ts";
 import { readHistoryPolicy } from "../history/describe-run.ts";
 import { formatLocalTime, renderTable } from "../history/record-text.ts";
+import { checkCron } from "./check-cron.ts";
 import { withDirectoryStorage, withTemporal } from "./fleet-directory.ts";
 import type { ScheduleSetOption } from "./schedule-options.ts";
 import { scheduleJson } from "./status-json.ts";
@@ -24,8 +26,13 @@ import { formatSelection, formatTiming } from "./status-text.ts";
 export async function runSchedulesSet(context: CommandContext<ScheduleSetOption>): Promise<ExitCode> {
   const { options, terminal, args } = context;
   const [name, every, cron] = [args[0]!, options.value("every"), options.value("cron")];
-  if ((every === undefined) === (cron === undefined) || cron?.trim() === "") {
-    const detail = 'Set either -every, as in -every=1h, or -cron, as in -cron="0 6 * * *".';
+  const detail =
+    (every === undefined) === (cron === undefined)
+      ? 'Set either -every, as in -every=1h, or -cron, as in -cron="0 6 * * *".'
+      : cron === undefined
+        ? undefined
+        : checkCron(cron);
+  if (detail !== undefined) {
     terminal.report([errorDiagnostic("invalid-schedule", "Invalid schedule", detail)]);
     return 1;
   }
@@ -104,6 +111,7 @@ function getScheduleState(
 ): string {
   if (found === undefined) return "missing";
   if (found.isPaused) return "paused";
+  if (found.next === undefined) return "never due";
   if (isOutdated) return "outdated";
   return found.isRunning ? "checking" : "active";
 }
