@@ -74,10 +74,13 @@ describeLab("procedures on workers", () => {
       const patched = run(patch, 1);
       await Promise.race([patched, waitForGate()]);
       killed.process.kill("SIGKILL");
-      await Promise.all([startWorker(["-concurrency=3"]), openGates()]);
+      // The start of the next worker gives the child process of the first one time to end.
+      await killed.exited;
+      await startWorker(["-concurrency=3"]);
+      await openGates();
       const output = await patched;
 
-      expect(await readCommands()).toEqual(["drain gate alert tidy", ""]);
+      expect(await readCommands(), output).toEqual(["drain gate alert tidy", ""]);
       expect(output).toContain(`${first} gate Interrupted, so its outcome is unknown`);
       const warning = `maintenance "balancer" in procedure "patch" have not succeeded on ${first},`;
       expect(output).toContain(warning);
