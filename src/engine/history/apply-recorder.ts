@@ -7,6 +7,7 @@ import { formatPath } from "../../values/path.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { type ApplyOutcome, isComplete } from "../apply-outcome.ts";
 import type { EventSink } from "../event.ts";
+import { isResultEvent } from "../event.ts";
 import { ApplyEventRecorder, type ChangeApplyStatus } from "../json/apply-results.ts";
 import { type ChangeEffect, classifyEffect } from "../json/change-effect.ts";
 import { type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
@@ -45,7 +46,7 @@ export function createApplyRecorder(): ApplyRecorder {
   return {
     event(event) {
       events.event(event);
-      if (event.kind === "apply_complete" || event.kind === "apply_errored") recording?.update();
+      if (isResultEvent(event)) recording?.update();
     },
     async apply(run, description, signal) {
       const { plan } = run;

@@ -21,10 +21,11 @@ import { describeProcedurePlan } from "../procedure/describe-procedure-plan.ts";
 import { checkForDeadlock, checkForForeignResources } from "../run-blocking-checks.ts";
 import { createRecordingProvider } from "../saved/provider-recording.ts";
 import { withoutAdoptedSecrets } from "../saved/serialize-planned-action.ts";
+import { objectFailures } from "../state/backend/reservation.ts";
 import { serializeCheckResults } from "../state/check-results.ts";
 import { createMemoryStore } from "../state/memory-store.ts";
 import { openStore } from "../state/open-store.ts";
-import { BackendError, type StateBackend } from "../state/state-backend.ts";
+import { BackendError, requestFailures, type StateBackend } from "../state/state-backend.ts";
 import type { StateStore } from "../state/store.ts";
 import { checkZones } from "./check-zones.ts";
 import { createResponseLookup, indexResponses, type RecordedResponses } from "./recorded-responses.ts";
@@ -177,12 +178,9 @@ export const createFailedShardPlan = (diagnostics: readonly Diagnostic[]): PlanS
 });
 
 /** The codes of the errors that show an unavailable backend, as opposed to an invalid state. */
-const outageCodes = new Set([
-  "state-read-failed",
-  "state-write-failed",
-  "fleet-storage-read-failed",
-  "fleet-storage-write-failed",
-]);
+const outageCodes = new Set<string>(
+  [requestFailures, objectFailures].flatMap(({ read, write }) => [read.code, write.code]),
+);
 
 /** Opens the state of a shard, or returns undefined after reporting why it is unusable. */
 export async function openShardStore(

@@ -2,10 +2,11 @@
  * @module Converts the progress that the provider reports into events. Requests to the provider do not include the
  * resource address, so a request is matched with the running instances by its attribute values.
  */
+
 import type { ApplyRequest } from "../../../core/index.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
-import { createProgressReporter, type EventSink, type EventSubject } from "../../event.ts";
+import { createProgressReporter, type EventSink, type EventSubject, isResultEvent } from "../../event.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { canBecome } from "./sensitive-instances.ts";
@@ -35,8 +36,7 @@ export function forwardProgress(
   });
   return (event) => {
     if (event.kind === "apply_start") running.set(event.subject.address, event.subject);
-    else if (event.kind === "apply_complete" || event.kind === "apply_errored")
-      running.delete(event.subject.address);
+    else if (isResultEvent(event)) running.delete(event.subject.address);
   };
 }
 
