@@ -26,12 +26,7 @@ import { formatSelection, formatTiming } from "./status-text.ts";
 export async function runSchedulesSet(context: CommandContext<ScheduleSetOption>): Promise<ExitCode> {
   const { options, terminal, args } = context;
   const [name, every, cron] = [args[0]!, options.value("every"), options.value("cron")];
-  const detail =
-    (every === undefined) === (cron === undefined)
-      ? 'Set either -every, as in -every=1h, or -cron, as in -cron="0 6 * * *".'
-      : cron === undefined
-        ? undefined
-        : checkCron(cron);
+  const detail = checkTiming(every, cron);
   if (detail !== undefined) {
     terminal.report([errorDiagnostic("invalid-schedule", "Invalid schedule", detail)]);
     return 1;
@@ -67,6 +62,13 @@ export async function runSchedulesSet(context: CommandContext<ScheduleSetOption>
       directory,
     );
   });
+}
+
+/** Returns the problem with the values of `-every` and `-cron`, if there is one. */
+function checkTiming(every: string | undefined, cron: string | undefined): string | undefined {
+  if ((every === undefined) === (cron === undefined))
+    return 'Set either -every, as in -every=1h, or -cron, as in -cron="0 6 * * *".';
+  return cron === undefined ? undefined : checkCron(cron);
 }
 
 export const runSchedulesList = (context: CommandContext<BooleanOptionSpec<"json">>): Promise<ExitCode> =>
