@@ -1,4 +1,5 @@
 /** @module Renders the status of a fleet as JSON. `docs/guides/scheduled-drift.md` describes the fields. */
+import type { CheckResult } from "../../engine/fleet/index.ts";
 import { type CheckStatus, countHosts, type Schedule } from "../../engine/fleet/index.ts";
 import { listSelectionArguments } from "./status-text.ts";
 
@@ -20,13 +21,13 @@ export const statusJson = (workspace: string, checks: readonly CheckStatus[]): s
       outdated: isOutdated,
       older_than_apply: isOlderThanApply,
       last_success: progress.lastSuccess ?? null,
-      result: result === undefined ? null : resultJson(result),
+      result: result === undefined ? null : resultJson(result, schedule === undefined),
       diagnostics,
     })),
   });
 
-function resultJson(result: NonNullable<CheckStatus["result"]>) {
-  const { id, started, finished, isManual = false, circuits, findings } = result;
+function resultJson(result: CheckResult, isManual: boolean) {
+  const { id, started, finished, circuits, findings } = result;
   return {
     ...{ id, started, finished, manual: isManual, counts: countHosts(result) },
     circuits: circuits.map(({ circuit }) => ({ name: circuit || null, ...countHosts(result, circuit) })),

@@ -1,18 +1,24 @@
 /** @module Renders the status of a fleet for the terminal, and provides the wording that the other formats share. */
+
 import type { Colors } from "picocolors/types";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { sanitizeLine, wrapToString } from "../../diagnostics/terminal-text.ts";
-import { type CheckStatus, countHosts, type Finding, type ScheduleTiming } from "../../engine/fleet/index.ts";
+import {
+  type CheckResult,
+  type CheckStatus,
+  countHosts,
+  type Finding,
+  findingStates,
+  type ScheduleTiming,
+} from "../../engine/fleet/index.ts";
 import type { RunFilterOptions } from "../../engine/index.ts";
 import { renderTable } from "../history/record-text.ts";
 import { formatHostCount } from "../render/unrefreshed-hosts.ts";
 
-type CheckResult = NonNullable<CheckStatus["result"]>;
-
 export const noChecksText =
   'No drift check has been recorded. Run "conn3x drift", or create a schedule with "conn3x schedules set NAME -every=1h".';
 
-export const countColumns = ["hosts", "ok", "drifted", "unreachable", "failed"] as const;
+export const countColumns = ["hosts", "ok", ...findingStates] as const;
 
 const maxFindings = 20;
 
@@ -71,7 +77,7 @@ export const formatSubject = ({ step, circuit }: Finding): string => step ?? for
 export function describeResult({ result, isOlderThanApply }: CheckStatus): string {
   if (result === undefined) return "No check has ended yet.";
   const counts = countHosts(result);
-  const states = (["drifted", "unreachable", "failed"] as const).filter((state) => counts[state] > 0);
+  const states = findingStates.filter((state) => counts[state] > 0);
   const [hosts, when] = [formatHostCount(counts.hosts), isOlderThanApply ? ", before the last apply" : ""];
   if (states.length > 0)
     return `${states.map((state) => `${counts[state]} ${state}`).join(", ")} of ${hosts}${when}.`;
@@ -94,7 +100,7 @@ export function describeTimes(
   const selection = schedule && formatSelection(schedule.selection);
   return [
     result &&
-      `Checked ${formatTime(result.finished)} by ${result.isManual ? "conn3x drift" : `run ${result.id}`}.`,
+      `Checked ${formatTime(result.finished)} by ${schedule === undefined ? "conn3x drift" : `run ${result.id}`}.`,
     result && result.errors.length > 0 && success,
     schedule && `Scheduled ${formatTiming(schedule.timing)}${selection && ` with ${selection}`}.`,
   ]

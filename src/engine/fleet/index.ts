@@ -8,13 +8,14 @@ export { BackendError } from "../state/state-backend.ts";
 export { createCheckActivities, storeCheckFailure, verifyCheck } from "./check/check-activities.ts";
 export type { ShardFailures, ZoneCheckActivities } from "./check/check-protocol.ts";
 export {
+  type CheckResult,
   CheckStore,
   hasSameSelection,
   listScheduleNames,
   type Schedule,
   type ScheduleTiming,
 } from "./check/check-store.ts";
-export { countHosts, type Finding } from "./check/check-summary.ts";
+export { countHosts, type Finding, findingStates } from "./check/check-summary.ts";
 export { finishCheck } from "./check/finish-check.ts";
 export { formatFleetMetrics, type WorkspaceStatuses } from "./check/fleet-metrics.ts";
 export { type CheckStatus, readFleetStatus } from "./check/fleet-status.ts";

@@ -1,4 +1,5 @@
 /** @module Renders the status of a fleet as a self-contained HTML page, which has the style of a plan and no script. */
+import type { CheckResult } from "../../../engine/fleet/index.ts";
 import { type CheckStatus, countHosts, type Finding } from "../../../engine/fleet/index.ts";
 import {
   countColumns,
@@ -10,8 +11,6 @@ import {
 } from "../../fleet/status-text.ts";
 import { formatUtcTime, hostsHtml, staticPageHtml } from "./record-html.ts";
 import { escapeHtml } from "./report-html.ts";
-
-type CheckResult = NonNullable<CheckStatus["result"]>;
 
 const stateClasses = { ok: "green", drifted: "yellow", unreachable: "magenta", failed: "red" } as const;
 

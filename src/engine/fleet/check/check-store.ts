@@ -53,8 +53,6 @@ export interface CheckResult extends CheckSummary {
   readonly id: string;
   readonly started: string;
   readonly finished: string;
-  /** Set for the result of `conn3x drift`. */
-  readonly isManual?: true;
   readonly apply: ApplyMarker | undefined;
 }
 

@@ -78,7 +78,7 @@ async function overlapsChange(
 ): Promise<boolean> {
   if (schedule.digest !== running.digest) return true;
   if (!isDeepStrictEqual(await readApplyMarker(storage.objects), running.apply)) return true;
-  // A plan adds new hosts to the shards, which does not affect the check.
+  // An apply assigns new hosts to shards before it is approved, which does not affect the check.
   const selected = new Map(schedule.hosts);
   const locate = (shards: readonly Shard[]) =>
     shards.map(({ id, hosts }) => [id, hosts.filter((host) => selected.has(host))]);

@@ -22,6 +22,5 @@ export async function storeManualCheck(
     ...summarizeDrift(plan, await createFleetMaintenanceStore(objects, project).read()),
     ...check,
     finished: new Date().toISOString(),
-    isManual: true,
   });
 }
