@@ -67,7 +67,7 @@ export const hasWriteOnly: (schema: BlockSchema) => boolean = memoize(
  * displayed and compared.
  */
 export function withoutWriteOnly(schema: BlockSchema, object: Value): Value {
-  if (!hasWriteOnly(schema)) return object;
+  if (!setsWriteOnly(schema, object)) return object;
   if (isElements(object.data))
     return { ...object, data: object.data.map((one) => withoutWriteOnly(schema, one)) };
   if (!isEntries(object.data)) return object;
@@ -77,6 +77,22 @@ export function withoutWriteOnly(schema: BlockSchema, object: Value): Value {
   for (const [name, block] of Object.entries(schema.blocks))
     if (fields.has(name)) fields.set(name, withoutWriteOnly(block, fields.get(name)!));
   return objectValue(fields);
+}
+
+/** Most objects have nothing to remove. They keep their identity, on which cached keys and encodings depend. */
+function setsWriteOnly(schema: BlockSchema, { data, marks }: Value): boolean {
+  if (!hasWriteOnly(schema)) return false;
+  if (isElements(data)) return data.some((one) => setsWriteOnly(schema, one));
+  if (!isEntries(data)) return false;
+  if (marks !== undefined) return true;
+  for (const { name } of writeOnlySettings(schema)) {
+    const value = data.get(name);
+    if (value?.data !== null || value.marks !== undefined || value.type !== schema.attributes[name]!.type)
+      return true;
+  }
+  for (const name in schema.blocks)
+    if (data.has(name) && setsWriteOnly(schema.blocks[name]!, data.get(name)!)) return true;
+  return false;
 }
 
 /** Returns the setting names in a path pattern, such as `name` in `/etc/sudoers.d/{name}`. */
