@@ -24,7 +24,9 @@ import {
   type RunActivityOptions,
   type RunStatus,
   readWebhookUrl,
+  recordAcceptance,
   recordRun,
+  requireAcceptance,
   type ShardFailures,
   startCheck,
   storeCheckFailure,
@@ -144,7 +146,9 @@ class RunExecutor {
         requireSecondApprover && (await loadActivities()).hasChanges(approval.plan, task.shard);
       await verifyApproval({ approval, run, allowedSigners, author: bundle.author, requiresSecondPerson });
     }
-    if (name === "verifyApproval") return undefined;
+    if (name === "verifyApproval")
+      return recordAcceptance(storage.objects, bundle.request, approval, settings.zones);
+    if (name === "applyStage") await requireAcceptance(storage.objects, bundle.request, approval);
     if (name === "finishRun") {
       await finishApply(storage.objects, bundle.request, result);
       return recordRun(createActivityContext(await load()), await this.#history, approval.plan, result);

@@ -58,6 +58,7 @@ export { guardBundleReads } from "./trust/bundle-coverage.ts";
 export type { BundledVariable } from "./trust/bundled-variables.ts";
 export { loadSigner, type Signer } from "./trust/signer.ts";
 export { TrustError } from "./trust/trust-error.ts";
+export { recordAcceptance, requireAcceptance } from "./trust/zone-acceptance.ts";
 export { loadWorkerPackage } from "./worker/load-worker-package.ts";
 export type {
   ActivityCall,
