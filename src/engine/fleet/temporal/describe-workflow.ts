@@ -1,5 +1,7 @@
 /** @module Reads the status of runs from Temporal. This needs no worker. */
+
 import { BackendError } from "../../state/state-backend.ts";
+import { isRunMemo } from "./message-shapes.ts";
 import type { TemporalClient } from "./temporal-client.ts";
 import type { PendingWork } from "./unserved-zones.ts";
 import { type RunMemo, type WorkflowStatus, workflowIdPrefix, workflowType } from "./workflow-contract.ts";
@@ -27,8 +29,7 @@ export async function describeWorkflow(
       if (!(error.cause instanceof temporal.library.WorkflowNotFoundError)) throw error;
     });
   const description = found && toDescription(found);
-  // Anyone with access to Temporal can write the memo, and an approval must not be signed for another run.
-  if (!found || description?.run.id !== id)
+  if (!found || description === undefined)
     throw new BackendError(
       "run-not-found",
       "Run not found",
@@ -74,11 +75,13 @@ export async function listWorkflows(
 }
 
 function toDescription(workflow: {
+  readonly workflowId: string;
   readonly memo?: unknown;
   readonly status: { readonly name: string };
 }): RunDescription | undefined {
-  const memo = workflow.memo as RunMemo | undefined;
-  if (memo?.run === undefined) return undefined;
+  const { memo } = workflow;
+  // Anyone with access to Temporal can write the memo, and an approval must not be signed for another run.
+  if (!isRunMemo(memo) || workflow.workflowId !== workflowIdPrefix + memo.run.id) return undefined;
   const { status = { phase: "planning", completedStages: 0 } } = memo;
   const isTerminated =
     status.phase !== "finished" && !["RUNNING", "CONTINUED_AS_NEW"].includes(workflow.status.name);

@@ -1,7 +1,9 @@
 /** @module Executes a Temporal activity in a child process, and keeps the details of its failure out of Temporal. */
+
 import { version } from "../../../core/index.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
+import { isActivityTask } from "../temporal/message-shapes.ts";
 import type { WorkerFailure } from "../temporal/workflow-contract.ts";
 import type { WorkerLibrary } from "./load-worker-package.ts";
 import { type ActivityCall, type ActivityOutcome, sharedActivities } from "./process-messages.ts";
@@ -32,10 +34,11 @@ export async function executeActivity(
 ): Promise<unknown> {
   const { library, log, metrics, identity } = services;
   const context = library.Context.current();
-  const { run, shard, stage } = call.task;
+  const isValid = isActivityTask(call.name, call.task);
+  const { run, shard, stage }: Partial<ActivityCall["task"]> = isValid ? call.task : {};
   const fields = {
-    run: run.id,
-    schedule: run.schedule,
+    run: run?.id,
+    schedule: run?.schedule,
     zone,
     activity: call.name,
     shard,
@@ -45,14 +48,16 @@ export async function executeActivity(
   const cancellation = new AbortController();
   context.cancelled.catch((reason) => {
     // An attempt that has timed out continues, and its retry waits for the lease. Stopping it would end the whole run.
-    if (!context.cancellationDetails?.cancelRequested || call.name === "verifyApproval") return;
+    // A check is different, because it takes no lease and nobody waits for the result of an abandoned attempt.
+    const stops = context.cancellationDetails?.cancelRequested || call.name === "checkShard";
+    if (!stops || call.name === "verifyApproval") return;
     cancellation.abort(reason);
     log("info", "Activity is stopping", fields);
   });
   const heartbeat = setInterval(() => context.heartbeat(), heartbeatIntervalMs);
   const end = metrics.startActivity(zone, call.name);
   log("info", "Activity started", fields);
-  const outcome = await getOutcome(call, cancellation.signal, services).finally(() =>
+  const outcome = await getOutcome(call, isValid, cancellation.signal, services).finally(() =>
     clearInterval(heartbeat),
   );
   if (outcome === undefined) {
@@ -78,17 +83,25 @@ export async function executeActivity(
 /** Returns undefined if the activity was cancelled before it started. */
 async function getOutcome(
   call: ActivityCall,
+  isValid: boolean,
   cancelled: AbortSignal,
   { pool }: ActivityServices,
 ): Promise<ActivityOutcome | undefined> {
-  const { run } = call.task;
+  const requested: unknown = call.task?.run?.version;
   // A worker of any version may release a shard, or a refused run would keep the shards of the other zones.
   // A check takes the version of the worker that starts it.
-  if (run.version !== version && !sharedActivities.includes(call.name)) {
-    const detail = `The run was started with Conn3x ${run.version}, but this worker runs ${version}.`;
+  if (typeof requested === "string" && requested !== version && !sharedActivities.includes(call.name)) {
+    const detail = `The run was started with Conn3x ${requested}, but this worker runs ${version}.`;
     return {
       isPermanent: true,
       problem: errorDiagnostic("incompatible-worker-version", "Incompatible worker version", detail),
+    };
+  }
+  if (!isValid) {
+    const detail = `The argument of the activity ${call.name} is malformed. Check who can start workflows in the Temporal namespace.`;
+    return {
+      isPermanent: true,
+      problem: errorDiagnostic("invalid-activity-input", "Invalid activity input", detail),
     };
   }
   try {

@@ -92,6 +92,8 @@ export class ProcessPool {
       cancelled.removeEventListener("abort", process.cancel);
       // A retry gets a new process, with new connections to the backend.
       isReusable = "result" in outcome || outcome.isPermanent;
+      // A cancellation is final for a process, but Temporal may repeat an abandoned check.
+      isReusable &&= !(cancelled.aborted && call.name === "checkShard");
       return outcome;
     } finally {
       entry.isRetired ||= !isReusable;
