@@ -41,6 +41,8 @@ export interface SessionPoolOptions {
    * change to the host. A longer `command_timeout` overrides this limit.
    */
   readonly reading?: number;
+  /** The time limit in seconds for the commands of hosts that have no `command_timeout`. By default, there is none. */
+  readonly commandTimeout?: number;
   /**
    * Identifies the project, so that runs against the same state can be recognised. It defaults to the working directory
    * and workspace.
@@ -69,7 +71,7 @@ export interface SessionPoolOptions {
 export function createSessionPool(
   options: SessionPoolOptions = {},
 ): SessionPool & Required<Pick<SessionPool, "attribution">> {
-  const { tracing, reading, fence } = options;
+  const { tracing, reading, fence, commandTimeout } = options;
   const trace = tracing && createRedactingTracer(tracing);
   const sessions = new Map<string, HostSession>();
   const loginMask = createRedactor("(sensitive value)");
@@ -99,7 +101,8 @@ export function createSessionPool(
   const create = (login: SshLoginSettings): HostSession => {
     const { refusalAdvice } = login;
     pending.push(login);
-    const session = createTraced(login);
+    const isUnlimited = commandTimeout !== undefined && login.commandTimeout === 0;
+    const session = createTraced(isUnlimited ? { ...login, commandTimeout } : login);
     return refusalAdvice === undefined ? session : withRefusalAdvice(session, refusalAdvice);
   };
   const servers = new Map<string, SharedSshdState>();

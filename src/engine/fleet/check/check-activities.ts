@@ -73,6 +73,9 @@ export async function storeCheckFailure(
   await objects.write(getSummaryKey(store, run.id, shard), JSON.stringify(summary));
 }
 
+/** The default time limit in seconds. Nobody watches a check, so a command that never ends must fail only its own host. */
+const commandTimeout = 300;
+
 /** Creates the activities for the request that {@link verifyCheck} has returned. They take no lease and write no state. */
 export function createCheckActivities(options: RunActivityOptions): ZoneCheckActivities {
   const { storage, request, project } = options;
@@ -83,7 +86,12 @@ export function createCheckActivities(options: RunActivityOptions): ZoneCheckAct
     project.configuration,
     store.getWorkPrefix(request.id),
   );
-  const context: ActivityContext = { ...createActivityContext(options), records, events: () => {} };
+  const poolOptions = { ...options.poolOptions, commandTimeout };
+  const context: ActivityContext = {
+    ...createActivityContext({ ...options, poolOptions }),
+    records,
+    events: () => {},
+  };
   const writeSummary = (name: string, summary: CheckSummary) =>
     storage.objects.write(getSummaryKey(store, request.id, name), JSON.stringify(summary));
   return {
