@@ -7,7 +7,6 @@ import {
   countFailedHosts,
   initialCheckpoint,
   type StageCheckpoint,
-  type StageEffects,
   withFatalErrors,
 } from "../../sharded-run/index.ts";
 import { createLeaseLostError } from "../../state/backend/reservation.ts";
@@ -22,7 +21,8 @@ import { markApplyStage } from "./apply-marker.ts";
 import { checkApprovalStage, listApprovalStages } from "./approval-stages.ts";
 import { checkShardZone } from "./plan-shard-activity.ts";
 import type { Approval, StageResult } from "./protocol.ts";
-import { type FleetPlan, getScratchPrefix, type RunRecords } from "./run-records.ts";
+import { type EffectCounts, type FleetPlan, getScratchPrefix, type RunRecords } from "./run-records.ts";
+import { markStageFinished, readEarlierStages, readForeignEffects } from "./stage-order.ts";
 
 /** The codes of the errors that another attempt would get too. */
 const permanentCodes = new Set(["stored-plan-invalid", "stage-out-of-order", "shard-reservation-lost"]);
@@ -48,11 +48,12 @@ export async function runApplyStage(
       approval,
     );
     if (unapproved !== undefined) return await stopRun(context.records, id, unapproved);
+    const earlier = await readEarlierStages(context.records, plan, id, stage);
     // A cancelled stage still has to record what an interrupted attempt has done, so it waits for its lease.
     const checkpoint = await withLease(context, id, (lease) =>
-      applyUnderLease(context, { shard, stage, plan, lease }),
+      applyUnderLease(context, { shard, stage, plan, lease, earlier }),
     ).catch((error: unknown) => readFinishedCheckpoint(context.records, id, stage, error));
-    if (!checkpoint.isFatal) await context.records.write("finished", `${stage}/${id}`, true);
+    if (!checkpoint.isFatal) await markStageFinished(context.records, { id, stage }, earlier, checkpoint);
     return {
       isFatal: checkpoint.isFatal,
       failedHosts: countFailedHosts(checkpoint, plan.combined.schedule),
@@ -99,22 +100,23 @@ async function stopRun(records: RunRecords, id: string, error: Diagnostic): Prom
   return { isFatal: true, failedHosts: [] };
 }
 
+interface LeasedStage {
+  readonly shard: Shard;
+  readonly stage: number;
+  readonly plan: FleetPlan;
+  readonly lease: ShardLease;
+  readonly earlier: EffectCounts;
+}
+
 async function applyUnderLease(
   context: ActivityContext,
-  {
-    shard,
-    stage,
-    plan,
-    lease,
-  }: { readonly shard: Shard; readonly stage: number; readonly plan: FleetPlan; readonly lease: ShardLease },
+  { shard, stage, plan, lease, earlier }: LeasedStage,
 ): Promise<StageCheckpoint> {
   const { records, request } = context;
   const { id } = shard;
   const stored = await records.read("checkpoints", id);
   const checkpoint = stored?.record ?? initialCheckpoint;
-  if (checkpoint.isFatal) return checkpoint;
-  await checkStageOrder(records, plan, id, stage);
-  if (checkpoint.stage > stage) return checkpoint;
+  if (checkpoint.isFatal || checkpoint.stage > stage) return checkpoint;
   // A cancelled stage skips its tasks. Otherwise, access to Temporal would be enough to skip a canary batch and continue.
   const signal = (await records.read("cancelled", "run")) ? AbortSignal.abort() : context.signal;
   const effectsVersion = (await records.read("effects", id))?.version ?? null;
@@ -122,7 +124,7 @@ async function applyUnderLease(
   const inputs = {
     recording: await records.readBlob(references.recording!),
     approved: (await records.readBlob(references.plan)).plan!,
-    foreignEffects: await readForeignEffects(records, id),
+    foreignEffects: await readForeignEffects(records, { id, checkpoint }, earlier),
     applyTime: await agreeOnApplyTime(records),
   };
   if (request.procedure === undefined && planHasChanges(inputs.approved))
@@ -155,33 +157,6 @@ async function applyUnderLease(
       parallelism: request.parallelism,
     }),
   );
-}
-
-/** An approval covers the stages in their order, so it must not allow someone with access to Temporal to skip one. */
-async function checkStageOrder(
-  records: RunRecords,
-  { combined: { stages } }: FleetPlan,
-  id: string,
-  stage: number,
-): Promise<void> {
-  const previous = stages.findLastIndex(({ shards }, index) => index < stage && shards.length > 0);
-  const finished = new Set(previous < 0 ? [] : await records.list("finished", `${previous}/`));
-  if (
-    stages[stage]?.shards.includes(id) &&
-    (previous < 0 || stages[previous]!.shards.every((one) => finished.has(one)))
-  )
-    return;
-  throw new BackendError(
-    "stage-out-of-order",
-    "Stage is out of order",
-    `Stage ${stage + 1} was requested for the shard ${id}, but the shard has no part in it or an earlier stage has not finished. Start a new run.`,
-  );
-}
-
-async function readForeignEffects(records: RunRecords, own: string): Promise<readonly StageEffects[]> {
-  const others = (await records.list("effects")).filter((id) => id !== own);
-  const stored = await Promise.all(others.map((id) => records.read("effects", id)));
-  return stored.flatMap((one) => one?.record ?? []);
 }
 
 /** Returns the time at which the first stage of any shard has started. */

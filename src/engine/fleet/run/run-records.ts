@@ -52,6 +52,9 @@ export interface FleetPlan {
   readonly shards: ReadonlyMap<string, Pick<PlannedShard, "plan" | "recording" | "imports">>;
 }
 
+/** The number of entries in the `effects` record of each shard that has one. */
+export type EffectCounts = ReadonlyMap<string, number>;
+
 /** The mutable objects of a run, by the first part of their keys. */
 interface RecordTypes {
   /** By shard. */
@@ -65,7 +68,7 @@ interface RecordTypes {
   /** By shard: a copy of the checkpoint's effects, which is much smaller and usually absent. */
   readonly effects: readonly StageEffects[];
   /** By `STAGE/SHARD`: marks a stage that a shard has finished. */
-  readonly finished: true;
+  readonly finished: EffectCounts;
   /** Has the name `run`, and exists once a stage has been cancelled. */
   readonly cancelled: true;
   /** By name: times on which all shards must agree. */
