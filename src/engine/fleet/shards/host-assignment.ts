@@ -117,7 +117,7 @@ export function checkAssignment(shards: readonly Shard[], rules: AssignmentRules
       return errorDiagnostic(
         "host-zone-changed",
         "Zone of a host has changed",
-        `The host ${hosts[0]} is now in zone "${zone}", but its instances are in the shard ${assigned.get(hosts[0]!)!.id}.${others} To move the instances, run "conn3x shards move ${hosts.join(" ")} ${room?.id ?? newShardKeyword}".`,
+        `The host ${hosts[0]} is now in zone "${zone}", but an earlier apply has assigned it to the shard ${assigned.get(hosts[0]!)!.id}.${others} To move it with its instances, run "conn3x shards move ${hosts.join(" ")} ${room?.id ?? newShardKeyword}".`,
         { range: entries[0]![1].locate() },
       );
     });

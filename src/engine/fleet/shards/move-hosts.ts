@@ -138,7 +138,11 @@ function checkDestination(
       `The shard ${target.id} is in zone "${target.zone}", but the host ${outside} is in zone "${placements.get(outside)!.zone}". Set the host's zone in the configuration first, or choose a shard of its zone.`,
     );
   const present = new Set(target.hosts);
-  const added = [...moving].filter((host) => !(groups.get(host) ?? [host]).some((one) => present.has(one)));
+  // The old name of a renamed host needs no place of its own.
+  const needsPlace = (host: string, group = groups.get(host) ?? [host]) =>
+    !group.some((one) => present.has(one)) &&
+    (placements.has(host) || !group.some((one) => placements.has(one)));
+  const added = [...moving].filter((host) => needsPlace(host));
   if (added.length === 0 || present.size + added.length <= shardSize) return undefined;
   return invalidDestinationError(
     `The shard ${target.id} would have ${present.size + added.length} hosts, but shard_size is ${shardSize}. Choose another shard, or "${newShardKeyword}" to create one.`,
