@@ -4,6 +4,7 @@ import {
   BackendError,
   describeFailure,
   describeWorkflow,
+  finishApply,
   followRun,
   loadSigner,
   type RunDescription,
@@ -38,7 +39,7 @@ export const runRunsAttach = (context: CommandContext<FollowOption>): Promise<Ex
 export async function runRunsApprove(context: CommandContext<ApproveOption>): Promise<ExitCode> {
   const { options, terminal, args } = context;
   const prompt = {
-    command: "Approval",
+    command: "Apply",
     question: `Do you want to approve the run ${args[0]}?`,
     explanation: "The workers will perform the actions described above.",
     skipOption: "-auto-approve",
@@ -90,7 +91,12 @@ const attach = (context: CommandContext<FollowOption>, approver: Approver | unde
         const request = await readBundledRequest(objects, run).catch(rethrowTrustError);
         const project = { ...directory, variableOptions: [], statePath: undefined };
         const { signal } = new AbortController();
-        const followed = await followRun({ handle, storage, request, project, events: view.events, signal });
+        const followed = await followRun({
+          ...{ handle, storage, request, project, signal },
+          events: view.events,
+          // A worker does this too, but only after a delay in which the schedules would count as outdated.
+          ...(approver && { onApplyFinished: ({ result }) => finishApply(objects, request, result) }),
+        });
         return await showRun(followed, description, view, approver).finally(handle.close);
       } finally {
         await storage.close();

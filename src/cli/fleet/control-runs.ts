@@ -85,6 +85,11 @@ const signalRun = (
     await temporal.request((client) =>
       client.workflow.getHandle(workflowIdPrefix + id).signal(name, ...args),
     );
-    terminal.out(`The run ${id} ${effect}.\n`);
+    const stillWaits = name === messageNames.pause && status.phase === "awaiting_approval";
+    terminal.out(
+      stillWaits
+        ? `The run ${id} is ${args[0] ? "paused" : "not paused"}, and still waits for approval. Use "conn3x runs approve ${id}".\n`
+        : `The run ${id} ${effect}.\n`,
+    );
     return 0;
   });
