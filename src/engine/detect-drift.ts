@@ -26,7 +26,7 @@ import { createSelection, type InstanceSelection, registerConfiguredInstances } 
 import type { RunFilterOptions } from "./select/selection-options.ts";
 import { peekState } from "./state/read-without-lock.ts";
 import { checkNotSharded } from "./state/sharded-marker.ts";
-import { MutableState, type StateResource } from "./state/state.ts";
+import { MutableState, type StateFile, type StateResource } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
 /**
@@ -41,6 +41,8 @@ export interface DriftOptions extends RunFilterOptions {
   readonly events: EventSink;
   /** Restricts the check to one shard of a fleet. */
   readonly shard?: ShardBoundary & Pick<ShardPlanning, "unmatched">;
+  /** Returns the errors that prevent the check, before any host is read. */
+  readonly checkState?: (state: StateFile) => Plan["diagnostics"];
 }
 
 /**
@@ -71,6 +73,7 @@ export async function detectDrift(
   const { file, problem } = await peekState(options.statePath);
   const refusal = problem ?? (configuration.fleet === undefined ? checkNotSharded(file) : undefined);
   if (refusal !== undefined) problems.report(refusal);
+  else if (file !== undefined) problems.reportAll(options.checkState?.(file) ?? []);
   if (problems.failed || file === undefined) return failure();
   const state = new MutableState(file);
   const selection = createSelection(options, loaded, state, "refresh-only");

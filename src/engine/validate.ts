@@ -174,8 +174,12 @@ export function validateSample(
 /**
  * Makes the provider mask the secrets of a configuration that is not planned, such as the circuits around a procedure.
  * Errors are ignored, and values that depend on unset variables or on hosts are skipped.
+ *
+ * @returns the loaded configuration
  */
-export function maskConfiguredSecrets(options: ValidateOptions & { readonly shard?: ShardBoundary }): void {
+export function maskConfiguredSecrets(
+  options: ValidateOptions & { readonly shard?: ShardBoundary },
+): LoadedConfiguration {
   const { provider } = options;
   const problems = new DiagnosticCollector();
   const loaded = loadTolerantly({ ...options, decrypts: true }, problems);
@@ -186,6 +190,7 @@ export function maskConfiguredSecrets(options: ValidateOptions & { readonly shar
   const visit: InstanceVisitor = (_loaded, _subject, _key, { config, marks }) =>
     provider.maskInMessages(marks.flatMap(({ path }) => getPath(config, path) ?? []).flatMap(collectStrings));
   validateResources(loaded, values, { scopes, provider, problems, visit });
+  return loaded;
 }
 
 function validateSelected(loaded: LoadedConfiguration, provider: Provider, isSelected: InstanceFilter) {
@@ -290,6 +295,7 @@ export function loadTolerantly(
       unset: "unknown",
       ignoreUnsupportedBlocks: true,
       shard,
+      runCache: shard?.runCache,
     },
     problems,
   );

@@ -11,22 +11,27 @@ import { Unknown, type Value, type ValuePayload } from "./value-representation.t
  * unknown.
  */
 export function valuesEqual(a: Value, b: Value): boolean {
-  return a === b || (typeEquals(a.type, b.type) && dataEqual(a.data, b.data));
+  return a === b || (typeEquals(a.type, b.type) && dataEqual(a.data, b.data, valuesEqual));
 }
 
-function dataEqual(a: ValuePayload, b: ValuePayload): boolean {
+/** Like {@link valuesEqual}, but ignores the types, which are slow to compare unless they are the same objects. */
+export function haveSameData(a: Value, b: Value): boolean {
+  return dataEqual(a.data, b.data, haveSameData);
+}
+
+function dataEqual(a: ValuePayload, b: ValuePayload, equals: (a: Value, b: Value) => boolean): boolean {
   if (a === b) return true;
   if (a === null || b === null) return false;
   if (a instanceof Unknown) return b instanceof Unknown;
   if (a instanceof BigFloat) return b instanceof BigFloat && a.equals(b);
   if (isList(a)) {
-    return isList(b) && a.length === b.length && a.every((element, i) => valuesEqual(element, b[i]!));
+    return isList(b) && a.length === b.length && a.every((element, i) => equals(element, b[i]!));
   }
   if (isEntries(a)) {
     if (!isEntries(b) || a.size !== b.size) return false;
     for (const key of a.keys()) {
       const other: Value | undefined = b.get(key);
-      if (other === undefined || !valuesEqual(a.get(key)!, other)) return false;
+      if (other === undefined || !equals(a.get(key)!, other)) return false;
     }
     return true;
   }

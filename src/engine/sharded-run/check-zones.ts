@@ -3,7 +3,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { getHostPlacements } from "../evaluate/hosts/host-zones.ts";
+import { getHostPlacements, type HostPlacement } from "../evaluate/hosts/host-zones.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
 import { createLoginLookup } from "../plan/ssh-settings-lookup.ts";
@@ -13,15 +13,17 @@ import type { ShardHosts } from "./shard-imports.ts";
 /**
  * Returns an error for each host outside the given zones that a shard contains, or that it reaches through `run_on` or a
  * resource without a host. An address that belongs to no host, or that is unknown before planning, has no zone.
+ *
+ * @param circuits the root module if `loaded` is a procedure, which may not list the hosts that it reaches
  */
 export function checkZones(
   loaded: LoadedConfiguration,
   own: ShardHosts,
   zones: readonly string[],
+  circuits?: LoadedConfiguration,
 ): readonly Diagnostic[] {
-  const outside = new Map(
-    [...getHostPlacements(loaded).hosts].filter(([, { zone }]) => !zones.includes(zone)),
-  );
+  const placements = [circuits ?? [], loaded].flat().flatMap((one) => [...getHostPlacements(one).hosts]);
+  const outside = new Map(placements.filter(([, { zone }]) => !zones.includes(zone)));
   if (outside.size === 0) return [];
   const refuse = (host: string, range = outside.get(host)!.locate()): Diagnostic =>
     errorDiagnostic(
@@ -35,7 +37,7 @@ export function checkZones(
     ({ resource: { origin } }) => !origin || origin.runOn,
   );
   if (members.length > 0 || visitors.length === 0) return members;
-  const byAddress = listOutsideAddresses(loaded, zones);
+  const byAddress = listOutsideAddresses(placements, zones);
   const [logins, expansions] = [createLoginLookup(loaded), expandBeforePlanning(loaded)];
   return visitors.flatMap(({ resource }) => {
     const expansion = expansions.get(resource.address);
@@ -49,10 +51,10 @@ export function checkZones(
 
 /** Maps addresses to hosts outside the zones. Isolated networks may reuse an address, which then counts as inside. */
 function listOutsideAddresses(
-  loaded: LoadedConfiguration,
+  placements: readonly (readonly [string, HostPlacement])[],
   zones: readonly string[],
 ): ReadonlyMap<string, string> {
-  const all = [...getHostPlacements(loaded).hosts].flatMap(([host, { zone, endpoints }]) =>
+  const all = placements.flatMap(([host, { zone, endpoints }]) =>
     endpoints.map((endpoint) => ({
       host,
       isInside: zones.includes(zone),

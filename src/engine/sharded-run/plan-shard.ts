@@ -27,12 +27,13 @@ import { createMemoryStore } from "../state/memory-store.ts";
 import { openStore } from "../state/open-store.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state/state-backend.ts";
 import type { StateStore } from "../state/store.ts";
+import { checkStoredHosts } from "./check-stored-hosts.ts";
 import { checkZones } from "./check-zones.ts";
 import { createResponseLookup, indexResponses, type RecordedResponses } from "./recorded-responses.ts";
 import { recordPriorState } from "./replay-shard-plan.ts";
 import { ShardImports } from "./shard-imports.ts";
 import { type ShardNeeds, type ShardPlan, type ShardRecording, withoutHostContent } from "./shard-plan.ts";
-import { maskSecretsOfCircuits, type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
+import { loadCircuitsOfProcedure, type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
 import { isNoteAfter } from "./stage-journal.ts";
 
 export interface PlanShardOptions extends ShardRunOptions {
@@ -42,6 +43,8 @@ export interface PlanShardOptions extends ShardRunOptions {
   readonly isDriftCheck: boolean;
   /** The data sources that an earlier round has read. They are not read again, so that the rounds converge. */
   readonly dataReads: RecordedResponses;
+  /** Returns the ID of the shard that stores a host, unless that is this shard. */
+  findOtherShard(host: string): string | undefined;
 }
 
 export interface PlanShardResult {
@@ -74,14 +77,15 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
     ...more,
   });
   const { project, connections, selection, refresh, zones, isDriftCheck } = options;
-  maskSecretsOfCircuits(options);
+  const circuits = loadCircuitsOfProcedure(options);
   const loaded = await loadForRun(
     { ...toPlanStateOptions(options, []), shard: imports, ...(isDriftCheck && { mode: "refresh-only" }) },
     options.planTime,
     problems,
   );
   problems.reportAll(checkRandomValues(project.configuration));
-  if (zones !== undefined && !problems.failed) problems.reportAll(checkZones(loaded, options.hosts, zones));
+  if (zones !== undefined && !problems.failed)
+    problems.reportAll(checkZones(loaded, options.hosts, zones, circuits));
   if (problems.failed) return finish({});
   const { skipped = [] } = refresh
     ? await skipUnreachableHosts({ ...project, shard: imports }, selection, connections)
@@ -92,6 +96,7 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
       ...planning,
       statePath: options.backend,
       shard: imports,
+      checkState: (file) => checkStoredHosts(file, undefined, loaded, options.findOtherShard),
     });
     return finish({ plan: plan && toStoredPlan(plan), diagnostics });
   }
@@ -101,6 +106,8 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   const store =
     procedure === undefined ? await openShardStore(options, problems, keepsNote) : createMemoryStore();
   if (store === undefined) return finish({});
+  problems.reportAll(checkStoredHosts(store.state, store.begun, loaded, options.findOtherShard));
+  if (problems.failed) return finish({});
   const data = createRecordingProvider(withKnownData(connections.provider, options.dataReads));
   const recording = createRecordingProvider({ ...connections.provider, readData: data.provider.readData });
   imports.registerNeighbours(connections.provider, loaded);

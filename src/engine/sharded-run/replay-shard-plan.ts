@@ -3,10 +3,8 @@
  * approved changes even on a worker that has never seen the shard.
  */
 
-import { unmarkDeep } from "../../values/marks.ts";
 import { markedStrings } from "../../values/secrets/secret-registry.ts";
-import type { Value } from "../../values/value.ts";
-import { valuesEqual } from "../../values/value-equality.ts";
+import { haveSameData } from "../../values/value-equality.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
@@ -23,7 +21,7 @@ import { checkZones } from "./check-zones.ts";
 import { createResponseLookup } from "./recorded-responses.ts";
 import type { ShardImports } from "./shard-imports.ts";
 import type { ShardRecording } from "./shard-plan.ts";
-import { maskSecretsOfCircuits, type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
+import { loadCircuitsOfProcedure, type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
 
 type RecordedState = Pick<ShardRecording, "identity" | "state" | "journal">;
 
@@ -51,10 +49,10 @@ export async function replayShardPlan(
 ): Promise<{ readonly loaded: LoadedConfiguration; readonly decided: PlanningResult } | undefined> {
   const { recording, approved } = options;
   const planning = { ...toPlanStateOptions(options, recording.skipped), events: () => {} };
-  maskSecretsOfCircuits(options);
+  const circuits = loadCircuitsOfProcedure(options);
   const loaded = await loadForRun({ ...planning, shard: imports }, options.planTime, problems);
   if (options.zones !== undefined && !problems.failed)
-    problems.reportAll(checkZones(loaded, options.hosts, options.zones));
+    problems.reportAll(checkZones(loaded, options.hosts, options.zones, circuits));
   if (problems.failed) return undefined;
   // The steps of other shards may have written these values to a machine that this shard visits.
   planning.provider.maskInMessages([...loaded.evalContext.variables.values()].flatMap(markedStrings));
@@ -85,10 +83,4 @@ const isSameChange = (a: PlannedChange, b: PlannedChange): boolean =>
   a.address === b.address &&
   a.decision.action === b.decision.action &&
   a.decision.keeps === b.decision.keeps &&
-  (a.decision.action === "none" || (isSameObject(a.before, b.before) && isSameObject(a.after, b.after)));
-
-/** The address determines the type of the whole object, and comparing it with a decoded copy is slow. */
-function isSameObject(a: Value, b: Value): boolean {
-  const { value } = unmarkDeep(a);
-  return valuesEqual(value, { type: value.type, data: unmarkDeep(b).value.data });
-}
+  (a.decision.action === "none" || (haveSameData(a.before, b.before) && haveSameData(a.after, b.after)));

@@ -1,7 +1,8 @@
 /** @module The options that planning and applying one shard have in common. */
 
 import type { HostConnections, Project } from "../engine.ts";
-import type { RunCache } from "../evaluate/run-cache.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { oncePerRun, type RunCache } from "../evaluate/run-cache.ts";
 import type { EventSink, ResultEvent } from "../event.ts";
 import type { Plan } from "../plan.ts";
 import type { PlanStateOptions } from "../plan-state.ts";
@@ -60,12 +61,17 @@ export const toPlanStateOptions = (
   events,
 });
 
-/** Makes a procedure mask the secrets that the circuits have deployed to the shard's hosts, because its commands can print them. */
-export function maskSecretsOfCircuits({
+/**
+ * Loads the root module around a procedure, and masks the secrets that its circuits have deployed to the shard's hosts,
+ * because the procedure's commands can print them. Returns undefined if the run is not a procedure.
+ */
+export function loadCircuitsOfProcedure({
   project: { root },
   hosts,
+  runCache,
   connections: { provider },
-}: ShardRunOptions): void {
-  if (root !== undefined)
-    maskConfiguredSecrets({ ...root, provider, shard: new ShardImports(hosts, new Map()) });
+}: ShardRunOptions): LoadedConfiguration | undefined {
+  if (root === undefined) return undefined;
+  const cache = oncePerRun<RunCache>(runCache, "root module", () => new Map());
+  return maskConfiguredSecrets({ ...root, provider, shard: new ShardImports(hosts, new Map(), cache) });
 }

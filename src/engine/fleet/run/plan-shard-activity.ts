@@ -5,7 +5,7 @@ import { planHasChanges } from "../../index.ts";
 import { createFailedShardPlan, type PlanShardResult, planShard } from "../../sharded-run/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { rootShardId, type Shard } from "../shard.ts";
-import { findStaleShards } from "../shards/shard-map.ts";
+import { indexByHost, isStaleShard, readShardMap } from "../shards/shard-map.ts";
 import type { ShardLease } from "../storage/fleet-storage.ts";
 import { type ActivityContext, getShard, withLease, withShardOptions } from "./activity-context.ts";
 import type { ShardPlanResult } from "./protocol.ts";
@@ -23,16 +23,24 @@ export async function runPlanShard(
 ): Promise<ShardPlanResult> {
   const { records, request } = context;
   const shard = getShard(context, id);
-  const previous = round === 0 ? undefined : (await records.read("planned", id))?.record;
+  const previous = (await records.read("planned", id))?.record;
+  // A drift check has no reservation, so access to Temporal would otherwise be enough to run its commands again.
+  if (request.isDriftCheck && previous !== undefined && previous.round >= round) {
+    await onPlanned?.(await records.readBlob(previous.plan));
+    return summarize(previous);
+  }
   const imports = round === 0 ? new Map() : (await records.read("rounds", round))?.record.get(id);
   if (imports === undefined) return { status: "planned" };
   const plan = (lease: ShardLease | undefined) =>
     withShardOptions(context, { shard, imports, phase: "plan", lease }, async (options) => {
-      if ((await findStaleShards(context.storage, [shard])).length > 0)
-        return createFailedShardPlan([staleShardError(id)]);
+      const map = await readShardMap(context.storage);
+      if (isStaleShard(map, shard)) return createFailedShardPlan([staleShardError(id)]);
+      const others = indexByHost(map?.shards.filter((other) => other.id !== id) ?? []);
+      const findOtherShard = (host: string) => others.get(host)?.id;
       const backend = lease?.backend ?? context.storage.openState(id);
       const isDriftCheck = request.isDriftCheck === true;
-      return planShard({ ...options, backend, isDriftCheck, dataReads: previous?.dataReads ?? new Map() });
+      const dataReads = previous?.dataReads ?? new Map();
+      return planShard({ ...options, backend, isDriftCheck, dataReads, findOtherShard });
     });
   const refusal = checkShardZone(context, shard);
   const result = refusal
@@ -40,6 +48,8 @@ export async function runPlanShard(
     : await (request.isDriftCheck ? plan(undefined) : withLease(context, id, plan, context.signal)).catch(
         reportLockConflict,
       );
+  // The hosts of an abandoned check only seem to have failed, and another attempt may have stored the real result.
+  if (request.schedule !== undefined && context.signal?.aborted) return { status: "failed" };
   const { needs, dataReads } = result;
   const planned: PlannedShard = {
     ...{ round, needs, imports, dataReads },
@@ -49,9 +59,13 @@ export async function runPlanShard(
   };
   await onPlanned?.(result.plan);
   await records.write("planned", id, planned);
+  return summarize(planned);
+}
+
+function summarize({ needs, hasFailed }: PlannedShard): ShardPlanResult {
   // An error may only be the consequence of a missing import.
   if (needs.imports.length > 0) return { status: "incomplete" };
-  return { status: planned.hasFailed ? "failed" : "planned" };
+  return { status: hasFailed ? "failed" : "planned" };
 }
 
 function needsApply(

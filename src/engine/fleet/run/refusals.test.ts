@@ -22,7 +22,7 @@ async function prepare(text: string, files: Readonly<Record<string, string>> = {
   for (const [name, content] of Object.entries(files)) write(content, name);
   const configuration = await loadConfiguration(directory, { kinds: memoryKinds });
   expect(configuration.diagnostics).toEqual([]);
-  const { provider, done, reads } = memoryHosts(["h0", "h1", "lb"]);
+  const { provider, done, reads, hosts } = memoryHosts(["h0", "h1", "lb"]);
   const data = createMemoryData();
   const apply = async (more: Partial<ShardedTestRun> = {}) => {
     const layout = [["h0"], ["h1"]];
@@ -31,7 +31,7 @@ async function prepare(text: string, files: Readonly<Record<string, string>> = {
     return result.diagnostics.filter(({ severity }) => severity === "error");
   };
   const validate = () => validateConfiguration({ configuration, provider: provider(), variables: [] });
-  return { configuration, data, done, reads, apply, validate };
+  return { configuration, data, done, reads, hosts, apply, validate };
 }
 
 const listCodes = (diagnostics: readonly Diagnostic[]) => [...new Set(diagnostics.map(({ code }) => code))];
@@ -123,6 +123,31 @@ describe("an apply", () => {
         applyStage: (task) => activities.applyStage(task.stage === 0 ? { ...task, isCancelled: true } : task),
       }),
     });
+    expect(done).toEqual([]);
+  });
+
+  test("stops if the record of a failure in an earlier stage has been deleted", async () => {
+    const { data, done, hosts, apply } = await prepare(circuit(`rollout {\nbatch = 1\n}\n${runner("a")}`));
+    hosts.get("h0")!.fails = "run";
+    const errors = await apply({
+      wrap: (activities) => ({
+        ...activities,
+        applyStage(task) {
+          for (const key of data.objects.keys()) if (key.includes("/effects/")) data.objects.delete(key);
+          return activities.applyStage(task);
+        },
+      }),
+    });
+    expect(listCodes(errors)).toContain("stored-plan-invalid");
+    expect(done.filter((line) => line.startsWith("h1 "))).toEqual([]);
+  });
+
+  test("refuses a state that has been copied from another shard", async () => {
+    const { done, apply } = await prepare(circuit(thing));
+    await apply();
+    done.length = 0;
+    // Exchanging the hosts of the shards has the same effect as exchanging their states.
+    expect(listCodes(await apply({ layout: [["h1"], ["h0"]] }))).toEqual(["instance-in-wrong-shard"]);
     expect(done).toEqual([]);
   });
 

@@ -9,9 +9,14 @@ import { compileFleetProject, formatCircuit } from "../testing/fleet-project.ts"
 import { connectMemoryStorage, createMemoryData, type MemoryData } from "../testing/memory-storage.ts";
 import { moveHosts } from "./move-hosts.ts";
 import { loadFleetLayout, selectShards } from "./select-shards.ts";
-import { findStaleShards, readShards } from "./shard-map.ts";
+import { isStaleShard, readShardMap, readShards } from "./shard-map.ts";
 import { collectDiagnostics, withShardSession } from "./shard-session.ts";
 import { splitState } from "./split-state.ts";
+
+async function findStaleShards(storage: FleetStorage, shards: readonly Shard[]) {
+  const map = await readShardMap(storage);
+  return shards.filter((shard) => isStaleShard(map, shard)).map(({ id }) => id);
+}
 
 let data: MemoryData;
 let storage: FleetStorage;
@@ -218,6 +223,16 @@ describe("a run is refused", () => {
       { detail: expect.stringContaining('"conn3x shards move c default-1"') },
     ]);
     await move(text, ["c"], "default-1");
+    expect(await select(text)).toEqual(["root: default", "default-1: a b c"]);
+  });
+
+  test("until a host that is renamed into another zone is moved with the suggested command", async () => {
+    await select(web("a", "b@dmz"));
+    const text = web("a", "c").replace(/}\s*$/, "moved {\nfrom = host.b\nto = host.c\n}\n}\n");
+    expect(await refuse(text)).toMatchObject([
+      { detail: expect.stringContaining('"conn3x shards move b default-1"') },
+    ]);
+    expect((await move(text, ["b"], "default-1")).diagnostics).toEqual([]);
     expect(await select(text)).toEqual(["root: default", "default-1: a b c"]);
   });
 

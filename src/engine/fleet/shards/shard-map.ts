@@ -72,27 +72,16 @@ export async function readShards(storage: MapStorage): Promise<readonly Shard[]>
 }
 
 /**
- * Returns the IDs of the shards that no longer store all of the given hosts. An activity calls this while it holds
- * the lease, because hosts may have been moved or merged since its run was requested. Added hosts do not count.
- *
- * @throws BackendError if the map cannot be read
+ * Checks whether a shard no longer stores all of its hosts. An activity reads the map while it holds the lease, because
+ * hosts may have been moved or merged since its run was requested. Added hosts do not count.
  */
-export async function findStaleShards(
-  storage: MapStorage,
-  shards: readonly Shard[],
-): Promise<readonly string[]> {
-  const map = await readShardMap(storage);
+export function isStaleShard(map: ShardMap | undefined, { id, hosts, provisionalHosts }: Shard): boolean {
+  if (map?.pending !== undefined) return true;
+  const exists = id === rootShardId ? map !== undefined : map?.shards.some((shard) => shard.id === id);
+  if (!exists && provisionalHosts === undefined) return true;
   const assigned = indexByHost(map?.shards ?? []);
-  const isStale = ({ id, hosts, provisionalHosts }: Shard): boolean => {
-    if (map?.pending !== undefined) return true;
-    const exists = id === rootShardId ? map !== undefined : map?.shards.some((shard) => shard.id === id);
-    if (!exists && provisionalHosts === undefined) return true;
-    const provisional = new Set(provisionalHosts);
-    return hosts.some((host) =>
-      assigned.has(host) ? assigned.get(host)!.id !== id : !provisional.has(host),
-    );
-  };
-  return shards.filter(isStale).map(({ id }) => id);
+  const provisional = new Set(provisionalHosts);
+  return hosts.some((host) => (assigned.has(host) ? assigned.get(host)!.id !== id : !provisional.has(host)));
 }
 
 /** Returns the root shard. It belongs to the default zone if that is among `zones`, and otherwise to the first one. */
