@@ -39,7 +39,8 @@ export const runRunsAttach = (context: CommandContext<FollowOption>): Promise<Ex
 export async function runRunsApprove(context: CommandContext<ApproveOption>): Promise<ExitCode> {
   const { options, terminal, args } = context;
   const prompt = {
-    command: "Apply",
+    command: "Approval",
+    subject: "Run",
     question: `Do you want to approve the run ${args[0]}?`,
     explanation: "The workers will perform the actions described above.",
     skipOption: "-auto-approve",

@@ -6,6 +6,8 @@ import type { Terminal } from "./terminal.ts";
 export interface ApprovalPrompt {
   /** The capitalized command name for use in messages, such as `Apply`. */
   readonly command: string;
+  /** The capitalized name of the thing that requires approval. The default is the command. */
+  readonly subject?: string;
   readonly question: string;
   readonly explanation: string;
   /** The option that skips the prompt, such as `-auto-approve`. */
@@ -36,10 +38,11 @@ export async function promptForApproval(
 /** Creates the error for a command that requires approval when interactive input is not available. */
 export const approvalRequiredError = ({
   command,
+  subject = command,
   skipOption,
-}: Pick<ApprovalPrompt, "command" | "skipOption">) =>
+}: Pick<ApprovalPrompt, "command" | "subject" | "skipOption">) =>
   errorDiagnostic(
     "approval-required",
-    `${command} requires approval`,
+    `${subject} requires approval`,
     `Conn3x cannot prompt for approval because interactive input is not available. Run the command in a terminal, or pass ${skipOption} to skip the prompt.`,
   );

@@ -136,6 +136,8 @@ describeLab("workers", () => {
         expect(await run("runs list")).toMatch(new RegExp(`${id} .* apply awaiting approval`));
 
         expect(await run(apply, 1)).toMatch(new RegExp(`runs attach ${id}.*runs cancel ${id}.*force-unlock`));
+        expect(await run(`runs resume ${id}`)).toContain("still waits for approval");
+        expect(await run(`runs approve ${id}`, 1)).toContain("Run requires approval");
         await run(`runs pause ${id}`);
         const approved = run(approve("reviewer"), 0, { input: "yes\n" });
         await expect
