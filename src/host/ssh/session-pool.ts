@@ -41,8 +41,8 @@ export interface SessionPoolOptions {
    * change to the host. A longer `command_timeout` overrides this limit.
    */
   readonly reading?: number;
-  /** The time limit in seconds for the commands of hosts that have no `command_timeout`. By default, there is none. */
-  readonly commandTimeout?: number;
+  /** See {@link SshLoginSettings.fallbackTimeout}. */
+  readonly fallbackTimeout?: number;
   /**
    * Identifies the project, so that runs against the same state can be recognised. It defaults to the working directory
    * and workspace.
@@ -71,7 +71,7 @@ export interface SessionPoolOptions {
 export function createSessionPool(
   options: SessionPoolOptions = {},
 ): SessionPool & Required<Pick<SessionPool, "attribution">> {
-  const { tracing, reading, fence, commandTimeout } = options;
+  const { tracing, reading, fence, fallbackTimeout } = options;
   const trace = tracing && createRedactingTracer(tracing);
   const sessions = new Map<string, HostSession>();
   const loginMask = createRedactor("(sensitive value)");
@@ -101,8 +101,7 @@ export function createSessionPool(
   const create = (login: SshLoginSettings): HostSession => {
     const { refusalAdvice } = login;
     pending.push(login);
-    const isUnlimited = commandTimeout !== undefined && login.commandTimeout === 0;
-    const session = createTraced(isUnlimited ? { ...login, commandTimeout } : login);
+    const session = createTraced(fallbackTimeout === undefined ? login : { ...login, fallbackTimeout });
     return refusalAdvice === undefined ? session : withRefusalAdvice(session, refusalAdvice);
   };
   const servers = new Map<string, SharedSshdState>();

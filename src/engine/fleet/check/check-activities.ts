@@ -74,7 +74,7 @@ export async function storeCheckFailure(
 }
 
 /** The default time limit in seconds. Nobody watches a check, so a command that never ends must fail only its own host. */
-const commandTimeout = 300;
+const fallbackTimeout = 300;
 
 /** Creates the activities for the request that {@link verifyCheck} has returned. They take no lease and write no state. */
 export function createCheckActivities(options: RunActivityOptions): ZoneCheckActivities {
@@ -86,7 +86,7 @@ export function createCheckActivities(options: RunActivityOptions): ZoneCheckAct
     project.configuration,
     store.getWorkPrefix(request.id),
   );
-  const poolOptions = { ...options.poolOptions, commandTimeout };
+  const poolOptions = { ...options.poolOptions, fallbackTimeout };
   const context: ActivityContext = {
     ...createActivityContext({ ...options, poolOptions }),
     records,

@@ -85,6 +85,8 @@ export interface SshLoginSettings {
   readonly retries?: number;
   /** The timeout in seconds for one command on the host. 0 means no limit. */
   readonly commandTimeout: number;
+  /** The time limit of a command in seconds if `commandTimeout` is 0. Unlike that setting, it does not extend other limits. */
+  readonly fallbackTimeout?: number;
   /**
    * The interval in seconds between keep-alive messages, or 0 to disable them. The connection is closed after three
    * missed responses, which takes four intervals.

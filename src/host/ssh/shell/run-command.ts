@@ -199,7 +199,7 @@ export async function runInReservedShell(
 
 /** Returns a command's timeout in whole seconds, or 0 for no limit. */
 const getTimeLimit = (login: SshLoginSettings, { timeout }: RunCommandRequest): number =>
-  Math.ceil(timeout ?? login.commandTimeout);
+  Math.ceil(timeout ?? (login.commandTimeout || (login.fallbackTimeout ?? 0)));
 
 /** Checks whether the timeout watcher has killed a command. */
 const wasStopped = ({ status }: CommandResult, limit: number, beganAt: number): boolean =>
