@@ -227,8 +227,12 @@ class RunExecutor {
   async #storeProblem(problem: PlainDiagnostic, { name, task }: ActivityCall): Promise<string | undefined> {
     const key = getFailureKey(this.#start.run.id, randomUUID());
     try {
-      if (task.run.schedule !== undefined)
-        return void (name !== "finishCheck" && (await storeCheckFailure(await this.#storage, task, problem)));
+      if (task.run.schedule !== undefined) {
+        // An abandoned attempt must not replace the summary of its successor.
+        if (name !== "finishCheck" && !this.#cancellation.signal.aborted)
+          await storeCheckFailure(await this.#storage, task, problem);
+        return undefined;
+      }
       await (await this.#storage).objects.write(key, JSON.stringify(problem));
       return key;
     } catch {

@@ -215,6 +215,26 @@ describeLab("scheduled drift checks", () => {
       },
     );
 
+    test("free their worker if they are abandoned while a guard hangs", exhaustive, async () => {
+      const guard =
+        "if [ -e /srv/open ]; then touch /srv/waiting; while [ -e /srv/open ]; do sleep 1; done; fi";
+      const { run, startWorker } = await prepare((circuit) =>
+        circuit.replace(/}\n$/, `step "guarded" {\ncommand {\nrun = "true"\nunless = "${guard}"\n}\n}\n}\n`),
+      );
+      const [worker] = await Promise.all([startWorker(), run("apply -auto-approve -local")]);
+      const host = lab.hosts[0]!;
+      await host.must("touch /srv/open");
+      onTestFinished(async () => void (await host.must("rm -f /srv/open")));
+      await run("schedules set stalled -every=24h");
+      await expect.poll(() => host.must("ls /srv"), slowly).toContain("waiting");
+      const query = '--query=WorkflowType = "conn3xCheck" AND ExecutionStatus = "Running"';
+      await servers.temporal.run("workflow", "terminate", query, "--reason=test", "--yes");
+      await expect
+        .poll(() => worker.log, slowly)
+        .toContainEqual(expect.objectContaining({ message: "Activity is stopping", activity: "checkShard" }));
+      await run(`plan -limit=${lab.hosts[1]!.name}`);
+    });
+
     test("work in an encrypted workspace, where a second person approves the apply", exhaustive, async () => {
       const { run: runWith, startWorker, getKey } = await prepare();
       const encryption = `key_provider "pbkdf2" "main" {\npassphrase = "${secret}"\niterations = 200000\n}

@@ -49,7 +49,12 @@ export async function runPlanShard(
         reportLockConflict,
       );
   // The hosts of an abandoned check only seem to have failed, and another attempt may have stored the real result.
-  if (request.schedule !== undefined && context.signal?.aborted) return { status: "failed" };
+  if (request.schedule !== undefined && context.signal?.aborted)
+    throw new BackendError(
+      "check-not-current",
+      "Check is no longer valid",
+      `Temporal has abandoned an attempt of this check, which also stopped the shard ${id}. Temporal repeats the shard unless the check has ended.`,
+    );
   const { needs, dataReads } = result;
   const planned: PlannedShard = {
     ...{ round, needs, imports, dataReads },

@@ -87,13 +87,16 @@ export class ProcessPool {
     try {
       const process = await entry.process;
       cancelled.throwIfAborted();
-      cancelled.addEventListener("abort", process.cancel);
+      const cancel = (): void => {
+        // A cancellation is final for a process, but Temporal may repeat an abandoned check.
+        entry.isRetired ||= call.name === "checkShard";
+        process.cancel();
+      };
+      cancelled.addEventListener("abort", cancel);
       const outcome = await process.call(call);
-      cancelled.removeEventListener("abort", process.cancel);
+      cancelled.removeEventListener("abort", cancel);
       // A retry gets a new process, with new connections to the backend.
       isReusable = "result" in outcome || outcome.isPermanent;
-      // A cancellation is final for a process, but Temporal may repeat an abandoned check.
-      isReusable &&= !(cancelled.aborted && call.name === "checkShard");
       return outcome;
     } finally {
       entry.isRetired ||= !isReusable;
