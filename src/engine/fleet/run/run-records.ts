@@ -110,9 +110,9 @@ export class RunRecords {
     return this.objects.write(`${this.prefix}${type}/${name}`, encodeGraph(record), expected);
   }
 
-  /** Returns the names of the existing records of a type, or the rest of those that begin with `start`. */
-  async list(type: keyof RecordTypes, start = ""): Promise<readonly string[]> {
-    const prefix = `${this.prefix}${type}/${start}`;
+  /** Returns the names of the existing records of a type. */
+  async list(type: keyof RecordTypes): Promise<readonly string[]> {
+    const prefix = `${this.prefix}${type}/`;
     return (await this.objects.list(prefix)).map((key) => key.slice(prefix.length));
   }
 

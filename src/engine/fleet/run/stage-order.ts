@@ -20,18 +20,33 @@ export async function readEarlierStages(
   stage: number,
 ): Promise<EffectCounts> {
   const previous = stages.findLastIndex(({ shards }, index) => index < stage && shards.length > 0);
-  const finished = await mapLimited(stages[previous]?.shards ?? [], (shard) =>
-    records.read("finished", `${previous}/${shard}`),
+  const counts = await readFinishedStage(records, previous, stages[previous]?.shards ?? []);
+  if (counts !== undefined && stages[stage]?.shards.includes(id)) return counts;
+  throw new BackendError(
+    "stage-out-of-order",
+    "Stage is out of order",
+    `Stage ${stage + 1} was requested for the shard ${id}, but the shard has no part in it or an earlier stage has not finished. Start a new run.`,
   );
-  if (!stages[stage]?.shards.includes(id) || finished.includes(undefined))
-    throw new BackendError(
-      "stage-out-of-order",
-      "Stage is out of order",
-      `Stage ${stage + 1} was requested for the shard ${id}, but the shard has no part in it or an earlier stage has not finished. Start a new run.`,
-    );
+}
+
+/** The stage that a process has last found to be finished. Every shard of the next stage needs it. */
+const lastFinished = new WeakMap<RunRecords, { readonly key: string; readonly counts: EffectCounts }>();
+
+/** Returns undefined unless all the shards have finished the stage. */
+async function readFinishedStage(
+  records: RunRecords,
+  stage: number,
+  shards: readonly string[],
+): Promise<EffectCounts | undefined> {
+  const key = `${stage} ${shards.join()}`;
+  const known = lastFinished.get(records);
+  if (known?.key === key) return known.counts;
+  const finished = await mapLimited(shards, (shard) => records.read("finished", `${stage}/${shard}`));
+  if (finished.includes(undefined)) return undefined;
   const counts = new Map<string, number>();
   for (const [shard, count] of finished.flatMap((stored) => [...stored!.record]))
     counts.set(shard, Math.max(count, counts.get(shard) ?? 0));
+  lastFinished.set(records, { key, counts });
   return counts;
 }
 
