@@ -27,7 +27,7 @@ import { createMemoryStore } from "../state/memory-store.ts";
 import { openStore } from "../state/open-store.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state/state-backend.ts";
 import type { StateStore } from "../state/store.ts";
-import { checkStoredHosts } from "./check-stored-hosts.ts";
+import { checkStoredHosts, type ShardAssignment } from "./check-stored-hosts.ts";
 import { checkZones } from "./check-zones.ts";
 import { createResponseLookup, indexResponses, type RecordedResponses } from "./recorded-responses.ts";
 import { recordPriorState } from "./replay-shard-plan.ts";
@@ -36,15 +36,13 @@ import { type ShardNeeds, type ShardPlan, type ShardRecording, withoutHostConten
 import { loadCircuitsOfProcedure, type ShardRunOptions, toPlanStateOptions } from "./shard-run-options.ts";
 import { isNoteAfter } from "./stage-journal.ts";
 
-export interface PlanShardOptions extends ShardRunOptions {
+export interface PlanShardOptions extends ShardRunOptions, ShardAssignment {
   /** The shard's state. The caller must hold its lease, except for a drift check. */
   readonly backend: StateBackend;
   /** Whether to compare the hosts with the last applied values, as `conn3x drift` does, instead of planning. */
   readonly isDriftCheck: boolean;
   /** The data sources that an earlier round has read. They are not read again, so that the rounds converge. */
   readonly dataReads: RecordedResponses;
-  /** Returns the ID of the shard that stores a host, unless that is this shard. */
-  findOtherShard(host: string): string | undefined;
 }
 
 export interface PlanShardResult {
@@ -96,7 +94,7 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
       ...planning,
       statePath: options.backend,
       shard: imports,
-      checkState: (file) => checkStoredHosts(file, undefined, loaded, options.findOtherShard),
+      checkState: (file) => checkStoredHosts(file, undefined, loaded, options),
     });
     return finish({ plan: plan && toStoredPlan(plan), diagnostics });
   }
@@ -106,7 +104,7 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   const store =
     procedure === undefined ? await openShardStore(options, problems, keepsNote) : createMemoryStore();
   if (store === undefined) return finish({});
-  problems.reportAll(checkStoredHosts(store.state, store.begun, loaded, options.findOtherShard));
+  problems.reportAll(checkStoredHosts(store.state, store.begun, loaded, options));
   if (problems.failed) return finish({});
   const data = createRecordingProvider(withKnownData(connections.provider, options.dataReads));
   const recording = createRecordingProvider({ ...connections.provider, readData: data.provider.readData });

@@ -317,6 +317,24 @@ async function checkInterruptions(stride: number): Promise<void> {
   expect([...seen]).toEqual(expect.arrayContaining(["finished", "in maintenance"]));
 }
 
+test("refuses run_on with the address of a host that a circuit places in another zone", async () => {
+  const { directory, write } = memoryProject([]);
+  write(`terraform {\nbackend "pg" {}\n}\nfleet {}
+circuit "balancer" {\nhosts = { lb = { address = "lb", zone = "dmz" } }\n${thingStep("base", "", '"x"')}}
+procedure "p" {\nhosts = { w0 = "w0" }\n${command("step", "visit", 'run_on = { address = "lb" }')}}\n`);
+  const root = await loadConfiguration(directory, { kinds: memoryKinds });
+  const configuration = await loadProcedure(root, root.procedures![0]!, { kinds: memoryKinds });
+  const [{ provider, done }, data] = [memoryHosts(machines), createMemoryData()];
+  const { diagnostics } = await runSharded({
+    ...{ configuration, root, data },
+    createProvider: provider,
+    layout: [["w0"]],
+    wrap: (_, createWorker) => createWorker(connectMemoryStorage(data), ["default"]),
+  });
+  expect(diagnostics.map(({ code }) => code)).toEqual(["host-outside-zone"]);
+  expect(done).toEqual([]);
+});
+
 test("repeats no command and reports drained hosts if another worker continues", { timeout: 120_000 }, () =>
   checkInterruptions(71),
 );
