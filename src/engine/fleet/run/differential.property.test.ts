@@ -9,7 +9,13 @@ import { loadConfiguration } from "../../../compiler/source/load-configuration.t
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../../testing/memory-hosts.ts";
 import { memoryProject, thingStep, unitHandler } from "../../testing/memory-project.ts";
 import { createMemoryData } from "../testing/memory-storage.ts";
-import { describeResult, runSharded, runUnsharded, type TestRunOptions } from "../testing/sharded-run.ts";
+import {
+  describeResult,
+  type RunResult,
+  runSharded,
+  runUnsharded,
+  type TestRunOptions,
+} from "../testing/sharded-run.ts";
 
 const webHosts = ["w0", "w1", "w2", "w3", "w4"];
 const machines = [...webHosts, "db0", "db1", "lb"];
@@ -160,11 +166,23 @@ function takeChanges({ done, hosts }: MemoryHosts, { policy }: Story) {
   return { changes: lines.toSorted(), order: steps.map((step) => step.sort()), things };
 }
 
+/** With `-limit`, the totals omit the removed hosts and steps of unopened shards, as `docs/guides/large-fleets.md` states. */
+function withoutTotals(result: RunResult): RunResult {
+  const coverage = result.plan?.coverage;
+  if (coverage === undefined) return result;
+  const [hosts, steps] = [
+    { ...coverage.hosts, all: 0 },
+    { ...coverage.steps, all: 0 },
+  ];
+  return { ...result, plan: { ...result.plan!, coverage: { ...coverage, hosts, steps } } };
+}
+
 async function compareRuns(one: Story, seen: Set<string>): Promise<void> {
   const { directory, write } = memoryProject([]);
   const [single, sharded] = [memoryHosts(machines), memoryHosts(machines)];
   const data = createMemoryData();
   const healthy = (v: Round["v"]): Round => ({ v, omitted: [], removedHosts: [], faults: [], options: {} });
+  let hasRemoved = false;
   for (const [i, next] of [healthy("a"), ...one.rounds, healthy("b")].entries()) {
     write(writeCircuits(one, next));
     const configuration = await loadConfiguration(directory, { kinds: memoryKinds });
@@ -179,8 +197,11 @@ async function compareRuns(one: Story, seen: Set<string>): Promise<void> {
       data,
       layout: one.layout,
     });
-    expect({ ...describeResult(actual), ...takeChanges(sharded, one) }, `round ${i}`).toEqual({
-      ...describeResult(expected),
+    hasRemoved ||= next.removedHosts.length + next.omitted.length > 0;
+    const describe = (result: RunResult) =>
+      describeResult(hasRemoved && next.options.selection?.limit ? withoutTotals(result) : result);
+    expect({ ...describe(actual), ...takeChanges(sharded, one) }, `round ${i}`).toEqual({
+      ...describe(expected),
       ...takeChanges(single, one),
     });
     expect(data.reservations.size).toBe(0);
