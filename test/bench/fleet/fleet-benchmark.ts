@@ -1,4 +1,5 @@
 /** @module Measures `conn3x plan` and `conn3x apply` on Temporal, with PostgreSQL, four workers and simulated hosts. */
+import { availableParallelism } from "node:os";
 import type { Benchmark, Figure } from "../figure.ts";
 import { hostName, simulatedCircuit } from "../simulated-circuit.ts";
 import { type ProjectFactory, withFleetServers } from "./fleet-servers.ts";
@@ -62,22 +63,39 @@ async function measureSize(createProject: ProjectFactory, hosts: number): Promis
   const singleHosts = Math.min(hosts, maxSingleProcessHosts);
   const oneShard = await measureFleet(createProject, shardSize, workers);
   const single = await measureFleet(createProject, singleHosts, 0);
+  // The workers occupy every core, and cores that share a cache or a physical core are then slower.
+  const [busy] = await Promise.all(
+    Array.from({ length: Math.min(workers, availableParallelism()) }, () =>
+      measureFleet(createProject, singleHosts, 0),
+    ),
+  );
   const tenth = await measureFleet(createProject, Math.ceil(hosts / 10), workers);
   const all = await measureFleet(createProject, hosts, workers);
   const planOneHost = async ({ project }: MeasuredFleet) =>
     (await measureCommand(project, { ...describePlan(`-limit=${hostName(0)}`), workers })).elapsed;
   const perInstance = (seconds: number, hostCount: number) => (seconds * 1e6) / (hostCount * steps);
+  const getWorkerCost = (work: Work) =>
+    perInstance(
+      all[work].workers.reduce((sum, { processor }) => sum + processor, 0),
+      hosts,
+    );
   return [
     ...works.flatMap((work): readonly Sample[] => [
       {
         name: `${workNames[work]}, CPU time of the workers per instance`,
         unit: "µs",
         budget: 1.5,
-        value: perInstance(
-          all[work].workers.reduce((sum, { processor }) => sum + processor, 0),
-          hosts,
-        ),
+        value: getWorkerCost(work),
         reference: { name: "one process", value: perInstance(single[work].client.processor, singleHosts) },
+      },
+      {
+        name: `${workNames[work]}, CPU time of the workers per instance, under equal load`,
+        unit: "µs",
+        value: getWorkerCost(work),
+        reference: {
+          name: "one process per core",
+          value: perInstance(busy![work].client.processor, singleHosts),
+        },
       },
       {
         name: `${workNames[work]}, peak memory of a worker`,
