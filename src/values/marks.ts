@@ -17,9 +17,9 @@ export function withMark(value: Value, mark: ValueMark): Value {
 
 /** Adds marks, such as `sensitive`, to a value. Returns the same object if it already has all of them. */
 export function withMarks(value: Value, marks: Iterable<ValueMark>): Value {
-  const all = new Set(value.marks);
-  for (const mark of marks) all.add(mark);
-  return all.size === (value.marks?.size ?? 0) ? value : { type: value.type, data: value.data, marks: all };
+  let all: Set<ValueMark> | undefined;
+  for (const mark of marks) if (!value.marks?.has(mark)) all = (all ?? new Set(value.marks)).add(mark);
+  return all === undefined ? value : { type: value.type, data: value.data, marks: all };
 }
 
 /** Removes the sensitive and ephemeral marks from the value itself. Nested elements keep their marks. */

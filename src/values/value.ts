@@ -17,17 +17,8 @@
 import { BigFloat } from "./big-float.ts";
 import { CompactEntries } from "./compact-entries.ts";
 import { sortedSet } from "./set-order.ts";
-import {
-  boolType,
-  listOf,
-  mapOf,
-  numberType,
-  objectOf,
-  setOf,
-  stringType,
-  type Type,
-  tupleOf,
-} from "./type.ts";
+import { inferObjectType, inferTupleType, maxSharedSize } from "./shared-types.ts";
+import { boolType, listOf, mapOf, numberType, objectOf, setOf, stringType, type Type } from "./type.ts";
 import { Unknown, type UnknownValueRefinement, type Value, type ValueMark } from "./value-representation.ts";
 
 export {
@@ -71,16 +62,17 @@ export const mapValue = (element: Type, data: ReadonlyMap<string, Value>): Value
   type: mapOf(element),
   data,
 });
-export const tupleValue = (data: readonly Value[]): Value => ({
-  type: tupleOf(data.map((value) => value.type)),
-  data,
-});
+export const tupleValue = (data: readonly Value[]): Value => ({ type: inferTupleType(data), data });
 /** Creates an object whose type is inferred from the values of its attributes. */
 export function objectValue(attributes: Readonly<Record<string, Value>> | ReadonlyMap<string, Value>): Value {
   const data: ReadonlyMap<string, Value> =
     attributes instanceof Map || attributes instanceof CompactEntries
       ? attributes
       : new Map(Object.entries(attributes));
+  if (data.size <= maxSharedSize) {
+    const compact = CompactEntries.from(data);
+    return { type: inferObjectType(compact), data: compact };
+  }
   const types = Object.fromEntries([...data].map(([name, value]: [string, Value]) => [name, value.type]));
   return { type: objectOf(types), data };
 }

@@ -1,5 +1,6 @@
 /** @module Compares small plain objects faster than `isDeepStrictEqual` does. */
 import { isDeepStrictEqual } from "node:util";
+import { CompactEntries } from "../compact-entries.ts";
 
 /** Checks whether two values are deeply equal. Anything except arrays, maps and object literals is left to Node.js. */
 export function isSameData(a: unknown, b: unknown): boolean {
@@ -7,6 +8,8 @@ export function isSameData(a: unknown, b: unknown): boolean {
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (Array.isArray(a)) return Array.isArray(b) && haveSameElements(a, b);
   if (a instanceof Map && b instanceof Map) return isSameMap(a, b);
+  if (a instanceof CompactEntries && b instanceof CompactEntries && a.layout === b.layout)
+    return haveSameElements(a.slots, b.slots);
   if (!isLiteral(a) || !isLiteral(b)) return isDeepStrictEqual(a, b);
   const names = Object.keys(a);
   if (names.length !== Object.keys(b).length) return false;
