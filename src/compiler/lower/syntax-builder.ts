@@ -89,7 +89,7 @@ export function buildAt(origin: SourceRange): SyntaxNodeBuilder {
     equal: (left, right) => ({ kind: "binary", operator: "==", left, right, ...at }),
     broken: () => invalidExpressionAt(at),
     keyword: (value) => ({ kind: "keyword", value, ...at }),
-    nullValue: () => ({ kind: "keyword", value: null, ...at }),
+    nullValue: () => ({ kind: "keyword", value: null, file: at.file, start: at.start, end: at.end }),
     conditional: (condition, then, otherwise) => ({
       kind: "conditional",
       condition,
@@ -123,25 +123,36 @@ const attributeAccess = (at: SourceRange, object: Expression, name: string): Exp
   ...at,
 });
 
-const quotedTemplate = (at: SourceRange, parts: readonly (string | Expression)[]): TemplateExpression => ({
+// Each host of a circuit needs several of the following nodes. Without a spread, V8 stores their fields inline.
+const quotedTemplate = (
+  { file, start, end }: SourceRange,
+  parts: readonly (string | Expression)[],
+): TemplateExpression => ({
   kind: "template",
   form: "quoted",
   parts: parts.map(
     (part): TemplatePart =>
       typeof part === "string"
-        ? { kind: "literal", value: part, ...at }
-        : { kind: "interpolation", expression: part, strip: noStrip, ...at },
+        ? { kind: "literal", value: part, file, start, end }
+        : { kind: "interpolation", expression: part, strip: noStrip, file, start, end },
   ),
-  ...at,
+  file,
+  start,
+  end,
 });
 
 const objectExpression = (
-  at: SourceRange,
+  { file, start, end }: SourceRange,
   items: Readonly<Record<string, Expression>>,
 ): ObjectExpression => ({
   kind: "object",
-  items: Object.entries(items).map(([name, value]) => ({ key: { kind: "variable", name, ...at }, value })),
-  ...at,
+  items: Object.keys(items).map((name) => ({
+    key: { kind: "variable", name, file, start, end },
+    value: items[name]!,
+  })),
+  file,
+  start,
+  end,
 });
 
 const call = (

@@ -13,12 +13,12 @@ import { dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
  */
 export function evaluateObject(expression: ObjectExpression, evaluator: Evaluator): Value {
   const attributes = new Map<string, Value>();
-  const marks = new Set<ValueMark>();
+  const marks: ValueMark[] = [];
   let known = true;
   for (const item of expression.items) {
     const key = evaluateKey(item.key, evaluator);
     const value = evaluator.evaluate(item.value);
-    for (const mark of key?.marks ?? []) marks.add(mark);
+    if (key?.marks !== undefined) marks.push(...key.marks);
     if (typeof key?.data === "string") attributes.set(key.data, value);
     else known = false;
   }

@@ -19,6 +19,7 @@ import type { EvaluationResult } from "./function-definition.ts";
 export function evaluateTemplate(parts: readonly TemplatePart[], evaluator: Evaluator): Value {
   const [first] = parts;
   if (parts.length === 1 && first?.kind === "interpolation") return evaluator.evaluate(first.expression);
+  if (parts.length === 1 && first?.kind === "literal") return stringValue(first.value);
   return join(parts, evaluator);
 }
 

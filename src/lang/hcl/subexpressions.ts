@@ -4,6 +4,7 @@
 import type {
   Expression,
   ForExpression,
+  ObjectExpression,
   SplatAccessStep,
   TemplateExpression,
   TemplatePart,
@@ -31,15 +32,21 @@ export function forEachSubexpression(
     const inner = addBoundNames(bound, expression);
     for (const part of [expression.key, expression.value, expression.condition])
       if (part !== undefined) visit(part, inner);
+  } else if (expression.kind === "object") {
+    // A map of hosts can have thousands of items and is visited many times, so no list of them is built.
+    for (const { key, value } of expression.items) {
+      if (key.kind !== "variable") visit(key, bound);
+      visit(value, bound);
+    }
   } else for (const part of listSubexpressions(expression)) visit(part, bound);
 }
 
 /**
- * Returns the direct subexpressions of an expression. Templates and `for` expressions are handled separately, because
- * they can declare loop variables.
+ * Returns the direct subexpressions of an expression. Objects are handled separately, as are templates and `for`
+ * expressions, which can declare loop variables.
  */
 function listSubexpressions(
-  expression: Exclude<Expression, TemplateExpression | ForExpression>,
+  expression: Exclude<Expression, TemplateExpression | ForExpression | ObjectExpression>,
 ): readonly Expression[] {
   switch (expression.kind) {
     case "number":
@@ -66,8 +73,6 @@ function listSubexpressions(
       return [expression.written];
     case "tuple":
       return expression.items;
-    case "object":
-      return expression.items.flatMap(({ key, value }) => (key.kind === "variable" ? [value] : [key, value]));
   }
 }
 

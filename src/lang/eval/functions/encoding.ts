@@ -18,6 +18,7 @@ import { findCharset } from "./charsets/find-charset.ts";
 import { parseCsv } from "./csv.ts";
 import { gzip } from "./gzip/gzip.ts";
 import { decodeJson } from "./json-decode.ts";
+import { reuseLargeResults } from "./reuse-large-results.ts";
 
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -108,11 +109,13 @@ function jsonPrefix(value: Value): { readonly prefix?: string } {
   return kind === "map" || kind === "object" ? { prefix: "{" } : {};
 }
 
+const decodeJsonOnce = reuseLargeResults(decodeJson);
+
 const jsondecode: EagerFunction = {
   name: "jsondecode",
   params: [parameter("str", stringType)],
   returnType: dynamicType,
-  call: ([encoded]) => decodeJson(stringArgument(encoded)),
+  call: ([encoded]) => decodeJsonOnce(stringArgument(encoded)),
 };
 
 const csvdecode: EagerFunction = {

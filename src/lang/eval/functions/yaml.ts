@@ -1,10 +1,14 @@
 /** @module Implements `yamlencode` and `yamldecode`. */
+
 import { dynamicType, stringType } from "../../../values/type.ts";
 import { stringValue } from "../../../values/value.ts";
 import type { EagerFunction } from "../function-definition.ts";
 import { parameter, stringArgument } from "./arguments.ts";
+import { reuseLargeResults } from "./reuse-large-results.ts";
 import { decodeYaml } from "./yaml-decode.ts";
 import { encodeYaml } from "./yaml-encode.ts";
+
+const decodeYamlOnce = reuseLargeResults(decodeYaml);
 
 export const yamlFunctions: readonly EagerFunction[] = [
   {
@@ -17,6 +21,6 @@ export const yamlFunctions: readonly EagerFunction[] = [
     name: "yamldecode",
     params: [parameter("src", stringType)],
     returnType: dynamicType,
-    call: ([source]) => decodeYaml(stringArgument(source)),
+    call: ([source]) => decodeYamlOnce(stringArgument(source)),
   },
 ];

@@ -34,13 +34,14 @@ export function parseTemplate(p: Parser, parseExpression: ExpressionParser): Tem
   advance(p);
   const indented = introducer.startsWith("<<-");
   const closer = quoted ? TokenKind.CloseQuote : TokenKind.CloseHeredoc;
-  const parts = parseParts(p, closer, opener, indented, parseExpression);
+  // The copy has no spare capacity, which would be the largest part of a short string.
+  const parts = parseParts(p, closer, opener, indented, parseExpression).slice();
   if (peek(p) === closer) advance(p);
   recordHeight(p, p.height, start);
-  const range = { file: p.file, start, end: p.lastEnd };
-  if (quoted) return { kind: "template", form: "quoted", parts, ...range };
+  const { file, lastEnd: end } = p;
+  if (quoted) return { kind: "template", form: "quoted", parts, file, start, end };
   const marker = readMarker(p, introducer, start);
-  return { kind: "template", form: "heredoc", heredoc: { marker, indented }, parts, ...range };
+  return { kind: "template", form: "heredoc", heredoc: { marker, indented }, parts, file, start, end };
 }
 
 const introducerPattern = new RegExp(String.raw`^<<-?(["']?)(${identifierPattern})\1(.*)`, "su");
