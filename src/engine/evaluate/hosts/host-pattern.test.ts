@@ -28,6 +28,23 @@ test.each([
   expect(matchesGlob(pattern, name)).toBe(expected);
 });
 
+test.each([
+  ["web1,db1", ["web1", "db1"]],
+  ["web,db1", ["web1", "web2", "db1"]],
+  ["all,!web1", ["web2", "db1"]],
+  ["!web", ["db1"]],
+  ["! web1,!db*", ["web2"]],
+  ["!all", []],
+  ["web1,db*,&web", ["web1"]],
+  ["&web,&*2", ["web2"]],
+])("the limit %s selects %j", (limit, expected) => {
+  const patterns = splitPatterns([limit]);
+  const selected = ["web1", "web2", "db1"].filter((host) =>
+    isHostSelected(patterns, host, [host.slice(0, -1)]),
+  );
+  expect(selected).toEqual(expected);
+});
+
 test("splits comma-separated patterns, with or without spaces", () => {
   expect(splitPatterns(["web1, db*", "mail"])).toEqual(["web1", "db*", "mail"]);
 });

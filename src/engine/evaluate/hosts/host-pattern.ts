@@ -2,7 +2,9 @@
  * @module Matches hosts against `-limit` patterns. A pattern is a host name, a group name or a glob such as `web*`,
  * `db?` or `web[1-3]`. `!db1` excludes hosts, and `&*.example.org` keeps only the hosts that also match that pattern.
  */
+
 import { hostGlobRegExp } from "../../../lang/regexp/glob.ts";
+import { memoize } from "../../../values/memoize.ts";
 
 /** Checks whether a list of patterns selects a host. An empty list selects every host. */
 export function isHostSelected(
@@ -10,17 +12,33 @@ export function isHostSelected(
   name: string,
   groups: readonly string[] = [],
 ): boolean {
-  const matchResults = (kind: string): boolean[] =>
-    patterns
-      .filter((pattern) => patternPrefix(pattern) === kind)
-      .map((pattern) => matchesHost(pattern, name, groups));
-  const chosen = matchResults("");
+  const { included, required, excluded } = indexPatterns(patterns);
+  const matchesAny = ({ names, globs }: PatternIndex): boolean =>
+    names.has(name) ||
+    groups.some((group) => names.has(group)) ||
+    globs.some((pattern) => matchesHost(pattern, name, groups));
   return (
-    (chosen.length === 0 || chosen.includes(true)) &&
-    !matchResults("&").includes(false) &&
-    !matchResults("!").includes(true)
+    (included.names.size + included.globs.length === 0 || matchesAny(included)) &&
+    required.every((pattern) => matchesHost(pattern, name, groups)) &&
+    !matchesAny(excluded)
   );
 }
+
+/** Patterns of which any one may match. A retry file has thousands of plain names, so those are looked up in a set. */
+interface PatternIndex {
+  readonly names: ReadonlySet<string>;
+  readonly globs: readonly string[];
+}
+
+const indexPatterns = memoize((patterns: readonly string[]) => {
+  const select = (prefix: string) => patterns.filter((pattern) => patternPrefix(pattern) === prefix);
+  const isGlob = (pattern: string) => /[*?[]/.test(pattern) || stripPatternPrefix(pattern) === "all";
+  const index = (own: readonly string[]): PatternIndex => ({
+    names: new Set(own.filter((pattern) => !isGlob(pattern)).map(stripPatternPrefix)),
+    globs: own.filter(isGlob),
+  });
+  return { included: index(select("")), required: select("&"), excluded: index(select("!")) };
+});
 
 /**
  * Checks whether a pattern matches a host's name or one of its groups, ignoring a leading `!` or `&`. As in Ansible,
