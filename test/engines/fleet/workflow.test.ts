@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { version } from "../../../src/core/index.ts";
 import { errorDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { StageSummary } from "../../../src/engine/fleet/run/protocol.ts";
@@ -138,8 +138,9 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     });
     const approval = { stage: 0, signature: "signature" };
     const sign = async (plan: string) => ({ plan, ...approval });
+    const client = await connectToTemporal(settings);
     const handle = new WorkflowRunHandle({
-      temporal: await connectToTemporal(settings),
+      temporal: client,
       run,
       zones,
       storage: {} as FleetStorage,
@@ -152,6 +153,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     };
     return {
       id: run.id,
+      client,
       handle,
       approval,
       until,
@@ -161,6 +163,14 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
       readHistory: () => server.run("workflow", "show", `--workflow-id=conn3x-${run.id}`, "--output=json"),
     };
   }
+
+  test("reports a finished run with one request, because its status cannot change", async () => {
+    const run = await start({}, { operation: "plan" });
+    await run.finished();
+    const request = vi.spyOn(run.client, "request");
+    expect(await run.handle.poll()).toMatchObject({ phase: "finished", result: "planned" });
+    expect(request).toHaveBeenCalledTimes(1);
+  });
 
   test("applies only after every zone has accepted an approval of its plan, and stores no message of a failure", async () => {
     let verifications = 0;

@@ -4,7 +4,7 @@ import type { RunStatus } from "./protocol.ts";
 
 /** A run that has been started. Every method except `close` throws a `BackendError` if the run cannot be reached. */
 export interface RunHandle {
-  /** Resolves with the current status, after waiting up to a second for it to differ from the previous result. */
+  /** Resolves with the current status, after waiting up to a second for it to change, unless the run has ended. */
   poll(): Promise<ObservedRunStatus>;
   /** Approves the plan with this digest. */
   approve(plan: string): Promise<void>;

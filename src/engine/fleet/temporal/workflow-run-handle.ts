@@ -61,7 +61,7 @@ export class WorkflowRunHandle implements RunHandle {
       if (refusal !== undefined && !this.#isCancelled) throw refusal;
       const status = await this.#observe();
       const text = JSON.stringify(status);
-      if (text !== this.#previous || waited >= 1000) {
+      if (text !== this.#previous || status.phase === "finished" || waited >= 1000) {
         this.#previous = text;
         return status;
       }
