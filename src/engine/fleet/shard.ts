@@ -18,6 +18,11 @@ export interface Shard extends ShardReference {
   readonly provisionalHosts?: readonly string[];
 }
 
+/** Returns the distinct zones of some shards, in the order of their first occurrence. */
+export const listZones = (shards: readonly Pick<ShardReference, "zone">[]): readonly string[] => [
+  ...new Set(shards.map(({ zone }) => zone)),
+];
+
 /** The ID of the shard that has no hosts. Its state holds the outputs and the resources that belong to no host. */
 export const rootShardId = "root";
 

@@ -12,6 +12,7 @@ import {
 import type { CheckInput, SharedCheckActivities, ZoneCheckActivities } from "../check/check-protocol.ts";
 import { mapLimited } from "../run/map-limited.ts";
 import type { ShardReference } from "../shard.ts";
+import { listZones } from "../shard.ts";
 import { getZoneQueue } from "./workflow-contract.ts";
 
 /** A check gives up sooner than an apply, because it blocks the next check, which repeats its work anyway. */
@@ -45,7 +46,7 @@ export async function conn3xCheck({ workspace, schedule, workerTimeout }: CheckI
       void results.set(shard, await inZone(shard.zone).checkShard({ run, shard: shard.id, round }));
     const remaining = shards.filter((shard) => !failures.has(shard.id));
     await Promise.all(
-      [...new Set(remaining.map(({ zone }) => zone))].map((zone) =>
+      listZones(remaining).map((zone) =>
         checkZone(
           remaining.filter((shard) => shard.zone === zone),
           check,

@@ -1,4 +1,5 @@
 /** @module The Temporal workflow of a run. It runs in a sandbox, and must be deterministic. */
+
 import {
   ActivityFailure,
   type ActivityOptions,
@@ -18,6 +19,7 @@ import {
 } from "@temporalio/workflow";
 import { orchestrateRun } from "../run/orchestrate-run.ts";
 import type { Approval, RunActivities, RunEnvironment, RunProgress, ShardTask } from "../run/protocol.ts";
+import { listZones } from "../shard.ts";
 import {
   formatActivityId,
   getZoneQueue,
@@ -179,7 +181,7 @@ class RunWorkflow implements RunEnvironment {
   /** Accepts an approval once every zone has accepted it. Each zone has its own list of signers. */
   async #approve(approval: Approval): Promise<void> {
     const task = { run: this.#input.run, approval };
-    for (const zone of new Set(this.#input.shards.map((shard) => shard.zone))) {
+    for (const zone of listZones(this.#input.shards)) {
       await this.#runActivity(zone, "verifyApproval", task, undefined);
       // Another approval or a cancellation may have arrived in the meantime.
       this.#checkApproval(approval);

@@ -1,5 +1,7 @@
 /** @module Starts the workflow of a run. */
+
 import type { RunInput } from "../run/protocol.ts";
+import { listZones } from "../shard.ts";
 import type { TemporalClient } from "./temporal-client.ts";
 import {
   maxWaitMs,
@@ -27,7 +29,7 @@ export async function startWorkflow(
   command?: RunMemo["command"],
 ): Promise<RunMemo> {
   const { run, operation, shards } = input;
-  const zones = [...new Set(shards.map(({ zone }) => zone))];
+  const zones = listZones(shards);
   const memo = {
     run,
     operation,

@@ -2,10 +2,12 @@
  * @module Records which zones have accepted an approval. Each zone has its own signers and rules. Without these records,
  * access to Temporal would be enough to use an approval that one zone has refused in all the others.
  */
+
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import type { Approval } from "../run/protocol.ts";
 import { getRunPrefix } from "../run/run-records.ts";
 import type { FleetRunRequest } from "../run/run-request.ts";
+import { listZones } from "../shard.ts";
 import type { ObjectStore } from "../storage/fleet-storage.ts";
 import { TrustError } from "./trust-error.ts";
 
@@ -13,10 +15,6 @@ type ApprovedRun = Pick<FleetRunRequest, "id" | "shards">;
 
 const getKey = ({ id }: ApprovedRun, { plan, stage = 0 }: Approval, zone: string): string =>
   `${getRunPrefix(id)}accepted/${zone}/${plan}-${stage}`;
-
-const listZones = ({ shards }: ApprovedRun): readonly string[] => [
-  ...new Set(shards.map(({ zone }) => zone)),
-];
 
 /**
  * Records that a worker has verified an approval.
@@ -28,7 +26,7 @@ export async function recordAcceptance(
   approval: Approval,
   zones: readonly string[],
 ): Promise<void> {
-  for (const zone of listZones(run))
+  for (const zone of listZones(run.shards))
     if (zones.includes(zone)) await objects.write(getKey(run, approval, zone), "");
 }
 
@@ -38,7 +36,7 @@ export async function requireAcceptance(
   run: ApprovedRun,
   approval: Approval,
 ): Promise<void> {
-  for (const zone of listZones(run))
+  for (const zone of listZones(run.shards))
     if ((await objects.read(getKey(run, approval, zone))) === undefined)
       throw new TrustError(
         "approval-not-trusted",
