@@ -15,6 +15,8 @@ export const createMemoryData = () => ({
   /** The run that has reserved each shard. */
   reservations: new Map<string, string>(),
   writes: 0,
+  /** The number of leases so far. As in the real backends, each lease has a greater token than all earlier ones. */
+  leases: 0,
 });
 
 export type MemoryData = ReturnType<typeof createMemoryData>;
@@ -83,7 +85,7 @@ export function connectMemoryStorage(data: MemoryData, beforeWrite: () => unknow
         throw new BackendError("state-locked", "State is locked", `${shard} is reserved.`);
       if (!reservations.has(shard)) await write(() => reservations.set(shard, run));
       return {
-        token: data.writes,
+        token: ++data.leases,
         scope: shard,
         backend: openBackend(shard, operation),
         lost: new AbortController().signal,
