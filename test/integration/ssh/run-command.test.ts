@@ -124,6 +124,19 @@ describe("a time limit", () => {
     expect((await limited.run({ script: "sleep 1.1", timeout: 0 })).status).toBe(0);
   });
 
+  it("uses the pool's fallback only if neither the request nor the login has a timeout", async () => {
+    const own = createSessionPool({ fallbackTimeout: 1 });
+    onTestFinished(() => own.close());
+    const unlimited = own.session(resolveLogin(host.login));
+    const limited = own.session(resolveLogin({ ...host.login, commandTimeout: 30 }));
+    await expect(unlimited.run({ script: "sleep 4" })).rejects.toMatchObject({ code: "timeout" });
+    const longer = [
+      unlimited.run({ script: "sleep 1.5", timeout: 30 }),
+      limited.run({ script: "sleep 1.5" }),
+    ];
+    expect((await Promise.all(longer)).map(({ status }) => status)).toEqual([0, 0]);
+  });
+
   it("can exceed the maximum delay of a JavaScript timer", async () => {
     expect((await session.run({ script: "sleep 0.1; echo out", timeout: 3_000_000 })).stdout.toString()).toBe(
       "out\n",

@@ -1,12 +1,15 @@
 /** @module Checks that a sharded run refuses invalid work before it changes a host. */
+
 import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../../compiler/source/load-configuration.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { createSessionPool } from "../../../host/ssh/session-pool.ts";
 import { memoryHosts, memoryKinds } from "../../testing/memory-hosts.ts";
 import { memoryProject, thingStep } from "../../testing/memory-project.ts";
 import { validateConfiguration } from "../../validate.ts";
 import { connectMemoryStorage, createMemoryData, type MemoryData } from "../testing/memory-storage.ts";
 import { runSharded, type ShardedTestRun } from "../testing/sharded-run.ts";
+import { createRunActivities } from "./create-run-activities.ts";
 import { RunRecords } from "./run-records.ts";
 
 const settings = 'terraform {\nbackend "pg" {}\n}\nfleet {}\n';
@@ -31,7 +34,7 @@ async function prepare(text: string, files: Readonly<Record<string, string>> = {
     return result.diagnostics.filter(({ severity }) => severity === "error");
   };
   const validate = () => validateConfiguration({ configuration, provider: provider(), variables: [] });
-  return { configuration, data, done, reads, hosts, apply, validate };
+  return { configuration, provider, data, done, reads, hosts, apply, validate };
 }
 
 const listCodes = (diagnostics: readonly Diagnostic[]) => [...new Set(diagnostics.map(({ code }) => code))];
@@ -189,4 +192,40 @@ output "id" {\nvalue = uuid()\n}\n`;
   test("is accepted without a fleet block", async () => {
     expect((await prepare(text, files)).validate()).toEqual([]);
   });
+});
+
+test("does not read the hosts again if Temporal repeats a finished drift check", async () => {
+  const { configuration, provider, data, reads, apply } = await prepare(settings + circuit(thing));
+  await apply();
+  const check = (id: string) =>
+    createRunActivities({
+      project: { configuration, variables: [] },
+      request: {
+        ...{ id, user: "test@localhost", workspace: "default", operation: "plan", isDriftCheck: true },
+        ...{
+          mode: "refresh-only",
+          refresh: true,
+          replace: [],
+          selection: {},
+          lockTimeout: 0,
+          parallelism: 8,
+        },
+        planTime: new Date().toISOString(),
+        shards: [{ id: "default-1", zone: "default", hosts: ["h0"] }],
+      },
+      storage: connectMemoryStorage(data),
+      poolOptions: {},
+      connect: () => ({ provider: provider(), sessions: createSessionPool(), close: async () => {} }),
+    }).planShard({
+      run: { id, workspace: "default", version: "", bundle: "" },
+      shard: "default-1",
+      round: 0,
+    });
+  reads.length = 0;
+  const counts = [];
+  for (const id of ["first", "first", "second"]) {
+    expect(await check(id)).toEqual({ status: "planned" });
+    counts.push(reads.splice(0).length);
+  }
+  expect(counts).toEqual([1, 0, 1]);
 });
