@@ -188,7 +188,9 @@ async function compareRuns(one: Story, seen: Set<string>): Promise<void> {
     const configuration = await loadConfiguration(directory, { kinds: memoryKinds });
     expect(configuration.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
     for (const hosts of [single, sharded]) injectFaults(hosts, next);
-    const common = { configuration, ...next.options };
+    // A run stops at its first error, and which of two unrelated errors comes first is not specified.
+    const isInvalid = one.policy.includes("order") && one.used.some((name) => name.startsWith("runOnce"));
+    const common = { configuration, ...next.options, ...(isInvalid && { replace: [] }) };
     const statePath = join(directory, "terraform.tfstate");
     const expected = await runUnsharded({ ...common, createProvider: single.provider, statePath });
     const actual = await runSharded({

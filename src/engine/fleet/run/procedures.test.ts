@@ -69,6 +69,8 @@ interface Round extends TestRunOptions {
   readonly cancelsAfter?: string;
   /** A change that the run must make, or the code of a diagnostic that it must report. */
   readonly shows?: string;
+  /** A host in maintenance that `-limit` excludes. Its warning needs the host's shard, as the guide to large fleets states. */
+  readonly unselectedInMaintenance?: string;
 }
 
 const cases: Readonly<Record<string, readonly [members: string, ...Round[]]>> = {
@@ -149,7 +151,7 @@ handler "reload" {\nrun_on = "lb"\nservice {\nname = "unit3"\naction = "restart"
     { isApply: true },
     { isApply: true, v: "b", faults: { w1: "put app" } },
     { shows: "procedure-during-maintenance" },
-    { selection: { limit: ["w0", "w2"] }, shows: "w2 run work" },
+    { selection: { limit: ["w0", "w2"] }, shows: "w2 run work", unselectedInMaintenance: "w1" },
   ],
   "a cancellation": [
     rollout("batch = [1, 2]") + maintenance() + work + notifying + cleanup,
@@ -224,7 +226,15 @@ describe.each([
         const expected = await runUnsharded({ ...common, ...one.options, statePath, procedureMaintenance });
         const actual = await runSharded({ ...common, ...other.options, data, layout });
         const title = `round ${i}`;
-        expect(describeResult(actual), title).toEqual(describeResult(expected));
+        const isUnopened = layout.some(
+          (hosts) =>
+            hosts.includes(round.unselectedInMaintenance ?? "") &&
+            !hosts.some((host) => round.selection!.limit!.includes(host)),
+        );
+        const diagnostics = expected.diagnostics.filter(
+          ({ code }) => !isUnopened || code !== "host-in-maintenance",
+        );
+        expect(describeResult(actual), title).toEqual(describeResult({ ...expected, diagnostics }));
         expect(listChanges(sharded), title).toEqual(listChanges(single));
         expect(other.results.sort(), title).toEqual(one.results.sort());
         if (!/order =|maintenance/.test(members))
