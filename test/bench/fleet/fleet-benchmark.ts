@@ -1,6 +1,7 @@
 /** @module Measures `conn3x plan` and `conn3x apply` on Temporal, with PostgreSQL, four workers and simulated hosts. */
-import { availableParallelism } from "node:os";
+
 import type { Benchmark, Figure } from "../figure.ts";
+import { median } from "../measure.ts";
 import { hostName, simulatedCircuit } from "../simulated-circuit.ts";
 import { type ProjectFactory, withFleetServers } from "./fleet-servers.ts";
 import {
@@ -14,6 +15,8 @@ const steps = 40;
 const defaultHosts = 10_000;
 const workers = 4;
 const shardSize = 250;
+
+const limitRepetitions = 5;
 
 /** The largest fleet for which the cost of a single process is measured. */
 const maxSingleProcessHosts = 1000;
@@ -62,22 +65,22 @@ export const fleetBenchmark: Benchmark = async ({ rounds, only, hostCount = defa
 async function measureSize(createProject: ProjectFactory, hosts: number): Promise<readonly Sample[]> {
   const singleHosts = Math.min(hosts, maxSingleProcessHosts);
   const oneShard = await measureFleet(createProject, shardSize, workers);
-  const single = await measureFleet(createProject, singleHosts, 0);
-  // The workers occupy every core, and cores that share a cache or a physical core are then slower.
-  const [busy] = await Promise.all(
-    Array.from({ length: Math.min(workers, availableParallelism()) }, () =>
-      measureFleet(createProject, singleHosts, 0),
-    ),
-  );
+  const singleBefore = await measureFleet(createProject, singleHosts, 0);
   const tenth = await measureFleet(createProject, Math.ceil(hosts / 10), workers);
   const all = await measureFleet(createProject, hosts, workers);
-  const planOneHost = async ({ project }: MeasuredFleet) =>
-    (await measureCommand(project, { ...describePlan(`-limit=${hostName(0)}`), workers })).elapsed;
+  const singleAfter = await measureFleet(createProject, singleHosts, 0);
+  const [limitOfAll, limitOfOneShard] = await measureLimit([all, oneShard]);
   const perInstance = (seconds: number, hostCount: number) => (seconds * 1e6) / (hostCount * steps);
   const getWorkerCost = (work: Work) =>
     perInstance(
       all[work].workers.reduce((sum, { processor }) => sum + processor, 0),
       hosts,
+    );
+  // The speed of a shared machine drifts during a round. The lower reference gives the stricter ratio.
+  const getSingleCost = (work: Work) =>
+    perInstance(
+      Math.min(...[singleBefore, singleAfter].map((one) => one[work].client.processor)),
+      singleHosts,
     );
   return [
     ...works.flatMap((work): readonly Sample[] => [
@@ -86,16 +89,7 @@ async function measureSize(createProject: ProjectFactory, hosts: number): Promis
         unit: "µs",
         budget: 1.5,
         value: getWorkerCost(work),
-        reference: { name: "one process", value: perInstance(single[work].client.processor, singleHosts) },
-      },
-      {
-        name: `${workNames[work]}, CPU time of the workers per instance, under equal load`,
-        unit: "µs",
-        value: getWorkerCost(work),
-        reference: {
-          name: "one process per core",
-          value: perInstance(busy![work].client.processor, singleHosts),
-        },
+        reference: { name: "one process", value: getSingleCost(work) },
       },
       {
         name: `${workNames[work]}, peak memory of a worker`,
@@ -121,10 +115,20 @@ async function measureSize(createProject: ProjectFactory, hosts: number): Promis
       name: "No-op plan with -limit to one host, time",
       unit: "s",
       budget: 2,
-      value: await planOneHost(all),
-      reference: { name: `one host out of ${shardSize}`, value: await planOneHost(oneShard) },
+      value: limitOfAll!,
+      reference: { name: `one host out of ${shardSize}`, value: limitOfOneShard! },
     },
   ];
+}
+
+/** Returns the median time in seconds to plan one host of each fleet. The fleets take turns, because each plan is short. */
+async function measureLimit(fleets: readonly MeasuredFleet[]): Promise<readonly number[]> {
+  const command = { ...describePlan(`-limit=${hostName(0)}`), workers };
+  const times = fleets.map((): number[] => []);
+  for (let repetition = 0; repetition < limitRepetitions; repetition++)
+    for (const [i, { project }] of fleets.entries())
+      times[i]!.push((await measureCommand(project, command)).elapsed);
+  return times.map(median);
 }
 
 async function measureLatency(createProject: ProjectFactory): Promise<readonly Sample[]> {
