@@ -133,6 +133,8 @@ class RunExecutor {
       return void (/^[\da-f]{12}$/.test(run.id) && (await storage.releaseReservations(run.id, task.shard)));
     this.#bundle ??= openBundle({ objects: storage.objects, run, allowedSigners, directory });
     const bundle = await this.#bundle;
+    // Any worker of the zone may receive this activity, and compiling a large inventory would take it a second.
+    if (name === "releaseShard") return void (await storage.releaseReservations(run.id, task.shard));
     const load = () => (this.#options ??= this.#load(bundle, storage));
     const loadActivities = () =>
       load().then((options) => (this.#activities ??= createRunActivities(options)));

@@ -119,6 +119,8 @@ export interface LoadForEvaluationOptions {
   readonly unset?: "error" | "unknown";
   /** Whether to ignore blocks that the embedded engine does not support. By default they are errors. */
   readonly ignoreUnsupportedBlocks?: boolean;
+  /** Whether the caller knows that the host definitions are valid, so that they need not be checked. */
+  readonly hasValidHosts?: boolean;
   /** Restricts the instances to those of one shard. */
   readonly shard?: ShardBoundary | undefined;
   /** Shares the evaluation of the hosts with other calls that differ only in their shard. */
@@ -188,7 +190,7 @@ export function loadForEvaluation(
     : complete;
   if (!problems.failed) checkFixedInputs(modules, withoutDecryption, problems);
   if (!options.ignoreUnsupportedBlocks) checkRootVariables(complete, options.variables, problems);
-  if (unset === "error" && errors.length === 0)
+  if (unset === "error" && errors.length === 0 && !options.hasValidHosts)
     problems.reportAll(
       oncePerRun(runCache, "host problems", () => checkCircuitHosts(modules, complete, schema)),
     );

@@ -22,10 +22,12 @@ export function checkZones(
   zones: readonly string[],
   circuits?: LoadedConfiguration,
 ): readonly Diagnostic[] {
-  const placements = [circuits ?? [], loaded].flat().flatMap((one) => [...getHostPlacements(one).hosts]);
-  const outside = new Map(placements.filter(([, { zone }]) => !zones.includes(zone)));
+  const placements = [circuits ?? [], loaded].flat().map((one) => getHostPlacements(one).hosts);
+  const outside = new Map<string, HostPlacement>();
+  for (const hosts of placements)
+    for (const [host, placement] of hosts) if (!zones.includes(placement.zone)) outside.set(host, placement);
   if (outside.size === 0) return [];
-  const refuse = (host: string, range = outside.get(host)!.locate()): Diagnostic =>
+  const refuse = (host: string, range = outside.get(host)!.ranges.setting(host, "zone")): Diagnostic =>
     errorDiagnostic(
       "host-outside-zone",
       "Host is outside the worker's zones",
@@ -37,7 +39,10 @@ export function checkZones(
     ({ resource: { origin } }) => !origin || origin.runOn,
   );
   if (members.length > 0 || visitors.length === 0) return members;
-  const byAddress = listOutsideAddresses(placements, zones);
+  const byAddress = listOutsideAddresses(
+    placements.flatMap((hosts) => [...hosts]),
+    zones,
+  );
   const [logins, expansions] = [createLoginLookup(loaded), expandBeforePlanning(loaded)];
   return visitors.flatMap(({ resource }) => {
     const expansion = expansions.get(resource.address);

@@ -6,7 +6,7 @@ import { type LoadedConfiguration, loadForEvaluation } from "../evaluate/load-co
 import { createFunctions } from "../evaluate/names/functions.ts";
 import type { FleetRunSettings } from "./shard-run-options.ts";
 
-/** Returns the loaded configuration, or the errors that prevent it from being used. */
+/** Returns the loaded configuration, or the errors that prevent it from being used. Each shard has checked the hosts. */
 export function loadForCombining(
   { project: { configuration, variables }, planTime, runCache }: FleetRunSettings,
   { schema }: Pick<Provider, "schema">,
@@ -14,7 +14,7 @@ export function loadForCombining(
   const problems = new DiagnosticCollector();
   const functions = createFunctions(configuration.directory, { planTime });
   const loaded = loadForEvaluation(
-    { configuration, schema, variables, functions, planTime, runCache },
+    { configuration, schema, variables, functions, planTime, runCache, hasValidHosts: true },
     problems,
   );
   return problems.failed ? { loaded: undefined, errors: problems.all } : { loaded, errors: [] };

@@ -66,9 +66,11 @@ export function checkProcedureZones(project: HostInputs): readonly Diagnostic[] 
   const [own, others] = [project, project.root].map(
     (one) => getHostPlacements(load(one, false).loaded).hosts,
   );
-  return [...own!].flatMap(([host, { zone, locate }]) => {
+  return [...own!].flatMap(([host, { zone, ranges }]) => {
     const other = others!.get(host);
-    return other === undefined || other.zone === zone ? [] : zoneConflictError(host, other, zone, locate());
+    return other === undefined || other.zone === zone
+      ? []
+      : zoneConflictError(host, other, zone, ranges.setting(host, "zone"));
   });
 }
 

@@ -16,7 +16,7 @@ import { getEarlyScopes } from "../names/early-scopes.ts";
 import { oncePerRun } from "../run-cache.ts";
 import { readHostGroups } from "./host-groups.ts";
 import { findHostRenames, type HostRename } from "./host-renames.ts";
-import { createHostRanges } from "./host-source-ranges.ts";
+import { createHostRanges, type HostSourceRanges } from "./host-source-ranges.ts";
 
 /** The zone of a host that does not set `zone`. */
 export const defaultZone = "default";
@@ -29,8 +29,8 @@ export interface HostPlacement {
    * the host itself sets one.
    */
   readonly endpoints: readonly string[];
-  /** Returns the location of the host's first `zone` setting, or of the host if it has none. */
-  readonly locate: () => SourceRange;
+  /** The locations of the hosts in the first circuit that lists this one. */
+  readonly ranges: HostSourceRanges;
 }
 
 export interface HostPlacements {
@@ -73,11 +73,11 @@ function placeHosts(loaded: LoadedConfiguration): HostPlacements {
       const locate = () => ranges.setting(host, "zone");
       const zone = readZone(definition);
       const first = hosts.get(host);
-      const endpoints = [...(first?.endpoints ?? []), ...readEndpoint(definition)];
+      const endpoints = (first?.endpoints ?? []).concat(readEndpoint(definition));
       if (zone === unknownZone) unknown.push(unknownZoneError(host, locate()));
       else if (zone === undefined) problems.push(unknownZoneError(host, locate()));
       else if (!isHostName(host) || !isZoneName(zone)) unresolved.push(unknownZoneError(host, locate()));
-      else if (first === undefined) hosts.set(host, { zone, endpoints, locate, circuit: name });
+      else if (first === undefined) hosts.set(host, { zone, endpoints, ranges, circuit: name });
       else if (first.zone === zone) hosts.set(host, { ...first, endpoints });
       else problems.push(zoneConflictError(host, first, zone, locate()));
     }

@@ -8,6 +8,7 @@ import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import { getEarlyScopes } from "../names/early-scopes.ts";
+import { qualifiedValueName } from "../names/reference-index.ts";
 import { circuitNames } from "../resources/instance-identity.ts";
 import { oncePerRun } from "../run-cache.ts";
 import { readHostGroups } from "./host-groups.ts";
@@ -83,9 +84,13 @@ function evaluateInventory(loaded: LoadedConfiguration): Inventory {
   const { evalContext, circuits } = loaded;
   const scopes = getEarlyScopes(evalContext);
   const all = [...circuits].map(([name, { module }]): [string, HostGroups] => {
-    const local = module.configuration.locals.get(hostsLocalName(circuitNames(name)[1]));
+    const localName = hostsLocalName(circuitNames(name)[1]);
+    const local = module.configuration.locals.get(localName);
     if (local === undefined) return [name, new Map()];
-    const { data } = evaluate(local.expression, scopes.scope({}, undefined, module)).value;
+    const { data } = (
+      evalContext.precomputed?.get(qualifiedValueName(module, "local", localName)) ??
+      evaluate(local.expression, scopes.scope({}, undefined, module))
+    ).value;
     return [
       name,
       isEntries(data) ? new Map([...data].map(([key, host]) => [key, readHostGroups(host)])) : undefined,

@@ -18,6 +18,7 @@ import {
   type UnvalidatedSshSettingValue,
 } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
+import { findReferences } from "../../../lang/eval/references.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
@@ -73,7 +74,9 @@ export function checkHosts({
     };
   const reader = new HostValidator(createHostRanges(hosts, locals), ssh);
   const entries = knownEntries(value);
-  const rawEntries = knownEntries(evaluate(hosts, given).value);
+  // Only the conversion of a variable can drop a setting.
+  const rawEntries =
+    findReferences(hosts).length === 0 ? undefined : knownEntries(evaluate(hosts, given).value);
   for (const [name, host] of entries ?? []) {
     reader.read(name, host);
     const before = rawEntries?.get(name);

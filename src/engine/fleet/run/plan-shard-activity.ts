@@ -35,8 +35,11 @@ export async function runPlanShard(
     withShardOptions(context, { shard, imports, phase: "plan", lease }, async (options) => {
       const map = await readShardMap(context.storage);
       if (isStaleShard(map, shard)) return createFailedShardPlan([staleShardError(id)]);
-      const others = indexByHost(map?.shards.filter((other) => other.id !== id) ?? []);
-      const findOtherShard = (host: string) => others.get(host)?.id;
+      const assigned = indexByHost(map?.shards ?? []);
+      const findOtherShard = (host: string) => {
+        const owner = assigned.get(host)?.id;
+        return owner === id ? undefined : owner;
+      };
       const backend = lease?.backend ?? context.storage.openState(id);
       const isDriftCheck = request.isDriftCheck === true;
       const dataReads = previous?.dataReads ?? new Map();

@@ -118,7 +118,7 @@ export function checkAssignment(shards: readonly Shard[], rules: AssignmentRules
         "host-zone-changed",
         "Zone of a host has changed",
         `The host ${hosts[0]} is now in zone "${zone}", but an earlier apply has assigned it to the shard ${assigned.get(hosts[0]!)!.id}.${others} To move it with its instances, run "conn3x shards move ${hosts.join(" ")} ${room?.id ?? newShardKeyword}".`,
-        { range: entries[0]![1].locate() },
+        { range: entries[0]![1].ranges.setting(hosts[0]!, "zone") },
       );
     });
   return [...new Set(rules.groups.values())].flatMap((group) => {
@@ -131,7 +131,7 @@ export function checkAssignment(shards: readonly Shard[], rules: AssignmentRules
       "hosts-in-different-shards",
       "Related hosts are in different shards",
       `The hosts ${anchor} and ${apart} have the same address and port, or a moved block connects them. They must be in one shard, but are in ${id} and ${assigned.get(apart)!.id}. Run "conn3x shards move ${apart} ${id}".`,
-      { range: rules.placements.get(anchor)!.locate() },
+      { range: rules.placements.get(anchor)!.ranges.setting(anchor, "zone") },
     );
   });
 }

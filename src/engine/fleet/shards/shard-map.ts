@@ -1,5 +1,7 @@
 /** @module Stores the assignment of hosts to shards. */
+
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { memoize } from "../../../values/memoize.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { defaultZone, rootShardId, type Shard } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
@@ -92,8 +94,11 @@ export function createRootShard(zones: Iterable<string>): Shard {
 }
 
 /** Returns the shard of each host, keyed by host name. */
-export const indexByHost = (shards: readonly Shard[]): ReadonlyMap<string, Shard> =>
-  new Map(shards.flatMap((shard) => shard.hosts.map((host) => [host, shard] as const)));
+export const indexByHost = memoize((shards: readonly Shard[]): ReadonlyMap<string, Shard> => {
+  const index = new Map<string, Shard>();
+  for (const shard of shards) for (const host of shard.hosts) index.set(host, shard);
+  return index;
+});
 
 export const unfinishedOperationError = ({ command }: PendingOperation): Diagnostic =>
   errorDiagnostic(
