@@ -1,23 +1,21 @@
-/** @module Avoids decoding a large file again. Each phase of a run evaluates the inventory, which may be such a file. */
+/** @module Avoids decoding a large file again. Loading the hosts evaluates the inventory several times in a row. */
 
-/** The length of a text in UTF-16 code units from which its result is reused. */
+/** The length of a string in UTF-16 code units from which its result is reused. */
 const minLength = 16_384;
 
-/** The number of texts at which the cache is cleared. */
-const maxTexts = 16;
+/** The number of results that are kept at the same time. */
+const maxResults = 4;
 
-/** Wraps a pure decoder. The results are held weakly, so the cache does not keep them in memory. */
+/** Wraps a pure decoder. The results are kept only until the next iteration of the event loop. */
 export function reuseLargeResults<Result extends object>(
-  decode: (text: string) => Result,
-): (text: string) => Result {
-  const results = new Map<string, WeakRef<Result>>();
-  return (text) => {
-    if (text.length < minLength) return decode(text);
-    const known = results.get(text)?.deref();
-    if (known !== undefined) return known;
-    if (results.size >= maxTexts) results.clear();
-    const result = decode(text);
-    results.set(text, new WeakRef(result));
+  decode: (source: string) => Result,
+): (source: string) => Result {
+  const results = new Map<string, Result>();
+  return (source) => {
+    if (source.length < minLength) return decode(source);
+    const result = results.get(source) ?? decode(source);
+    if (results.size === 0) setImmediate(() => results.clear()).unref();
+    if (results.size < maxResults) results.set(source, result);
     return result;
   };
 }
