@@ -109,7 +109,11 @@ export function checkLimitPatterns(
   hosts: readonly string[],
   inventory: Inventory,
 ): readonly Diagnostic[] {
-  const problems = patterns.flatMap((pattern) => checkHostPattern(pattern, hosts, inventory) ?? []);
+  // A retry file has thousands of names, and each one would otherwise be compared with every host.
+  const names = new Set(patterns.length > 1 ? hosts : []);
+  const problems = patterns
+    .filter((pattern) => !names.has(pattern))
+    .flatMap((pattern) => checkHostPattern(pattern, hosts, inventory) ?? []);
   if (patterns.length === 0 || problems.length > 0) return problems;
   if (hosts.some((host) => isHostSelected(patterns, host, inventory.groupsOf(host)))) return [];
   const detail =
