@@ -133,7 +133,7 @@ class RunExecutor {
       return void (/^[\da-f]{12}$/.test(run.id) && (await storage.releaseReservations(run.id, task.shard)));
     this.#bundle ??= openBundle({ objects: storage.objects, run, allowedSigners, directory });
     const bundle = await this.#bundle;
-    // Any worker of the zone may receive this activity, and compiling a large inventory would take it a second.
+    // Releasing needs no configuration, so a worker that has not seen the run does not compile it.
     if (name === "releaseShard") return void (await storage.releaseReservations(run.id, task.shard));
     const load = () => (this.#options ??= this.#load(bundle, storage));
     const loadActivities = () =>

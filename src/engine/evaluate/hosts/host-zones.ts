@@ -29,7 +29,7 @@ export interface HostPlacement {
    * the host itself sets one.
    */
   readonly endpoints: readonly string[];
-  /** The locations of the hosts in the first circuit that lists this one. */
+  /** The source ranges of the first circuit that lists this host. */
   readonly ranges: HostSourceRanges;
 }
 

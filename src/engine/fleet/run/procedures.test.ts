@@ -69,7 +69,7 @@ interface Round extends TestRunOptions {
   readonly cancelsAfter?: string;
   /** A change that the run must make, or the code of a diagnostic that it must report. */
   readonly shows?: string;
-  /** A host in maintenance that `-limit` excludes. Its warning needs the host's shard, as the guide to large fleets states. */
+  /** A host in maintenance that `-limit` excludes. The warning is reported only if the host's shard is opened. */
   readonly unselectedInMaintenance?: string;
 }
 
