@@ -164,14 +164,6 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     };
   }
 
-  test("reports a finished run with one request, because its status cannot change", async () => {
-    const run = await start({}, { operation: "plan" });
-    await run.finished();
-    const request = vi.spyOn(run.client, "request");
-    expect(await run.handle.poll()).toMatchObject({ phase: "finished", result: "planned" });
-    expect(request).toHaveBeenCalledTimes(1);
-  });
-
   test("applies only after every zone has accepted an approval of its plan, and stores no message of a failure", async () => {
     let verifications = 0;
     const run = await start({
@@ -294,6 +286,33 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     await expect(describeWorkflow(temporal, shown!)).rejects.toMatchObject({
       diagnostic: { code: "run-not-found" },
     });
+  });
+
+  test("reports a finished run with one request, because its status cannot change", async () => {
+    const run = await start({}, { operation: "plan" });
+    await run.finished();
+    const request = vi.spyOn(run.client, "request");
+    expect(await run.handle.poll()).toMatchObject({ phase: "finished", result: "planned" });
+    expect(request).toHaveBeenCalledTimes(1);
+  });
+
+  test("lists the other runs if a memo is not valid JSON", async () => {
+    const run = await start({});
+    const workflowId = `conn3x-${"c".repeat(12)}`;
+    const payload = { metadata: { encoding: Buffer.from("json/plain") }, data: Buffer.from("{") };
+    await temporal.request(({ workflowService }) =>
+      workflowService.startWorkflowExecution({
+        ...{ namespace: "default", workflowId, requestId: workflowId },
+        workflowType: { name: "conn3xRun" },
+        taskQueue: { name: "unserved" },
+        memo: { fields: { run: payload } },
+      }),
+    );
+    for (const id of [workflowId, `conn3x-${run.id}`])
+      await expect.poll(() => server.run("workflow", "list"), { timeout: 20_000 }).toContain(id);
+    expect((await listWorkflows(temporal, "default", 1)).map((one) => one.run.id)).toContain(run.id);
+    await run.handle.cancel();
+    await run.finished();
   });
 
   test("lets a worker record an apply unless its client has done so", exhaustive, async () => {

@@ -69,9 +69,19 @@ export async function listWorkflows(
     maxFinished,
   );
   // The index that Temporal searches is updated later than the workflows, and not for every change of the memo.
-  const current = await Promise.all(open.map(({ run }) => describeWorkflow(temporal, run.id)));
-  const runs = new Map([...closed, ...current].map((description) => [description.run.id, description]));
+  const current = await Promise.all(
+    open.map(({ run }) => describeWorkflow(temporal, run.id).catch(ignoreMissingRun)),
+  );
+  const runs = new Map(
+    [...closed, ...current.flat()].map((description) => [description.run.id, description]),
+  );
   return [...runs.values()].sort((a, b) => b.startTime.localeCompare(a.startTime));
+}
+
+/** Skips a run that has been deleted, or whose memo has become invalid, since it was indexed. */
+function ignoreMissingRun(error: unknown): readonly RunDescription[] {
+  if (error instanceof BackendError && error.diagnostic.code === "run-not-found") return [];
+  throw error;
 }
 
 function toDescription(workflow: {

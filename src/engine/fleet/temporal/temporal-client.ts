@@ -40,7 +40,12 @@ export async function connectToTemporal(settings: TemporalSettings, advice = "")
     await connection?.close();
     throw createTemporalError(settings, error, advice);
   }
-  const client = new library.Client({ connection, namespace });
+  const standard = new library.Client({ connection, namespace }).options.loadedDataConverter;
+  const client = new library.Client({
+    connection,
+    namespace,
+    dataConverter: ignoreInvalidPayloads(standard),
+  });
   return {
     library,
     namespace,
@@ -53,6 +58,23 @@ export async function connectToTemporal(settings: TemporalSettings, advice = "")
     close: () => client.connection.close(),
   };
 }
+
+type LoadedDataConverter = Client["options"]["loadedDataConverter"];
+
+/** Decodes an invalid payload as undefined. Otherwise, one workflow with a damaged memo would end every listing. */
+const ignoreInvalidPayloads = ({ payloadConverter, ...rest }: LoadedDataConverter): LoadedDataConverter => ({
+  ...rest,
+  payloadConverter: {
+    toPayload: (...args) => payloadConverter.toPayload(...args),
+    fromPayload(...args) {
+      try {
+        return payloadConverter.fromPayload(...args);
+      } catch {
+        return undefined as never;
+      }
+    },
+  },
+});
 
 /** Describes a failed connection or request of a client or a worker. */
 export function createTemporalError(
