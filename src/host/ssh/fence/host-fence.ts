@@ -83,7 +83,7 @@ export class HostFence {
         "fenced",
         host,
         `${host} refused a change, because another process has taken over the lease on its shard`,
-        "The change was not started. This process was probably paused or disconnected from the backend for longer than its lease.",
+        "The change was not started. This process was probably paused or disconnected from the backend for longer than its lease. If new runs fail in the same way, the host has recorded a token that is too high. When no run is active, delete the conn3x-fence directories in /run, /run/lock and /tmp on the host.",
       );
     if (reason === "failed")
       return new HostError(
