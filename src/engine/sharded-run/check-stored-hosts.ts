@@ -1,8 +1,10 @@
 /** @module Detects a state that has been copied from another shard. An encrypted state does not name its workspace. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { isHostName } from "../../host/login/host-problems.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
+import { hasShardedMarker } from "../state/sharded-marker.ts";
 import type { StateFile } from "../state/state.ts";
 import { listStateEntries } from "../state/state-entries.ts";
 import type { UnfinishedChanges } from "../state/unfinished-changes.ts";
@@ -15,28 +17,46 @@ export interface ShardAssignment {
 }
 
 /**
- * Returns an error if a state has a step instance of a host that belongs to another shard. The plan would otherwise delete
- * its object, possibly from another zone. Handlers are exempt, because a shared handler is named after its target.
+ * Returns an error if a state belongs to another shard. The plan would otherwise read and delete its objects, possibly from
+ * another zone.
  */
 export function checkStoredHosts(
-  state: Pick<StateFile, "resources">,
+  state: Pick<StateFile, "resources" | "foreign">,
   begun: UnfinishedChanges | undefined,
   { resources }: LoadedConfiguration,
   { hosts, findOtherShard }: ShardAssignment,
 ): readonly Diagnostic[] {
+  const isMarked = hasShardedMarker(state);
   for (const { resource, key } of listStateEntries(state, begun)) {
-    // A removed resource without a host can have the same form of address as a step.
-    if (hosts === "root" && !resources.has(resource)) continue;
-    const { address, host, role } = getInstanceSubject(resources.get(resource)?.resource, resource, key);
-    const shard = role === "step" && host !== undefined ? findOtherShard(host) : undefined;
+    // A removed resource without a host can have the same form of address as a step. Only a root state has the marker.
+    if (isMarked && !resources.has(resource)) continue;
+    const { address, host, role, isShared } = getInstanceSubject(
+      resources.get(resource)?.resource,
+      resource,
+      key,
+    );
+    if (host === undefined || isShared) continue;
+    if (hosts === "root" && !isMarked && role === "step" && isHostName(host))
+      return [
+        wrongShardError(
+          `The state of the root shard contains ${address}, which belongs to the host ${host}.`,
+        ),
+      ];
+    // Handlers are exempt, because a shared handler that has been removed is named after its target.
+    const shard = role === "step" ? findOtherShard(host) : undefined;
     if (shard !== undefined)
       return [
-        errorDiagnostic(
-          "instance-in-wrong-shard",
-          "State belongs to another shard",
-          `The state of another shard contains ${address}, although the host ${host} is in the shard ${shard}. A state may have been copied or restored into the wrong workspace. Check who can write to the backend, and restore the states of all shards from one backup.`,
+        wrongShardError(
+          `The state of another shard contains ${address}, although the host ${host} is in the shard ${shard}.`,
         ),
       ];
   }
   return [];
 }
+
+const wrongShardError = (finding: string): Diagnostic =>
+  errorDiagnostic(
+    "instance-in-wrong-shard",
+    "State belongs to another shard",
+    `${finding} A state may have been copied or restored into the wrong workspace. Check who can write to the backend, and restore the states of all shards from one backup.`,
+  );

@@ -104,7 +104,8 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   const store =
     procedure === undefined ? await openShardStore(options, problems, keepsNote) : createMemoryStore();
   if (store === undefined) return finish({});
-  problems.reportAll(checkStoredHosts(store.state, store.begun, loaded, options));
+  const storedState = { resources: store.state.resources, foreign: store.file.foreign };
+  problems.reportAll(checkStoredHosts(storedState, store.begun, loaded, options));
   if (problems.failed) return finish({});
   const data = createRecordingProvider(withKnownData(connections.provider, options.dataReads));
   const recording = createRecordingProvider({ ...connections.provider, readData: data.provider.readData });
