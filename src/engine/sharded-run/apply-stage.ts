@@ -176,6 +176,7 @@ async function runStage(
   return {
     stage,
     isFatal: false,
+    ...(options.signal?.aborted && { wasCancelled: true }),
     effects: [...previous.effects, ...collectEffects(context, options, journal)],
     outcome,
     deposedKeys: new Map([...previous.deposedKeys, ...journal.list("deposedKeys")]),

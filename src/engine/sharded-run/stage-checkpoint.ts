@@ -41,6 +41,8 @@ export interface StageCheckpoint extends Pick<ApplyOutcome, "unrecordedHandlers"
   readonly stage: number;
   /** Whether that stage could not start, so that the run must stop. The outcome contains the error. */
   readonly isFatal: boolean;
+  /** Whether the run was cancelled before that stage ended, so that tasks may have been skipped. */
+  readonly wasCancelled?: true;
   /** The effects of the stages that had any, in order. */
   readonly effects: readonly StageEffects[];
   readonly outcome: readonly OutcomeLogEntry[];

@@ -21,7 +21,7 @@ import { markApplyStage } from "./apply-marker.ts";
 import { checkApprovalStage, listApprovalStages } from "./approval-stages.ts";
 import { checkShardZone } from "./plan-shard-activity.ts";
 import type { Approval, StageResult } from "./protocol.ts";
-import { type EffectCounts, type FleetPlan, getScratchPrefix, type RunRecords } from "./run-records.ts";
+import { type FleetPlan, getScratchPrefix, type RunRecords, type StageHistory } from "./run-records.ts";
 import { markStageFinished, readEarlierStages, readForeignEffects } from "./stage-order.ts";
 
 /** The codes of the errors that another attempt would get too. */
@@ -105,7 +105,7 @@ interface LeasedStage {
   readonly stage: number;
   readonly plan: FleetPlan;
   readonly lease: ShardLease;
-  readonly earlier: EffectCounts;
+  readonly earlier: StageHistory;
 }
 
 async function applyUnderLease(
@@ -118,7 +118,7 @@ async function applyUnderLease(
   const checkpoint = stored?.record ?? initialCheckpoint;
   if (checkpoint.isFatal || checkpoint.stage > stage) return checkpoint;
   // A cancelled stage skips its tasks. Otherwise, access to Temporal would be enough to skip a canary batch and continue.
-  const signal = (await records.read("cancelled", "run")) ? AbortSignal.abort() : context.signal;
+  const signal = earlier.wasCancelled ? AbortSignal.abort() : context.signal;
   const effectsVersion = (await records.read("effects", id))?.version ?? null;
   const references = plan.shards.get(id)!;
   const inputs = {
@@ -130,7 +130,6 @@ async function applyUnderLease(
   if (request.procedure === undefined && planHasChanges(inputs.approved))
     await markApplyStage(records.objects, request.id);
   const saveCheckpoint = async (next: StageCheckpoint): Promise<void> => {
-    if (signal?.aborted) await records.write("cancelled", "run", true);
     const hasNewEffects = next.effects.length > checkpoint.effects.length;
     const isSaved =
       (!hasNewEffects || (await records.write("effects", id, next.effects, effectsVersion))) &&

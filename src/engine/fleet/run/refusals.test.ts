@@ -129,6 +129,28 @@ describe("an apply", () => {
     expect(done).toEqual([]);
   });
 
+  test("skips no canary by a cancellation, whichever record of the run is deleted afterwards", async () => {
+    for (let n = 0, count = 1; n < count; n++) {
+      const { data, done, apply } = await prepare(circuit(`rollout {\nbatch = 1\n}\n${runner("a")}`));
+      let earlierKeys: ReadonlySet<string> | undefined;
+      await apply({
+        wrap: (activities) => ({
+          ...activities,
+          async applyStage(task) {
+            earlierKeys ??= new Set(data.objects.keys());
+            if (task.shard === "default-2") {
+              const added = [...data.objects.keys()].filter((key) => !earlierKeys!.has(key));
+              count = added.length;
+              data.objects.delete(added[n]!);
+            }
+            return activities.applyStage(task.shard === "default-1" ? { ...task, isCancelled: true } : task);
+          },
+        }),
+      });
+      expect([count > 1, done], `record ${n}`).toEqual([true, []]);
+    }
+  });
+
   test("stops if the record of a failure in an earlier stage has been deleted", async () => {
     const { data, done, hosts, apply } = await prepare(circuit(`rollout {\nbatch = 1\n}\n${runner("a")}`));
     hosts.get("h0")!.fails = "run";
@@ -152,6 +174,15 @@ describe("an apply", () => {
     // Exchanging the hosts of the shards has the same effect as exchanging their states.
     expect(listCodes(await apply({ layout: [["h1"], ["h0"]] }))).toEqual(["instance-in-wrong-shard"]);
     expect(done).toEqual([]);
+  });
+
+  test("refuses the state of a removed circuit that has been copied over the root state", async () => {
+    const earlier = await prepare(circuit(thing));
+    await earlier.apply();
+    const { data, done, reads, apply } = await prepare("");
+    data.states.set("root", earlier.data.states.get("default-2")!);
+    expect(listCodes(await apply())).toEqual(["instance-in-wrong-shard"]);
+    expect([...reads, ...done]).toEqual([]);
   });
 
   test("refuses to skip a stage", async () => {

@@ -52,8 +52,13 @@ export interface FleetPlan {
   readonly shards: ReadonlyMap<string, Pick<PlannedShard, "plan" | "recording" | "imports">>;
 }
 
-/** The number of entries in the `effects` record of each shard that has one. */
-export type EffectCounts = ReadonlyMap<string, number>;
+/** The facts about all stages so far that must not be hidden from a later stage by deleting a record. */
+export interface StageHistory {
+  /** The number of entries in the `effects` record of each shard that has one. */
+  readonly effectCounts: ReadonlyMap<string, number>;
+  /** Whether a stage may have skipped tasks because of a cancellation. */
+  readonly wasCancelled: boolean;
+}
 
 /** The mutable objects of a run, by the first part of their keys. */
 interface RecordTypes {
@@ -68,9 +73,7 @@ interface RecordTypes {
   /** By shard: a copy of the checkpoint's effects, which is much smaller and usually absent. */
   readonly effects: readonly StageEffects[];
   /** By `STAGE/SHARD`: marks a stage that a shard has finished. */
-  readonly finished: EffectCounts;
-  /** Has the name `run`, and exists once a stage has been cancelled. */
-  readonly cancelled: true;
+  readonly finished: StageHistory;
   /** By name: times on which all shards must agree. */
   readonly times: Date;
 }

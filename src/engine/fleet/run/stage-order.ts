@@ -1,14 +1,14 @@
 /**
  * @module Checks that the earlier stages of a run have finished, and reads their effects. Access to Temporal must not be
- * enough to skip a stage, and access to the backend must not be enough to hide a failure from the later ones.
+ * enough to skip a stage, and access to the backend must not be enough to hide a failure or a cancellation from the later ones.
  */
 import type { StageCheckpoint, StageEffects } from "../../sharded-run/index.ts";
 import { BackendError } from "../../state/state-backend.ts";
 import { mapLimited } from "./map-limited.ts";
-import type { EffectCounts, FleetPlan, RunRecords } from "./run-records.ts";
+import type { FleetPlan, RunRecords, StageHistory } from "./run-records.ts";
 
 /**
- * Returns the number of effects that each shard has stored before a stage. The records are read instead of listed, because
+ * Returns the history of the stages before the given one. The records are read instead of listed, because
  * only their content is authenticated.
  *
  * @throws BackendError if the shard has no part in the stage, or if the previous stage has not finished
@@ -18,10 +18,10 @@ export async function readEarlierStages(
   { combined: { stages } }: FleetPlan,
   id: string,
   stage: number,
-): Promise<EffectCounts> {
+): Promise<StageHistory> {
   const previous = stages.findLastIndex(({ shards }, index) => index < stage && shards.length > 0);
-  const counts = await readFinishedStage(records, previous, stages[previous]?.shards ?? []);
-  if (counts !== undefined && stages[stage]?.shards.includes(id)) return counts;
+  const history = await readFinishedStage(records, previous, stages[previous]?.shards ?? []);
+  if (history !== undefined && stages[stage]?.shards.includes(id)) return history;
   throw new BackendError(
     "stage-out-of-order",
     "Stage is out of order",
@@ -30,35 +30,40 @@ export async function readEarlierStages(
 }
 
 /** The stage that a process has last found to be finished. Every shard of the next stage needs it. */
-const lastFinished = new WeakMap<RunRecords, { readonly key: string; readonly counts: EffectCounts }>();
+const lastFinished = new WeakMap<RunRecords, { readonly key: string; readonly history: StageHistory }>();
 
 /** Returns undefined unless all the shards have finished the stage. */
 async function readFinishedStage(
   records: RunRecords,
   stage: number,
   shards: readonly string[],
-): Promise<EffectCounts | undefined> {
+): Promise<StageHistory | undefined> {
   const key = `${stage} ${shards.join()}`;
   const known = lastFinished.get(records);
-  if (known?.key === key) return known.counts;
+  if (known?.key === key) return known.history;
   const finished = await mapLimited(shards, (shard) => records.read("finished", `${stage}/${shard}`));
   if (finished.includes(undefined)) return undefined;
-  const counts = new Map<string, number>();
-  for (const [shard, count] of finished.flatMap((stored) => [...stored!.record]))
-    counts.set(shard, Math.max(count, counts.get(shard) ?? 0));
-  lastFinished.set(records, { key, counts });
-  return counts;
+  const parts = finished.map((stored) => stored!.record);
+  const effectCounts = new Map<string, number>();
+  for (const [shard, count] of parts.flatMap((part) => [...part.effectCounts]))
+    effectCounts.set(shard, Math.max(count, effectCounts.get(shard) ?? 0));
+  const history = { effectCounts, wasCancelled: parts.some(({ wasCancelled }) => wasCancelled) };
+  lastFinished.set(records, { key, history });
+  return history;
 }
 
-/** Records that a shard has finished a stage, and passes the counts on to the next stage. */
+/** Records that a shard has finished a stage, and passes the history on to the next stage. */
 export async function markStageFinished(
   records: RunRecords,
   { id, stage }: { readonly id: string; readonly stage: number },
-  earlier: EffectCounts,
-  { effects }: StageCheckpoint,
+  earlier: StageHistory,
+  { effects, wasCancelled }: StageCheckpoint,
 ): Promise<void> {
-  const counts = effects.length === 0 ? earlier : new Map(earlier).set(id, effects.length);
-  await records.write("finished", `${stage}/${id}`, counts);
+  await records.write("finished", `${stage}/${id}`, {
+    effectCounts:
+      effects.length === 0 ? earlier.effectCounts : new Map(earlier.effectCounts).set(id, effects.length),
+    wasCancelled: earlier.wasCancelled || wasCancelled === true,
+  });
 }
 
 /**
@@ -68,7 +73,7 @@ export async function markStageFinished(
 export async function readForeignEffects(
   records: RunRecords,
   { id, checkpoint }: { readonly id: string; readonly checkpoint: StageCheckpoint },
-  expected: EffectCounts,
+  { effectCounts: expected }: StageHistory,
 ): Promise<readonly StageEffects[]> {
   const shards = new Set([...(await records.list("effects")), ...expected.keys()]);
   const lists = await mapLimited([...shards], async (shard) => {
