@@ -16,12 +16,12 @@ export type ChangeOrder = Readonly<Record<"deletes" | "others", readonly string[
 const compareInstances = (a: PlannedChange, b: PlannedChange): number =>
   Number(a.deposed !== undefined) - Number(b.deposed !== undefined) || compareKeys(a.key, b.key);
 
-/** Sorts changes by resource and key, with the deletions first. Resources without a position come last. */
+/** Sorts changes by resource and key, with the deletions first. Resources without a position come last, by address. */
 export function sortChanges(changes: readonly PlannedChange[], order: ChangeOrder): readonly PlannedChange[] {
   const sort = (isDelete: boolean, resources: readonly string[]) => {
     const selected = changes.filter(({ decision }) => (decision.action === "delete") === isDelete);
     const groups = groupBy(selected, getResourceAddress);
-    return [...new Set([...resources, ...groups.keys()])].flatMap(
+    return [...new Set([...resources, ...[...groups.keys()].sort(compareText)])].flatMap(
       (resource) => groups.get(resource)?.toSorted(compareInstances) ?? [],
     );
   };

@@ -244,3 +244,19 @@ test("keeps a database if the deletion of its dependant in another shard fails",
   );
   expect(seen).toContain("failure");
 });
+
+test("lists removed steps in the order of one process, whichever shards store them", async () => {
+  const base: Round = { v: "a", omitted: [], removedHosts: ["w0"], faults: [], options: {} };
+  const refresh: Round = { ...base, omitted: ["runOnceRevision"], options: { mode: "refresh-only" } };
+  await compareRuns(
+    {
+      layout: layouts[1]!,
+      used: ["runOnceRevision"],
+      rollout: "",
+      policy: "",
+      hasOutput: false,
+      rounds: [base, refresh],
+    },
+    new Set(),
+  );
+});
