@@ -1,7 +1,6 @@
 /** @module Detects a state that has been copied from another shard. An encrypted state does not name its workspace. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isHostName } from "../../host/login/host-problems.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import { hasShardedMarker } from "../state/sharded-marker.ts";
@@ -36,7 +35,7 @@ export function checkStoredHosts(
       key,
     );
     if (host === undefined || isShared) continue;
-    if (hosts === "root" && !isMarked && role === "step" && isHostName(host))
+    if (hosts === "root" && !isMarked && role === "step")
       return [
         wrongShardError(
           `The state of the root shard contains ${address}, which belongs to the host ${host}.`,
