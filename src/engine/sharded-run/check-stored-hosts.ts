@@ -29,20 +29,16 @@ export function checkStoredHosts(
   for (const { resource, key } of listStateEntries(state, begun)) {
     // A removed resource without a host can have the same form of address as a step. Only a root state has the marker.
     if (isMarked && !resources.has(resource)) continue;
-    const { address, host, role, isShared } = getInstanceSubject(
-      resources.get(resource)?.resource,
-      resource,
-      key,
-    );
-    if (host === undefined || isShared) continue;
-    if (hosts === "root" && !isMarked && role === "step")
+    const { address, host, role } = getInstanceSubject(resources.get(resource)?.resource, resource, key);
+    // Handlers are exempt, because a shared handler is named after its target.
+    if (role !== "step" || host === undefined) continue;
+    if (hosts === "root" && !isMarked)
       return [
         wrongShardError(
           `The state of the root shard contains ${address}, which belongs to the host ${host}.`,
         ),
       ];
-    // Handlers are exempt, because a shared handler that has been removed is named after its target.
-    const shard = role === "step" ? findOtherShard(host) : undefined;
+    const shard = findOtherShard(host);
     if (shard !== undefined)
       return [
         wrongShardError(

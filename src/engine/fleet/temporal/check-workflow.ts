@@ -11,8 +11,7 @@ import {
 } from "@temporalio/workflow";
 import type { CheckInput, SharedCheckActivities, ZoneCheckActivities } from "../check/check-protocol.ts";
 import { mapLimited } from "../run/map-limited.ts";
-import type { ShardReference } from "../shard.ts";
-import { listZones } from "../shard.ts";
+import { listZones, type ShardReference } from "../shard.ts";
 import { getZoneQueue } from "./workflow-contract.ts";
 
 /** A check gives up sooner than an apply, because it blocks the next check, which repeats its work anyway. */
