@@ -110,7 +110,7 @@ export function checkLimitPatterns(
   inventory: Inventory,
 ): readonly Diagnostic[] {
   // A retry file has thousands of names, and each one would otherwise be compared with every host.
-  const names = new Set(patterns.length > 1 ? hosts : []);
+  const names = new Set(hosts);
   const problems = patterns
     .filter((pattern) => !names.has(pattern))
     .flatMap((pattern) => checkHostPattern(pattern, hosts, inventory) ?? []);

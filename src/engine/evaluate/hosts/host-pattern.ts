@@ -32,7 +32,7 @@ interface PatternIndex {
 
 const indexPatterns = memoize((patterns: readonly string[]) => {
   const select = (prefix: string) => patterns.filter((pattern) => patternPrefix(pattern) === prefix);
-  const isGlob = (pattern: string) => /[*?[]/.test(pattern) || stripPatternPrefix(pattern) === "all";
+  const isGlob = (pattern: string) => hasWildcard(pattern) || stripPatternPrefix(pattern) === "all";
   const index = (own: readonly string[]): PatternIndex => ({
     names: new Set(own.filter((pattern) => !isGlob(pattern)).map(stripPatternPrefix)),
     globs: own.filter(isGlob),
@@ -74,6 +74,8 @@ export function patternSyntaxHint(pattern: string): string {
     : "";
 }
 
+const hasWildcard = (pattern: string): boolean => /[*?[]/.test(pattern);
+
 const patternPrefix = (pattern: string): string => (/^[!&]/.test(pattern) ? pattern[0]! : "");
 
 /** Removes the leading `!` or `&` from a pattern. */
@@ -85,7 +87,7 @@ export const stripPatternPrefix = (pattern: string): string =>
  * `[abc]` match one of the listed characters, and `[!abc]` matches any other character.
  */
 export function matchesGlob(pattern: string, name: string): boolean {
-  if (!/[*?[]/.test(pattern)) return pattern === name;
+  if (!hasWildcard(pattern)) return pattern === name;
   if (hasNumberRange(pattern)) return false;
   return hostGlobRegExp(pattern)?.test(name) ?? false;
 }
