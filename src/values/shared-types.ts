@@ -3,6 +3,7 @@
  * thousands of such values, whose separate types would take more memory than their data.
  */
 import type { CompactEntries, Layout } from "./compact-entries.ts";
+import { memoize } from "./memoize.ts";
 import { objectOf, type Type, tupleOf } from "./type.ts";
 import type { Value } from "./value-representation.ts";
 
@@ -18,13 +19,12 @@ interface TypeVariant {
   readonly type: Type;
 }
 
-const objectVariants = new WeakMap<Layout, TypeVariant[]>();
+const getObjectVariants = memoize<Layout, TypeVariant[]>(() => []);
 const tupleVariants = Array.from({ length: maxSharedSize + 1 }, (): TypeVariant[] => []);
 
 /** Returns the type of an object with the given attributes. */
 export function inferObjectType({ layout, slots }: CompactEntries): Type {
-  if (!objectVariants.has(layout)) objectVariants.set(layout, []);
-  return findOrAdd(objectVariants.get(layout)!, slots, (members) =>
+  return findOrAdd(getObjectVariants(layout), slots, (members) =>
     objectOf(Object.fromEntries(layout.names.map((name, i) => [name, members[i]!]))),
   );
 }
