@@ -1,12 +1,22 @@
-/** @module Finds the secret managers and the servers that tests use as independent implementations. */
+/** @module Finds Ansible, the secret managers and the servers that tests use as independent implementations. */
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 
-export type TestProgram = "age" | "age-keygen" | "ansible-vault" | "sops" | "temporal" | "vault" | "weed";
+export type TestProgram =
+  | "age"
+  | "age-keygen"
+  | "ansible"
+  | "ansible-inventory"
+  | "ansible-playbook"
+  | "ansible-vault"
+  | "sops"
+  | "temporal"
+  | "vault"
+  | "weed";
 
-/** The directories into which `.ci/run` installs the programs. They are not on the PATH, because one contains a Python. */
-const installed = ["test-programs", "temporal"].map((name) =>
+/** The directories into which `.ci/run` installs the programs. They are not on the PATH, because some contain a Python. */
+const installed = ["ansible-2.22.0", "test-programs", "temporal"].map((name) =>
   join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), name, "bin"),
 );
 
