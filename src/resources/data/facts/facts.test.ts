@@ -13,6 +13,7 @@ describe("parseFacts", () => {
   test("parses all facts of a Debian host", () => {
     expect(parseFacts(fixture("debian-12"))).toEqual({
       os: { family: "debian", name: "debian", version: "12", major: 12, codename: "bookworm" },
+      ansible: expect.objectContaining({ os_family: "Debian", distribution_release: "bookworm" }),
       kernel: "6.1.0-13-amd64",
       architecture: "x86_64",
       hostname: "web1",
@@ -134,6 +135,21 @@ describe("parseFacts", () => {
     ],
   ])("discards values with invalid syntax: %j", (line, facts) => {
     expect(parseFacts(`${line}\nuname a 6.1 x\nreboot unneeded`)).toMatchObject(facts);
+  });
+
+  test.each<[lines: string, omitted: string]>([
+    ["os ID=nixos", "distribution"],
+    ["os ID=debian\nos VERSION_CODENAME='a b'", "distribution_release"],
+    ["reverse 10.0.0.1 *.example.org", "fqdn"],
+    ["resolver nameserver a;b", "dns"],
+    ["lsb Codename:\t$(id)", "lsb"],
+    ["virtualization bhyve", "virtualization_type"],
+    ["interface /sys/class/net/veth3fa1", "interfaces"],
+    ["exists /etc/ansible/facts.d/a.fact", "local"],
+  ])("omits an Ansible fact that is invalid or uncertain: %j", (lines, omitted) => {
+    const { ansible } = parseFacts(`${lines}\nuname a 6.1 x\nreboot unneeded`);
+    expect(ansible).toHaveProperty("hostname", "a");
+    expect(ansible).not.toHaveProperty(omitted);
   });
 
   test("omits disks and interfaces with invalid names", () => {

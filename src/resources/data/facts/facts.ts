@@ -16,6 +16,7 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
+import printAnsibleFacts from "./ansible/ansible-facts.sh";
 import printFacts from "./facts.sh";
 import { parseFacts } from "./parse.ts";
 import { type FactsSettings, factsSettings } from "./schema.ts";
@@ -24,6 +25,7 @@ import { type FactsSettings, factsSettings } from "./schema.ts";
 export const factsScript: Script = script`${detectPackageManager}
 ${detectInitSystem}
 ${raw(printFacts)}
+${raw(printAnsibleFacts)}
 printf 'reboot '; ${detectRebootRequired}`;
 
 /**

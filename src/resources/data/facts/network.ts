@@ -8,7 +8,7 @@ import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./validate-facts
 /**
  * Matches the loopback interface and the short-lived interfaces that are created for containers and virtual machines.
  */
-const omittedInterfacePattern = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
+export const omittedInterfacePattern = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
 
 /**
  * Parses the network facts from the output of `facts.sh`.

@@ -3,6 +3,7 @@
  */
 
 import { groupBy, type PartialValues, ResponseError } from "../../framework/index.ts";
+import { parseAnsibleFacts } from "./ansible/parse-ansible-facts.ts";
 import { parseHardwareFacts } from "./hardware.ts";
 import { parseNetworkFacts } from "./network.ts";
 import type { FactsSettings } from "./schema.ts";
@@ -21,8 +22,10 @@ export function parseFacts(output: string): PartialValues<FactsSettings> {
   if (kernel === undefined || !linesByTag.has("reboot"))
     throw new ResponseError("could not be read because the host returned an incomplete response");
   const timezone = text("timezone").replace(/^.*\/zoneinfo\/(?:posix\/)?/, "");
+  const osRelease = parseOsRelease(getLines("os"));
   return {
-    os: parseOsRelease(getLines("os")),
+    os: describeOs(osRelease),
+    ansible: parseAnsibleFacts(getLines, osRelease),
     kernel: nameOrEmpty(kernel),
     architecture: nameOrEmpty(architecture),
     hostname: nameOrEmpty(hostname),
@@ -40,14 +43,16 @@ export function parseFacts(output: string): PartialValues<FactsSettings> {
   };
 }
 
-/** Parses the shell-style variable assignments of os-release(5) into the `os` fact. */
-function parseOsRelease(lines: readonly string[]) {
-  const values = new Map(
+/** Parses the shell-style variable assignments of os-release(5). */
+const parseOsRelease = (lines: readonly string[]): ReadonlyMap<string, string> =>
+  new Map(
     lines
       .map((line) => /^([A-Z_]+)=(?:"(.*)"|'(.*)'|(.*))$/.exec(line))
       .filter((match) => match !== null)
       .map(([, name, double, single, plain]) => [name!, double ?? single ?? plain ?? ""] as const),
   );
+
+function describeOs(values: ReadonlyMap<string, string>) {
   const name = nameOrEmpty(values.get("ID"));
   const distributionIds = [name, ...(values.get("ID_LIKE") ?? "").split(" ")];
   return {

@@ -4,6 +4,7 @@
 import {
   bool,
   boolType,
+  dynamic,
   listOf,
   mapOf,
   number,
@@ -152,4 +153,9 @@ export const factsSettings = {
       "A sorted list of the users who have a terminal session, as reported by `who`. The value is unknown in the first plan for a host.",
   }),
   reboot_required: bool({ ...factOptions, description: "Whether the host reports that it needs a reboot." }),
+  ansible: dynamic({
+    ...factOptions,
+    description:
+      "An object with the common facts of Ansible's `setup` module, with the same names and values, such as `os_family`, `distribution_release` and `default_ipv4.address`. Jinja templates read it as `ansible_facts`. The facts of each interface are in `network_interfaces`. A fact is omitted if Conn3x cannot determine the value that Ansible would report.",
+  }),
 };
