@@ -25,6 +25,7 @@ import { extractProgressLine } from "./hosts/progress-line.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
+import { ChangedPaths } from "./live-reads/changed-paths.ts";
 import { HostIdRegistry } from "./login/host-id-registry.ts";
 import { applyInstance, planInstance } from "./login/plan-and-apply.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./login/provider-settings.ts";
@@ -109,6 +110,7 @@ const createRunProgress = (): RunProgress => ({
   hostWarnings: new Set(),
   corrections: new Map(),
   localTrees: new Map(),
+  changedPaths: new ChangedPaths(),
 });
 
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */

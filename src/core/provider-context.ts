@@ -18,6 +18,7 @@ import type { FormerCredentials } from "./credentials/former-credentials.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
 import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
+import type { ChangedPaths } from "./live-reads/changed-paths.ts";
 import type { HostIdRegistry } from "./login/host-id-registry.ts";
 import type { PriorCorrection } from "./login/prior-correction.ts";
 import type { ProviderSettings } from "./login/provider-settings.ts";
@@ -107,6 +108,7 @@ export interface RunProgress {
   /** The corrections of prior states, keyed by the resource type and the prior state. */
   readonly corrections: Map<string, PriorCorrection>;
   readonly localTrees: LocalTreeScans;
+  readonly changedPaths: ChangedPaths;
 }
 
 /**

@@ -83,6 +83,11 @@ import type { DataSource } from "./framework/data-source.ts";
 import { templateStep } from "./files/template/template.ts";
 import { factsData } from "./data/sources/facts.ts";
 import { fileData } from "./data/sources/file.ts";
+import { statKind } from "./reads/stat/stat.ts";
+import { findKind } from "./reads/find/find.ts";
+import { getentKind } from "./reads/getent/getent.ts";
+import { readFileKind } from "./reads/read_file/read-file.ts";
+import { queryKind } from "./reads/query/query.ts";
 
 /** Settings that hold arbitrary text, such as a line with a password or a URL with a token, rather than a name. */
 const freeTextSettings: readonly string[] = ["line", "regexp", "command", "http", "url"];
@@ -184,6 +189,12 @@ const registered = new Map<string, Kind>(
     customKind,
     customFactsKind,
     httpRequestKind,
+    // Reading from hosts
+    statKind,
+    findKind,
+    getentKind,
+    readFileKind,
+    queryKind,
     // Run control
     assertKind,
     waitForKind,

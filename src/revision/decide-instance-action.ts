@@ -24,6 +24,7 @@ import { type PlanHookResult, ResourceDiff, type ResourceDiffInput } from "./res
 import { type SettingChange, toSettingChanges } from "./setting-change.ts";
 import {
   differingPaths,
+  hasLiveCondition,
   isSkippedByCondition,
   planSkipAttributes,
   planSkippedFields,
@@ -169,6 +170,18 @@ function decideSkipped(
 ): PlannedValuesAndAction {
   const stored = getFields(prior);
   const planned = planSkippedFields(schema, config, stored);
+  if (
+    stored !== undefined &&
+    !wasSkipped(stored) &&
+    hasLiveCondition(config) &&
+    removesNothing(config, stored)
+  ) {
+    // The plugin protocol lets a provider plan the prior value of `when`, so the instance can stay as it is (rule L3).
+    const edited = differingPaths(stored, proposeFields(schema, config, stored));
+    if (edited.every((path) => getRootName(path) === "when"))
+      return { planned: prior, diagnostics: [], decision: noChangeDecision };
+    planned.set("revision", stored.get("revision")!);
+  }
   const paths = stored === undefined ? [] : differingPaths(stored, planned);
   if (stored !== undefined && paths.length === 0)
     return { planned: prior, diagnostics: [], decision: noChangeDecision };
@@ -182,6 +195,10 @@ function decideSkipped(
         };
   return { planned: objectOfSchema(schema, planned), diagnostics: [], decision };
 }
+
+/** Checks whether disabling a step is certain to leave its host unchanged. */
+const removesNothing = (...objects: readonly ResourceAttributesAndBlocks[]): boolean =>
+  objects.every((object) => !object.has("on_remove") || object.get("on_remove")!.data === "keep");
 
 function decideExisting(
   kind: PlannableResourceType,

@@ -55,6 +55,8 @@ export type ChangeReasonKind =
   | "no_longer_delivered"
   /** The step is up to date, but an earlier step of the run will change that. */
   | "invalidated"
+  /** The `when` of a command uses a read, and is true or not known yet. */
+  | "condition"
   | "last_apply_failed"
   /** The user requested the replacement with `-replace`. */
   | "requested"
@@ -68,7 +70,7 @@ export type ChangeReasonKind =
   | "destroy";
 
 /** The aspect of a step that an earlier step changes. */
-export type InvalidatedAspect = "file" | "owner" | "group" | "home directory" | "path" | "target";
+export type InvalidatedAspect = "file" | "owner" | "group" | "home directory" | "path" | "target" | "result";
 
 export interface Reason {
   readonly kind: ChangeReasonKind;

@@ -18,6 +18,10 @@ export function isSkippedByCondition(config: ResourceAttributesAndBlocks): boole
   return isUnknown(when) ? undefined : when.data === false;
 }
 
+/** Checks whether the `when` condition uses the result of a read (rule L3). */
+export const hasLiveCondition = (config: ResourceAttributesAndBlocks): boolean =>
+  config.get("live_when")?.data === true;
+
 /** Checks whether the last apply skipped this resource because its `when` condition was false. */
 export const wasSkipped = (stored: ResourceAttributesAndBlocks | undefined): boolean =>
   stored?.get("skipped")?.data === true;

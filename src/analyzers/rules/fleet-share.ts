@@ -4,7 +4,17 @@ import { getHostName, getKindName } from "./instance-helpers.ts";
 import type { BuiltInRule } from "./rule.ts";
 
 const changingEffects = ["new", "taken_over", "updated", "replaced", "removed", "runs"];
-const readOnlyKinds = ["facts", "custom_facts", "assert", "wait_for"];
+const readOnlyKinds = [
+  "facts",
+  "custom_facts",
+  "assert",
+  "wait_for",
+  "stat",
+  "find",
+  "getent",
+  "read_file",
+  "query",
+];
 const defaultPercent = 50;
 
 export const fleetShare: BuiltInRule = {

@@ -202,6 +202,8 @@ export function describeReason(
       return "its last apply failed";
     case "no_longer_delivered":
       return "an earlier step no longer delivers its file";
+    case "condition":
+      return "its condition uses a read and is not false";
     case "invalidated":
       return `an earlier step changes its ${aspect}`;
     case "requested":

@@ -25,6 +25,7 @@ import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildManagedPaths } from "./managed-paths.ts";
 import { buildMemberLogin } from "./member-login.ts";
 import { buildPackagePins, buildPackageRemovals } from "./package-removals.ts";
+import { buildReadSetting } from "./read-settings.ts";
 import { buildDelegated, buildRemovalScopes } from "./removal-settings.ts";
 import { resolveBody, resolveExpression } from "./resolve-references.ts";
 import {
@@ -73,6 +74,7 @@ const misplacedAdvice = {
     "Remove this setting. Conn3x sets it automatically to the later steps that edit the files of this step.",
   delegated: 'Remove this setting. Conn3x sets it automatically if the step has "run_on".',
   removal_scopes: 'Remove this setting. Conn3x sets it automatically if the circuit has "keep_on_removal".',
+  live_when: 'Remove this setting. Conn3x sets it automatically if "when" uses a read.',
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
 };
@@ -117,7 +119,7 @@ export function lowerStep(
     report,
   );
   const edits = buildLaterEdits(step, scope, circuit, drift);
-  const withEdits = [edits, buildHiddenValidation(step, circuit)].reduce(
+  const withEdits = [edits, buildHiddenValidation(step, circuit), buildReadSetting(step, circuit)].reduce(
     (extended, argument) => (argument === undefined ? extended : withAttribute(extended, argument)),
     resolved,
   );

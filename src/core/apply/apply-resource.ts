@@ -2,7 +2,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
-import type { ActionKind } from "../../resources/framework/kind.ts";
+import { type ActionKind, isLiveRead } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -10,6 +10,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
+import { applyLiveRead } from "../live-reads/apply-live-read.ts";
 import { willBeForgotten } from "../login/forget-gone-host.ts";
 import {
   encodeActionPrivate,
@@ -50,7 +51,8 @@ export async function applyResource(context: ProviderContext, request: ApplyRequ
     return removeStep(context, kind, { ...request, plannedPrivate });
   }
   const skipped = wasSkipped(getFields(request.planned));
-  return skipped ? applySkipped(context, kind, request) : applyStep(context, kind, request);
+  if (skipped) return applySkipped(context, kind, request);
+  return isLiveRead(kind) ? applyLiveRead(context, kind, request) : applyStep(context, kind, request);
 }
 
 const stoppedDiagnostic = errorDiagnostic(

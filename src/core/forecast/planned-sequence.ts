@@ -172,6 +172,12 @@ function findRemovedPrerequisites<C extends SequencedChange>(
   });
 }
 
+/** Checks whether a change removes an object, runs an action or has operations on the host as it is now. */
+export function mayModifyHost(planned: PlannedObjectChange): boolean {
+  const change = { ...planned, resource: "", predecessors: undefined };
+  return deletesObject(change) || (appliesObject(change) && change.decision.needsNoOperation !== true);
+}
+
 const isAction = ({ type }: SequencedChange): boolean => kinds.get(type)?.role === "action";
 
 const deletesObject = (change: SequencedChange): boolean =>
@@ -195,6 +201,7 @@ function renewsRevision({ after }: SequencedChange): boolean {
 
 /** The reasons for which a change counts even without an operation, because its handlers must run (rule C5). */
 const overridingReasons: ReadonlySet<Reason["kind"]> = new Set([
+  "condition",
   "dependency_replaced",
   "dependency_updated",
   "drift",

@@ -4,17 +4,18 @@
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
+import { isLiveRead, type Kind, type LocalFiles } from "../../resources/framework/kind.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
-import type { InvalidatedAspect } from "../../revision/plan-decision.ts";
+import type { Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import { hasLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { recordPlannedProvenance } from "../claims/provenance.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, recordPlannedRestores } from "../later-edits/plan-edits.ts";
+import { planLiveRead } from "../live-reads/plan-live-read.ts";
 import { withStoredPaths } from "../login/current-login.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { inheritComputedValues } from "../objects/object-peers.ts";
@@ -31,9 +32,16 @@ import { buildPlanResponse, getSecretAdder, withShownRemovals } from "./plan-res
 import { checkRemoval } from "./removal-check.ts";
 
 /** Plans the change of one instance. Failures are returned as diagnostics in the response. */
-export async function planResource(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
-  const kind = context.kinds.get(request.type)!;
+export async function planResource(context: ProviderContext, given: PlanRequest): Promise<PlanResponse> {
+  const kind = context.kinds.get(given.type)!;
+  const isRepeated = runsOnLiveCondition(given);
+  const request = isRepeated ? { ...given, unsettled: true } : given;
   try {
+    if (isLiveRead(kind) && !isNull(request.config)) {
+      const stored = decodePrivate(kind.schema, request.priorPrivate);
+      const decided = await decideIgnoringPaths(context, kind, request, stored, noLocalFiles);
+      return await planLiveRead(context, kind, request, decided);
+    }
     const unchanged = planUnchanged(context, kind, request);
     if (unchanged !== undefined) return unchanged;
     const local: LocalFiles = isNull(request.config)
@@ -43,8 +51,13 @@ export async function planResource(context: ProviderContext, request: PlanReques
     const own = await decideIgnoringPaths(context, kind, request, data, local);
     const aspect = findInvalidatedAspect(context, kind, own, request.config);
     const decided = aspect
-      ? asInvalidated(await decideChange(context, kind, { ...request, unsettled: true }, data, local), aspect)
-      : own;
+      ? withReason(await decideChange(context, kind, { ...request, unsettled: true }, data, local), {
+          kind: "invalidated",
+          aspect,
+        })
+      : isRepeated && own.decision.action === "update"
+        ? withReason(own, { kind: "condition" })
+        : own;
     const outcome = withInheritedValues(context, kind, request, decided);
     const { planned, decision, diagnostics } = outcome;
     recordPlanned(context, kind, request, planned, data);
@@ -61,7 +74,15 @@ export async function planResource(context: ProviderContext, request: PlanReques
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, removal.request, decision, planned),
     ]);
     const checks = { checkResult, removalResult, removalErrors: removal.errors };
-    return await buildPlanResponse(context, kind, request, { data, outcome, isUndone, concealed }, checks);
+    const response = await buildPlanResponse(
+      context,
+      kind,
+      request,
+      { data, outcome, isUndone, concealed },
+      checks,
+    );
+    context.run.changedPaths.recordPlan(request, response);
+    return response;
   } catch (error) {
     return {
       planned: request.prior,
@@ -132,12 +153,22 @@ function withInheritedValues(
   return { ...outcome, planned: inheritComputedValues(context, kind, outcome.planned) };
 }
 
-/** Gives the update of an invalidated step its reason. It is planned like an update that was interrupted. */
-function asInvalidated(outcome: PlannedValuesAndAction, aspect: InvalidatedAspect): PlannedValuesAndAction {
+/** Checks whether a command that has already run must run again if its live condition is true (rule L3). */
+function runsOnLiveCondition({ type, config, prior }: PlanRequest): boolean {
+  if (type !== "conn3x_command" || isNull(config) || isNull(prior)) return false;
+  const fields = getFields(config)!;
+  const hasGuard = ["creates", "unless", "only_if"].some((name) => !isNull(fields.get(name)!));
+  return (
+    hasLiveCondition(fields) && !hasGuard && !isSkippedByCondition(fields) && !wasSkipped(getFields(prior))
+  );
+}
+
+/** Gives the reason for an update that was planned like one that had been interrupted. */
+function withReason(outcome: PlannedValuesAndAction, reason: Reason): PlannedValuesAndAction {
   const own = outcome.decision.reasons.filter(({ kind }) => kind !== "last_apply_failed");
   return {
     ...outcome,
-    decision: { ...outcome.decision, reasons: [{ kind: "invalidated", aspect }, ...own] },
+    decision: { ...outcome.decision, reasons: [reason, ...own] },
   };
 }
 

@@ -7,7 +7,9 @@ import { warningDiagnostic, withoutFailureCause } from "../../diagnostics/diagno
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { compareHostIds, getEndpoint, getHostIdentity, mayBeClone } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { isLiveRead } from "../../resources/framework/kind.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -35,6 +37,7 @@ import { isAnotherMachine, type MachineId } from "../stored/machine-id.ts";
 import { decodePlanned, encodePlanned, type PlannedPrivateData } from "../stored/planned-private-data.ts";
 import {
   decodePrivate,
+  encodePrivate,
   isReadablePrivate,
   lastApplied,
   type PrivateData,
@@ -192,7 +195,7 @@ function buildUnchangedResponse(
   found: ReadResult<unknown>,
 ): ReadResponse | undefined {
   const { applied, secrets, editedFiles, existedBefore } = decodePrivate(kind.schema, request.private);
-  if (applied.size > 0 || secrets.size > 0 || editedFiles !== undefined) return undefined;
+  if (isLiveRead(kind) || applied.size > 0 || secrets.size > 0 || editedFiles !== undefined) return undefined;
   const exact = shared.match(withholdSecretEdits(kind, shared.object, found), existedBefore === false);
   if (exact === undefined) return undefined;
   const bytes = encodeRefreshed(kind.schema, request.private, host, exact);
@@ -351,6 +354,12 @@ async function buildReadResponse(
   found: ReadResult<unknown>,
 ): Promise<ReadResponse> {
   const object = plainObject(applied);
+  // The plan reports a failed read, unless the step is now skipped or an earlier change may repair it.
+  if (found.state === "unreadable" && isLiveRead(kind) && !isCheckoutUntrusted())
+    return {
+      ...unchangedResponse(request),
+      private: encodePrivate(kind.schema, { ...data, unsettled: true }),
+    };
   if (found.state === "unreadable") {
     const warning = warningDiagnostic(
       "host-read-failed",
@@ -376,6 +385,11 @@ async function buildReadResponse(
   // If the host's value is equivalent to the last applied one, keep the applied form. The state then returns to its
   // original value once drift is undone.
   const seen = await withIntactFlags(hashes, kind, kind.observe(found.facts, object), found.facts, data);
+  if (isLiveRead(kind)) {
+    const { unsettled: _, ...settled } = data;
+    const current = withPlain(kind.schema, applied, { ...seen, outdated: false });
+    return { state: current, private: encodePrivate(kind.schema, settled), diagnostics: [] };
+  }
   const state = withPlain(kind.schema, applied, seen);
   return {
     state,

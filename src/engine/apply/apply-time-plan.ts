@@ -2,6 +2,8 @@
 
 import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isLiveRead } from "../../resources/framework/kind.ts";
+import { kinds } from "../../resources/index.ts";
 import { findContradiction } from "../../revision/plan-consistency.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
@@ -138,7 +140,8 @@ function planAgain(
     config,
     prior: updates ? existing!.object : nullValue(type.objectType),
     priorPrivate,
-    unsettled: updates && unsettled,
+    // The provider of a saved plan has not seen the earlier changes that can affect a read.
+    unsettled: updates && (unsettled || isLiveRead(kinds.get(type.name))),
     dependencies: decision.dependencies ?? [],
     sensitivePaths: marks.map(({ path }) => path),
   });

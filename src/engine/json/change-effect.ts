@@ -1,5 +1,6 @@
 /** @module Classifies a planned change by its effect on the host. */
 
+import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -41,6 +42,7 @@ export type ChangeEffect =
 export function classifyEffect(change: PlannedChange): ChangeEffect {
   const { decision, type, role } = change;
   const { action } = decision;
+  if (isLiveRead(kinds.get(type))) return "none";
   if (change.condition !== undefined) return classifyProcedureStep(change);
   if (change.importing !== undefined && (action === "none" || action === "update"))
     return changesHost(change) ? "taken_over" : "adopted";
@@ -99,6 +101,7 @@ const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.da
  */
 export function changesHost(change: PlannedChange): boolean {
   const { action, isIdle } = change.decision;
+  if (isLiveRead(kinds.get(change.type))) return false;
   return isIdle !== true && (action === "update" ? changesRevision(change) : action !== "none");
 }
 

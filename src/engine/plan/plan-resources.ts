@@ -4,6 +4,8 @@
 
 import { mayInvalidate } from "../../core/index.ts";
 import { adaptOptimization } from "../../platform/v8/flags.ts";
+import { isLiveRead } from "../../resources/framework/kind.ts";
+import { kinds } from "../../resources/index.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress } from "../../values/address.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -40,10 +42,19 @@ export async function planResources(
 ): Promise<void> {
   const started = new Map<string, Promise<void>>();
   const orphans = createOrphanedEditFinder(planning);
+  const reads = new Set(
+    [...planning.loaded.resources].flatMap(([address, { type }]) =>
+      isLiveRead(kinds.get(type.name)) ? [address] : [],
+    ),
+  );
   for (const [address, resource] of planning.loaded.resources) {
     // A data source can be read during planning only if its dependencies have no pending changes, so plan them first.
     const needed = resource.resource.mode === "data" ? resource.after : resource.references;
-    const earlier = [...orphans.listPrerequisites(resource), ...listInvalidators(planning, resource)];
+    const earlier = [
+      ...orphans.listPrerequisites(resource),
+      ...listInvalidators(planning, resource),
+      ...listReadPrerequisites(resource, reads),
+    ];
     const before = [...needed, ...earlier].map((reference) => started.get(reference));
     started.set(
       address,
@@ -51,6 +62,17 @@ export async function planResources(
     );
   }
   await Promise.all(started.values());
+}
+
+/** Orders the plan around reads, because the provider must have seen all earlier changes and no later one (rule L2). */
+function listReadPrerequisites(
+  { resource, allPredecessors }: LoadedResource,
+  reads: ReadonlySet<string>,
+): readonly string[] {
+  if (reads.size === 0) return [];
+  return reads.has(resource.address)
+    ? allPredecessors
+    : allPredecessors.filter((address) => reads.has(address));
 }
 
 /** Returns the earlier resources whose planned changes can make the provider repeat a stored step. */

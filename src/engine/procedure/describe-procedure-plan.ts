@@ -1,4 +1,7 @@
 /** @module Adds to the plan of a procedure the conditions under which its steps act. */
+
+import { isLiveRead } from "../../resources/framework/kind.ts";
+import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { findReferencedInstances, indexByResource } from "../plan/change-reasons.ts";
@@ -57,8 +60,8 @@ function findIdleInstances(
   for (const instance of instances) {
     const { subject, decision, type } = instance;
     if (subject.role === "handler" || getPhase(instance) === "before" || isSkipped(instance)) continue;
-    if (type.name === "conn3x_facts" || (decision.needsNoOperation && !changingHosts.has(subject.host)))
-      idle.add(instance);
+    const onlyReads = type.name === "conn3x_facts" || isLiveRead(kinds.get(type.name));
+    if (onlyReads || (decision.needsNoOperation && !changingHosts.has(subject.host))) idle.add(instance);
     else if (!isWait(instance)) {
       changing.push(instance);
       changingHosts.add(subject.host);

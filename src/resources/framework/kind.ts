@@ -160,6 +160,13 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * program, so it reads the host again after a removal and after a report that nothing needed changing.
    */
   readonly program?: string;
+  /** Defined if the step only reads its host, as `stat` does (rule L1). */
+  readonly liveRead?: {
+    /** The names of the attributes that hold the results. */
+    readonly results: readonly string[];
+    /** Returns the paths on which the results depend, or undefined if any change can affect them. */
+    readonly listWatchedPaths: (object: PlainObject) => readonly string[] | undefined;
+  };
   readonly facts: FactQuery<F, S>;
   readonly followUp?: FollowUpFactQuery<F>;
   /** Defined if later steps may edit the files that the step delivers. */
@@ -513,6 +520,13 @@ export interface ActionKind extends ResourceTypeBase {
   /** Returns the operations of the handler's `verify` blocks, which run after the action. */
   readonly verify?: (desired: PlainObject) => readonly Operation[];
 }
+
+/** The resource type of a step that only reads its host. */
+export type LiveReadKind = StepKind<unknown, Plain> & Required<Pick<StepKind<unknown, Plain>, "liveRead">>;
+
+/** Checks whether a resource type only reads its host, as `stat` does. */
+export const isLiveRead = (kind: Pick<Kind, "role"> | undefined): kind is LiveReadKind =>
+  kind !== undefined && "liveRead" in kind;
 
 /** Any resource type that implements a step or a handler. */
 export type Kind = StepKind<unknown, Plain> | ActionKind;

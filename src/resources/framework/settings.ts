@@ -51,6 +51,12 @@ export function buildHostResourceSchema(
         hostEffect: false,
         description: `Whether to apply the step on this host. If false, the step is skipped and does not read or change the host. ${"on_remove" in attributes ? "Changing it from true to false removes the object according to `on_remove`." : "Changing it from true to false does not affect the host."}`,
       }),
+      live_when: bool({
+        optional: true,
+        hostEffect: false,
+        description:
+          "Whether `when` uses the result of a read, such as `stat`. Conn3x sets it when it compiles a circuit.",
+      }),
       skipped: bool({
         computed: true,
         hostEffect: false,

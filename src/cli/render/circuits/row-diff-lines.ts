@@ -40,6 +40,7 @@ import { isWithheldByImport, renderUnstoredDifferences } from "./write-only-and-
 const metaSettings: ReadonlySet<string> = new Set([
   "delegated",
   "removal_scopes",
+  "live_when",
   "credentials",
   "ssh",
   "id",

@@ -1,0 +1,109 @@
+/** @module Defines `conn3x_query`, which runs a command that changes nothing and returns its output. */
+
+import {
+  bool,
+  ignoreSecretChanges,
+  knownSettings,
+  number,
+  type Planned,
+  type ReadResult,
+  type Stored,
+  string,
+  takeCauseLines,
+} from "../../framework/index.ts";
+import { buildInvocation, commandText } from "../../scripts/command/invocation.ts";
+import { commandTitle } from "../../scripts/command/plan-title.ts";
+import { createOutputMasker } from "../../scripts/command/secrets.ts";
+import { commandSettings, writeOnlyEnvironment } from "../../scripts/command/settings.ts";
+import { checkCommand } from "../../scripts/command/validate-settings.ts";
+import {
+  defaultReadTimeout,
+  defineScriptQuery,
+  type ReadScriptResult,
+  toReadFailure,
+} from "../../scripts/custom/read-scripts.ts";
+import { defineRead, readSettings, result, sensitiveSetting } from "../shared/define-read.ts";
+
+const { stdin: _, ...command } = commandSettings();
+const { default: _shell, ...interpreter } = command.interpreter;
+
+const output = {
+  ...result,
+  reveals: ["run", "script", "interpreter", "environment", "cwd", "user"],
+} as const;
+
+const querySettings = {
+  ...command,
+  interpreter,
+  ...writeOnlyEnvironment({}, { refresh: true }, "A new value runs the query again."),
+  ignore_secret_changes: ignoreSecretChanges,
+  timeout: {
+    ...command.timeout,
+    description: `The time limit in seconds. Defaults to ${defaultReadTimeout}.`,
+  },
+  any_exit_code: bool({
+    optional: true,
+    description:
+      "Whether every exit status counts as success, whatever `success_codes` lists. Defaults to `false`.",
+  }),
+  sensitive: sensitiveSetting("`sensitive_stdout` and `sensitive_stderr`"),
+  ...readSettings,
+  stdout: string({ ...output, description: "The standard output, including its final newline." }),
+  stderr: string({ ...output, description: "The standard error, without its final newlines." }),
+  sensitive_stdout: string({ ...result, sensitive: true, description: "The output, if `sensitive` is set." }),
+  sensitive_stderr: string({ ...result, sensitive: true, description: "The errors, if `sensitive` is set." }),
+  exit_code: number({ ...result, description: "The exit status." }),
+};
+
+const keySettings = [
+  ...["run", "script", "interpreter", "environment", "secret_environment", "cwd", "user", "timeout"],
+  ...["success_codes", "any_exit_code", "sensitive"],
+] as const;
+
+type QuerySettings = typeof querySettings;
+type QueryKey = Pick<Stored<QuerySettings>, (typeof keySettings)[number]>;
+
+export const queryKind = defineRead({
+  name: "query",
+  description:
+    "Runs a command and returns its output and exit status. The command runs during every plan, so it must not change anything.",
+  example: `step "version" {
+  query {
+    run = "nginx -v 2>&1"
+  }
+}
+
+step "report" {
+  file {
+    path    = "/etc/app/nginx-version"
+    content = step.version.stdout
+  }
+}`,
+  settings: querySettings,
+  validate: ({ config, isSet }) =>
+    checkCommand({
+      config: { ...config, stdin: null, interpreter: config.interpreter ?? [] },
+      isSet: (name) => name !== "stdin" && isSet(name),
+    }),
+  id: { from: [], format: () => "query" },
+  query: defineScriptQuery<ReadScriptResult, QueryKey, Planned<QuerySettings>>({
+    subject: (settings) => knownSettings(settings, keySettings),
+    script: (subject) => buildInvocation(subject, commandText(subject)),
+    interpret,
+  }),
+  results: ({ status, stdout, stderr }, { sensitive }) => ({
+    exit_code: status,
+    ...(sensitive ? { sensitive_stdout: stdout, sensitive_stderr: stderr } : { stdout, stderr }),
+  }),
+  display: { title: commandTitle },
+});
+
+function interpret(response: ReadScriptResult, settings: QueryKey): ReadResult<ReadScriptResult> {
+  const { status, stdout, stderr } = response;
+  const isAccepted = settings.any_exit_code === true || (settings.success_codes ?? [0]).includes(status);
+  if (!isAccepted || takeCauseLines(stderr).cause === "not-started")
+    return toReadFailure("the command", response, settings);
+  // The values of `secret_environment` must not reach the state, even in a sensitive result.
+  const mask = createOutputMasker({ secret_environment: settings.secret_environment });
+  return { state: "present", facts: { status, stdout: mask(stdout), stderr: mask(stderr) } };
+}

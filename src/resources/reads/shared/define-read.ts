@@ -1,0 +1,89 @@
+/** @module Provides `defineRead`, which defines a step kind that only reads its host (rule L1). */
+
+import {
+  bool,
+  type CommonDefinition,
+  type DisplayHooks,
+  defineStep,
+  type FactQuery,
+  type IdHooks,
+  type PartialValues,
+  type Plain,
+  type PlainObject,
+  type Planned,
+  reportReadFailure,
+  type SettingDeclarations,
+  type Stored,
+} from "../../framework/index.ts";
+
+/** The options of an attribute that holds a result. A new value is neither drift nor a change since the plan. */
+export const result = {
+  computed: true,
+  observed: true,
+  volatile: true,
+  recorded: true,
+  pinned: true,
+} as const;
+
+/** The settings that every read has. */
+export const readSettings = {
+  known_in_plan: bool({
+    optional: true,
+    description:
+      "Whether to use the result that the plan reads, even if earlier steps may change it. The apply warns if they have. Conn3x sets it if a `for_each` uses the result. Defaults to `false`.",
+  }),
+  outdated: bool({
+    computed: true,
+    description:
+      "Whether the apply found another result than the plan. It can only be true with `known_in_plan`.",
+  }),
+};
+
+/**
+ * Declares the `sensitive` setting of a read.
+ *
+ * @param attributes the names of the attributes that then hold the result, formatted as Markdown
+ */
+export const sensitiveSetting = (attributes: string) =>
+  bool({
+    optional: true,
+    description: `Whether the result is secret. It is then available only as ${attributes}, and is hidden in all output together with the values derived from it. It is still stored in the state. Defaults to \`false\`.`,
+  });
+
+/** The definition of a read. `F` is the data that its query returns, and `Q` is the query's lookup key. */
+interface ReadDefinition<S, F, Q extends Plain> extends CommonDefinition<S> {
+  readonly id: IdHooks<NoInfer<S>, NoInfer<F>>;
+  readonly query: FactQuery<F, Q, Planned<NoInfer<S>>>;
+  /** Converts the data from the host into the results. Omitted results are null. */
+  readonly results: (facts: NoInfer<F>, settings: Stored<NoInfer<S>>) => PartialValues<NoInfer<S>>;
+  /** Returns the paths on which the results depend. Without this hook, any change of the host can affect them. */
+  readonly watchedPaths?: (object: Stored<NoInfer<S>>) => readonly (string | null)[];
+  readonly display?: DisplayHooks<NoInfer<S>>;
+}
+
+/** Defines a read. Its settings must include {@link readSettings}, and its results must have the {@link result} options. */
+export function defineRead<S extends SettingDeclarations, F, Q extends Plain>({
+  id,
+  query,
+  results,
+  watchedPaths,
+  ...common
+}: ReadDefinition<S, F, Q>): ReturnType<typeof defineStep> {
+  const names = Object.keys(common.settings).filter((name) => common.settings[name]!.observed);
+  const empty = Object.fromEntries(names.map((name) => [name, null]));
+  const kind = defineStep<S, F, Q>({
+    ...common,
+    occupies: { id, reach: "paths" },
+    read: {
+      query,
+      values: ({ facts, settings }) => ({ ...empty, ...results(facts, settings) }),
+      isPresent: () => false,
+      onFailure: reportReadFailure(`result of ${common.name}`),
+    },
+    apply: () => [],
+  });
+  const { drift: _, ...blocks } = kind.schema.blocks;
+  const listWatchedPaths = (object: PlainObject) =>
+    watchedPaths?.(object as Stored<S>).filter((path) => path !== null);
+  return { ...kind, schema: { ...kind.schema, blocks }, liveRead: { results: names, listWatchedPaths } };
+}
