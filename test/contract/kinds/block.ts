@@ -8,6 +8,7 @@ export const contract = partContract({
   text: "# BEGIN one (managed by Conn3x)\nfirst\n# END one (managed by Conn3x)\n",
   invalid: [
     [{ name: "" }, "name"],
+    [{ insert_match: "middle" }, "insert_match"],
     [{ marker: "# example" }, "marker"],
     [{ marker: "\n# {mark} {name}" }, "marker"],
     [{ content: "# END one (managed by Conn3x)" }, "content"],

@@ -19,6 +19,8 @@ export const contract: KindContract = {
     [{ crontab: "-r" }, "crontab"],
     [{ environment: { "A B": "c" } }, "environment"],
     [{ environment: { A: "b" }, crontab: "root" }, "environment"],
+    [{ marker: "Ansible: job" }, "marker"],
+    [{ environment: { A: "b" }, marker: "# job" }, "environment"],
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],

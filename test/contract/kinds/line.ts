@@ -17,6 +17,7 @@ export const contract: KindContract = {
     [{ insert_after: "a", insert_before: "b" }, "insert_before"],
     [{ state: "x" }, "state"],
     [{ validate: "visudo -c" }, "validate"],
+    [{ insert_match: "middle" }, "insert_match"],
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
     [{ line: null }, "line"],

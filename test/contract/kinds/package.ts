@@ -19,6 +19,7 @@ export const contract: KindContract = {
     [{ cache_valid_time: -1 }, "cache_valid_time"],
     [{ allow_removal: ["a b"] }, "allow_removal"],
     [{ lock_timeout: -1 }, "lock_timeout"],
+    [{ default_release: "-o x" }, "default_release"],
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],

@@ -14,6 +14,7 @@ export const contract: KindContract = {
     [{ value: "true" }, "value"],
     [{ value: "1\nkernel.sysrq = 1" }, "value"],
     [{ file: "/etc/sysctl.conf" }, "file"],
+    [{ path: "/etc/passwd" }, "path"],
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],

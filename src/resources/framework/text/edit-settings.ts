@@ -2,7 +2,7 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
-import { type AttributeSchema, bool, type Show, string } from "../../../values/schema/schema.ts";
+import { type AttributeSchema, bool, oneOf, type Show, string } from "../../../values/schema/schema.ts";
 import { backup, follow, unsafeWrite, validate } from "../paths/file-write-settings.ts";
 import { fileMode, group, normalizeSlashes, owner } from "../paths/settings.ts";
 import { checkRegexp } from "../regexp.ts";
@@ -73,6 +73,12 @@ export const anchorSettings = (noun: "line" | "block") => ({
     "BOF",
     `A regular expression that positions a new ${noun} before the first matching line, or before the BEGIN marker if that line is in a marked block. If no line matches, the ${noun} is added at the end of the file with a warning. The special value \`BOF\` means the beginning of the file.`,
   ),
+  insert_match: oneOf(["first", "last"], {
+    optional: true,
+    hostEffect: false,
+    description:
+      "The match of `insert_after` or `insert_before` to use if several lines match: `first` or `last`. Defaults to `last` for `insert_after`, and to `first` for `insert_before`.",
+  }),
 });
 
 /**

@@ -10,6 +10,7 @@ import { moveOutsideBlocks } from "./marked-blocks.ts";
 export type InsertPositionSettings = {
   readonly insert_before?: MaybeUnknown<string> | null;
   readonly insert_after?: MaybeUnknown<string> | null;
+  readonly insert_match?: MaybeUnknown<string> | null;
 };
 
 /**
@@ -29,16 +30,19 @@ export const findUnmatchedAnchor = (lines: readonly TextLine[], anchors: InsertP
  * block.
  */
 export function insertionIndex(lines: readonly TextLine[], anchors: InsertPositionSettings): number {
-  const { insert_before: before, insert_after: after } = anchors;
+  const { insert_before: before, insert_after: after, insert_match: match } = anchors;
+  const find = (pattern: string, usesLast: boolean) => {
+    const regexp = compileRegexp(pattern);
+    const isAnchor = ({ text }: TextLine) => regexp.test(text);
+    return usesLast ? lines.findLastIndex(isAnchor) : lines.findIndex(isAnchor);
+  };
   if (typeof before === "string") {
     if (before === "BOF") return 0;
-    const regexp = compileRegexp(before);
-    const index = lines.findIndex(({ text }) => regexp.test(text));
+    const index = find(before, match === "last");
     return index < 0 ? lines.length : moveOutsideBlocks(lines, index, "before");
   }
   if (typeof after === "string" && after !== "EOF") {
-    const regexp = compileRegexp(after);
-    const index = lines.findLastIndex(({ text }) => regexp.test(text));
+    const index = find(after, match !== "first");
     return index < 0 ? lines.length : moveOutsideBlocks(lines, index + 1, "after");
   }
   return lines.length;
@@ -50,7 +54,7 @@ export function insertionIndex(lines: readonly TextLine[], anchors: InsertPositi
  */
 export const unmatchedAnchorWarning = (
   path: string,
-  setting: keyof InsertPositionSettings,
+  setting: "insert_before" | "insert_after",
   noun: "line" | "block",
 ): Diagnostic =>
   warningDiagnostic(

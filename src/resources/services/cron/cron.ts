@@ -33,11 +33,14 @@ import {
   type ValidateRequest,
   warningAt,
   wholeFile,
+  sharedFile,
+  createsFile,
+  writeRemainder,
   withEntry,
 } from "../../framework/index.ts";
 import { requireUser } from "../shared/job-user-check.ts";
 import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
-import { formatCronFile, formatCrontabLine, matchesJob } from "./job.ts";
+import { formatCronFile, formatCrontabLine, matchesJob, withMarkedJob } from "./job.ts";
 import { type CronSettings, cronSettings } from "./schema.ts";
 
 /** Returns the name of the crontab or the path of the file that contains a job. */
@@ -63,13 +66,14 @@ export const cronKind = defineStep({
   validate: validateJob,
   occupies: {
     id: {
-      from: ["name", "crontab"],
-      format: ({ settings: { name, crontab } }) => (crontab ? `${name}:${crontab}` : name),
+      from: ["name", "crontab", "marker"],
+      format: ({ settings: { name, crontab, marker } }) =>
+        `${crontab ? `${name}:${crontab}` : name}${marker ? ` ${marker}` : ""}`,
     },
-    paths: [{ pattern: "/etc/cron.d/{name}", unless: "crontab", occupies: wholeFile }],
+    paths: [{ pattern: "/etc/cron.d/{name}", unless: "crontab", occupies: (known) => (known("marker") === null ? wholeFile : sharedFile)(known) }],
     lock: getTableName,
     container: getTableName,
-    createsContainer: ({ facts }) => facts?.lacksCrontab === true,
+    createsContainer: ({ facts }) => facts?.lacksCrontab === true || createsFile({ facts: facts?.table }),
   },
   read: {
     query: cronFacts,
@@ -97,10 +101,10 @@ export const cronKind = defineStep({
   },
 });
 
-function validateJob({ config: { command, crontab, environment } }: ValidateRequest<CronSettings>): Problems {
-  if (typeof crontab === "string" && knownEntries(environment).length > 0) {
-    const detail =
-      'The setting "environment" cannot be used with "crontab", because variables in a crontab also apply to its other jobs. Write NAME=value before the command, or use "user" instead of "crontab".';
+function validateJob({ config: { command, crontab, marker, environment } }: ValidateRequest<CronSettings>): Problems {
+  const sharing = typeof crontab === "string" ? "crontab" : typeof marker === "string" ? "marker" : undefined;
+  if (sharing !== undefined && knownEntries(environment).length > 0) {
+    const detail = `The setting "environment" cannot be used with "${sharing}", because variables in a crontab also apply to its other jobs. Write NAME=value before the command, or ${sharing === "crontab" ? 'use "user" instead of "crontab"' : 'remove "marker"'}.`;
     return [
       errorAt(
         "environment",
@@ -141,10 +145,10 @@ function writeJob({
   facts: { table, job },
   isSet,
 }: ApplyRequest<CronSettings, CronFacts>): readonly Operation[] {
-  const { name, crontab, enabled, command } = desired;
+  const { name, crontab, marker, enabled, command } = desired;
   if (job !== undefined && findDifferingSettings(cronSettings, desired, job).length === 0) return [];
   if (crontab !== null) {
-    const content = withEntry(table, matchesJob(name), formatCrontabLine(desired));
+    const content = marker === null ? withEntry(table, matchesJob(name), formatCrontabLine(desired)) : withMarkedJob(table, marker, desired, false);
     return [installCrontab(crontab, content, enabled && literalHash.test(command))];
   }
   // Rewrite the file even if only its mode is wrong. Cron reloads files when the directory's modification time changes,
@@ -152,18 +156,19 @@ function writeJob({
   const file = { ...systemFile(cronFile(name)), mode: "0644", owner: "0" };
   return [
     ...requireUser(isSet("user") ? desired.user : undefined),
-    putContent(Buffer.from(formatCronFile(desired)), file),
+    putContent(marker === null ? Buffer.from(formatCronFile(desired)) : withMarkedJob(table, marker, desired, true), file),
   ];
 }
 
 function removeJob({
-  prior: { name, crontab },
+  prior: { name, crontab, marker },
   facts: { table, job },
   createdContainer: createdCrontab,
 }: DeleteRequest<CronSettings, CronFacts>): readonly Operation[] {
-  if (crontab === null) return removeText(table, { path: cronFile(name), follow: false });
+  if (crontab === null && marker === null) return removeText(table, { path: cronFile(name), follow: false });
   if (job === undefined) return [];
-  const rest = withEntry(table, matchesJob(name), undefined);
+  const rest = marker === null ? withEntry(table, matchesJob(name), undefined) : withMarkedJob(table, marker, undefined, false);
+  if (crontab === null) return writeRemainder(table, rest, systemFile(cronFile(name)), createdCrontab);
   if (rest.length > 0 || !createdCrontab) return [installCrontab(crontab, rest, false)];
   const remove = script`${crontabFunction}
 c3x_crontab ${crontab} -r </dev/null`;

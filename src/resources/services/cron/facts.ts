@@ -15,7 +15,7 @@ import {
   type TextFile,
 } from "../../framework/index.ts";
 import crontabLibrary from "./crontab.sh";
-import { type ExistingCronJob, parseCronFile, parseCrontab, withoutHeader } from "./job.ts";
+import { type ExistingCronJob, parseCronFile, parseCrontab, parseMarkedJob, withoutHeader } from "./job.ts";
 import type { CronSettings } from "./schema.ts";
 
 export interface CronFacts {
@@ -31,7 +31,7 @@ export interface CronFacts {
 }
 
 /** Identifies a job by its name and the owner of its crontab. The owner is empty for a job in `/etc/cron.d`. */
-export type CronQueryKey = readonly [name: string, crontab: string];
+export type CronQueryKey = readonly [name: string, crontab: string, marker: string];
 
 export const cronFile = (name: string): string => `/etc/cron.d/${name}`;
 
@@ -53,7 +53,7 @@ function findDaemonProblem({ names }: Sections): CronFacts["daemonProblem"] {
 }
 
 export const cronFacts = defineSystemQuery<CronFacts, CronQueryKey, Planned<CronSettings>>({
-  subject: ({ name, crontab }) => [name, definiteValue(crontab) ?? ""],
+  subject: ({ name, crontab, marker }) => [name, definiteValue(crontab) ?? "", definiteValue(marker) ?? ""],
   files: ([name, crontab]) => (crontab === "" ? [cronFile(name)] : []),
   buildScript: (subjects) => script`${crontabFunction}
 c3x_programs crontab
@@ -67,11 +67,11 @@ for user in ${[...new Set(subjects.map(([, user]) => user))].filter((user) => us
   fi
 done`,
   isTidy: true,
-  facts([file], sections, [name, user]) {
+  facts([file], sections, [name, user, marker]) {
     const table = file ?? readCrontab(sections, user);
     return {
       table,
-      job: file === undefined ? parseCrontab(getFileText(table), name) : readJobFile(file),
+      job: file === undefined ? readCrontabJob(getFileText(table), name, marker) : readJobFile(file, marker),
       lacksCrontab: file === undefined && !sections.has(`crontab ${user}`),
       hasCron: sections.hasProgram("crontab"),
       hasDirectory: sections.has("directory"),
@@ -93,9 +93,13 @@ function readCrontab(sections: Sections, user: string): TextFile {
   return { content: Buffer.from(text, "latin1") };
 }
 
-function readJobFile(table: TextFile): ExistingCronJob | undefined {
+const readCrontabJob = (text: string, name: string, marker: string): ExistingCronJob | undefined =>
+  marker === "" ? parseCrontab(text, name) : parseMarkedJob(text, marker, false);
+
+function readJobFile(table: TextFile, marker: string): ExistingCronJob | undefined {
   if (table.file === undefined) return undefined;
   const text = getFileText(table);
   const isIgnored = table.file.uid !== 0 || (table.file.mode & 0o022) !== 0 || !text.endsWith("\n");
-  return { ...parseCronFile(text), ...(isIgnored && { enabled: false }) };
+  const job = marker === "" ? parseCronFile(text) : parseMarkedJob(text, marker, true);
+  return job && { ...job, ...(isIgnored && { enabled: false }) };
 }

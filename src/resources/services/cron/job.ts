@@ -1,4 +1,4 @@
-import { knownEntries, splitWords } from "../../framework/index.ts";
+import { knownEntries, type TextFile, splitWords } from "../../framework/index.ts";
 
 /** The settings of a cron job that are written to the host. */
 interface CronJob {
@@ -61,6 +61,35 @@ export function parseCrontab(text: string, name: string): ExistingCronJob | unde
   if (first === undefined) return undefined;
   const { enabled, schedule, rest } = parseLine(first)!;
   return { enabled, schedule, command: [rest.slice(jobMarker(name).length).trim(), ...copies].join("\n") };
+}
+
+/**
+ * Returns the job on the line below a marker comment, or undefined if the marker is missing. A line that is not a job is
+ * reported as a disabled job without a schedule.
+ *
+ * @param hasUser whether the lines have a user field, as in `/etc/cron.d`
+ */
+export function parseMarkedJob(text: string, marker: string, hasUser: boolean): ExistingCronJob | undefined {
+  const lines = text.split("\n");
+  const index = lines.indexOf(marker);
+  if (index < 0) return undefined;
+  const { enabled = false, schedule = "", rest = "" } = parseLine(lines[index + 1] ?? "") ?? {};
+  const [, user = "", command = ""] = /^(\S*)\s*(.*)/.exec(rest)!;
+  return { enabled, schedule, ...(hasUser ? { user, command } : { command: rest }) };
+}
+
+/** Returns a crontab in which the job below a marker comment is written, or is removed with its marker if `job` is undefined. */
+export function withMarkedJob(table: TextFile, marker: string, job: CronJob | undefined, hasUser: boolean): Buffer {
+  // Latin-1 preserves the bytes of the other lines, whatever their encoding is.
+  const encode = (line: string) => Buffer.from(line).toString("latin1");
+  const text = table.content?.toString("latin1") ?? "";
+  const lines = text === "" ? [] : text.replace(/\n$/, "").split("\n");
+  const index = lines.indexOf(encode(marker));
+  const fields = job && [normalizeSchedule(job.schedule), ...(hasUser ? [job.user] : []), job.command.trim()];
+  const entry = fields ? [marker, `${job.enabled ? "" : "#"}${fields.join(" ")}`].map(encode) : [];
+  const length = parseLine(lines[index + 1] ?? "") === undefined ? 1 : 2;
+  const edited = index < 0 ? [...lines, ...entry] : lines.toSpliced(index, length, ...entry);
+  return Buffer.from(edited.map((line) => `${line}\n`).join(""), "latin1");
 }
 
 const needsQuotes = (value: string): boolean => /^$|^[\s"']|\s$/.test(value);

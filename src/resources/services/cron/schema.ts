@@ -97,6 +97,13 @@ export const cronSettings = {
       "The user whose crontab contains the job. Other lines in the crontab are left unchanged. Managing the login user's own crontab does not require `become`. This setting is required with BusyBox cron, which does not read `/etc/cron.d`.",
     check: accountName,
   }),
+  marker: string({
+    optional: true,
+    identity: true,
+    description:
+      "A comment that identifies the job on the line below it, such as `#Ansible: backup` for a job that Ansible wrote. The step then manages only these two lines, so several jobs can share a file in `/etc/cron.d`. This setting cannot be used with `environment`.",
+    check: matching(/^#[^\r\n]*\S$/, 'one line that starts with "#" and does not end with white space'),
+  }),
   environment: stringMap({
     optional: true,
     observed: true,

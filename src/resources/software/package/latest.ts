@@ -1,4 +1,5 @@
 /** @module Implements `state = "latest"` of `conn3x_package`. */
+import { getPreferences } from "./required-change.ts";
 import {
   asRefusal,
   at,
@@ -52,6 +53,7 @@ export const withLatestVersions = (details: DetailsQuery): DetailsQuery => ({
     const scope = {
       names: installed.map(([name]) => name),
       overridesHold: installed.some(([, { held }]) => held),
+      preferences: getPreferences(settings),
     };
     // A refresh reports a missing package as drift in `state` or `names`.
     const missing = purpose === "refresh" ? [] : states.filter(([, { version }]) => version === null);
@@ -181,6 +183,7 @@ export function upgradeToLatest(
     facts: facts.upgrade,
     changes,
     requested: getPackageNames(desired),
+    preferences: getPreferences(desired),
     releasesHolds: desired.hold === false,
   });
   return operations.length === 0 ? undefined : operations;

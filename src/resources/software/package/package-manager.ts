@@ -53,6 +53,12 @@ export interface PackageSpec {
   readonly version?: string;
 }
 
+/** The settings that decide which packages and versions apt selects. An unset value leaves the decision to the host. */
+export interface InstallPreferences {
+  readonly recommends?: boolean | undefined;
+  readonly release?: string | undefined;
+}
+
 /** The installation or removal that one step performs in a single transaction. */
 export interface PackageChange {
   readonly verb: "install" | "remove" | "purge";
@@ -60,6 +66,7 @@ export interface PackageChange {
   readonly packages: readonly PackageSpec[];
   /** Whether the change may override holds on the listed packages. Holds on other packages are never overridden. */
   readonly overridesHold: boolean;
+  readonly preferences?: InstallPreferences | undefined;
 }
 
 /** Options for waiting for the package manager's lock. */
@@ -177,7 +184,7 @@ export interface PackageManager {
 
 /** The installed packages that an upgrade covers. */
 export type UpgradeScope =
-  | { readonly names: readonly string[]; readonly overridesHold: boolean }
+  | { readonly names: readonly string[]; readonly overridesHold: boolean; readonly preferences?: InstallPreferences | undefined }
   /** All packages that are not held and match no pattern in `exclude`. */
   | { readonly securityOnly: boolean; readonly exclude: readonly string[] };
 

@@ -111,6 +111,14 @@ describe("operate", () => {
     expect(script.text).toContain('c3x_apt "$@" --allow-downgrades install -- p=1.0\n');
   });
 
+  test("passes the preferred release and the choice of recommended packages to every run of apt-get", () => {
+    const settings = { name: "pkg", install_recommends: false, default_release: "trixie-backports" };
+    const [{ script }] = packageKind.operate(packageObject(settings), found({ pkg: states.absent })) as [ScriptOperation];
+    const runs = script.text.split("\n").filter((line) => line.includes("install -- pkg"));
+    expect(runs).not.toEqual([]);
+    for (const run of runs) expect(run).toContain(" -o APT::Install-Recommends=false -t trixie-backports ");
+  });
+
   test("refuses to apply if the package manager is not supported", () => {
     const why = "cannot be managed: …";
     expect(packageKind.operate(packageObject({ name: "p" }), { state: "unreadable", why })).toMatchObject([

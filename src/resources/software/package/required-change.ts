@@ -3,6 +3,8 @@
  * (`apt-mark hold`).
  */
 
+import { definiteValue } from "../../framework/index.ts";
+import type { InstallPreferences } from "./package-manager.ts";
 import { isSameSet, type Planned, type Stored } from "../../framework/index.ts";
 import type { InstalledPackageSnapshot, PackageChange } from "./package-manager.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
@@ -30,7 +32,14 @@ export function findRequiredChange(
     verb: !removes ? "install" : planned.state === "purged" ? "purge" : "remove",
     packages: names.map((name) => ({ name, ...version })),
     overridesHold: names.some((name) => facts.packages.get(name)!.held),
+    preferences: removes ? undefined : getPreferences(planned),
   };
+}
+
+/** Returns the step's preferences for an installation, or undefined if it has none. */
+export function getPreferences(planned: Planned<PackageSettings>): InstallPreferences | undefined {
+  const [recommends, release] = [definiteValue(planned.install_recommends), definiteValue(planned.default_release)];
+  return recommends === undefined && release === undefined ? undefined : { recommends, release };
 }
 
 /**

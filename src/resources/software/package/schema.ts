@@ -111,6 +111,22 @@ export const packageSettings = {
       'The names of other packages that the step may remove, because they depend on a package that is being removed or conflict with one that is being installed. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. The apply never removes a package whose removal the plan did not show. You do not need to list packages that are removed by other package steps in the circuit. Defaults to an empty list.',
     check: checkPatterns,
   }),
+  install_recommends: bool({
+    optional: true,
+    hostEffect: false,
+    description:
+      "Whether an installation includes the recommended packages. This setting applies only to apt. Defaults to the host's `APT::Install-Recommends` option.",
+  }),
+  default_release: string({
+    optional: true,
+    hostEffect: false,
+    description:
+      "The release whose versions an installation prefers, such as `bookworm-backports`. This setting applies only to apt. Defaults to the host's `APT::Default-Release` option.",
+    check: (release, show) =>
+      /^\w[\w.+*/-]*$/.test(release)
+        ? undefined
+        : `must be the name of a release, such as "bookworm-backports"${show(`, not "${release}"`)}`,
+  }),
   removed_earlier: stringList({
     optional: true,
     hostEffect: false,

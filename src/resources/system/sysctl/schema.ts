@@ -8,8 +8,8 @@ import { dottedName, normalizeValue } from "./syntax.ts";
 const defaultFile = "zz-conn3x.conf";
 
 /** Returns the path of the file that stores the parameter. The default file is used while `file` is unknown. */
-export const configPath = ({ file }: Pick<Planned<SysctlSettings>, "file">): string =>
-  `/etc/sysctl.d/${definiteValue(file) ?? defaultFile}`;
+export const configPath = ({ file, path }: Pick<Planned<SysctlSettings>, "file" | "path">): string =>
+  definiteValue(path) ?? `/etc/sysctl.d/${definiteValue(file) ?? defaultFile}`;
 
 const parameterName = matching(
   /^\w+(?:[./][\w@+-]+)+$/,
@@ -41,9 +41,21 @@ export const sysctlSettings = {
   file: string({
     optional: true,
     identity: true,
+    oneOf: "file",
     default: defaultFile,
     description: `The name of the file in \`/etc/sysctl.d\` that stores the parameter. Defaults to \`${defaultFile}\`, which is read after files with a numeric prefix.`,
     check: matching(/^\w[\w.+-]*\.conf$/, 'a file name that ends with ".conf", without a directory'),
+  }),
+  path: string({
+    optional: true,
+    identity: true,
+    oneOf: "file",
+    description:
+      "The full path of the file, instead of `file`. Use it for `/etc/sysctl.conf`, which is Ansible's default.",
+    check: matching(
+      /^\/etc\/sysctl(?:\.d\/\w[\w.+-]*)?\.conf$/,
+      '"/etc/sysctl.conf", or the path of a ".conf" file in /etc/sysctl.d',
+    ),
   }),
   live: bool({
     optional: true,

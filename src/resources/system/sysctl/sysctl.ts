@@ -46,6 +46,7 @@ import {
   withEntry,
   writeRemainder,
   writeText,
+  Unknown,
 } from "../../framework/index.ts";
 import { type SysctlFacts, sysctlFacts } from "./facts.ts";
 import { configPath, type SysctlSettings, sysctlSettings } from "./schema.ts";
@@ -68,7 +69,7 @@ export const sysctlKind = defineStep({
   settings: sysctlSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => dottedName(settings.name) },
-    paths: [{ pattern: "/etc/sysctl.d/{file}", occupies: sharedFile }],
+    paths: [{ pattern: "/etc/sysctl.d/{file}", unless: "path", occupies: sharedFile }, { pattern: "{path}", occupies: sharedFile }],
     lock: ({ settings }) => configPath(settings),
     reach: "configuration",
     claims: ({ settings }) => claimAliasedValue(settings),
@@ -124,8 +125,8 @@ function claimAliasedValue({ name, value }: Planned<SysctlSettings>): readonly C
     : [{ key: [key], value: normalizeValue(value), setting: "value" }];
 }
 
-function claimAssignment({ name, value, file }: Planned<SysctlSettings>): readonly PathClaim[] {
-  if (typeof value !== "string" || typeof file !== "string") return [];
+function claimAssignment({ name, value, file, path }: Planned<SysctlSettings>): readonly PathClaim[] {
+  if (typeof value !== "string" || typeof file !== "string" || path instanceof Unknown) return [];
   const isEntry = matchesAssignment(dottedName(name));
   const edit = (content: Buffer) => {
     const stored = parseAssignment(String(content).split("\n").findLast(isEntry) ?? "")?.[1];
@@ -133,7 +134,7 @@ function claimAssignment({ name, value, file }: Planned<SysctlSettings>): readon
       ? content
       : withEntry({ content }, isEntry, `${dottedName(name)} = ${value.trim()}`);
   };
-  return [{ path: configPath({ file }), edit, setting: "value" }];
+  return [{ path: configPath({ file, path }), edit, setting: "value" }];
 }
 
 function planEffectiveValue({ diff }: ModifyRequest<SysctlSettings>): void {
@@ -281,5 +282,5 @@ function removeLine({
   const rest = withEntry(file, matchesAssignment(dottedName(prior.name)), undefined);
   // An empty file with a custom name is kept unless Conn3x created it, because it may be masking a vendor file of the
   // same name.
-  return writeRemainder(file, rest, systemFile(configPath(prior)), createdContainer || !isSet("file"));
+  return writeRemainder(file, rest, systemFile(configPath(prior)), createdContainer || !(isSet("file") || isSet("path")));
 }

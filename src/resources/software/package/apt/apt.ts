@@ -5,6 +5,7 @@
  * Commands never prompt, and they keep configuration files that have been edited.
  */
 
+import type { InstallPreferences } from "../package-manager.ts";
 import { lines, raw, type Script, script } from "../../../framework/index.ts";
 import type {
   PackageChange,
@@ -75,10 +76,14 @@ c3x_read_only apt-get -s -q -y${ignoreHolds} --allow-downgrades install -- ${pre
   grep -q 'have unmet dependencies'`,
 };
 
-function buildTransaction({ verb, packages, overridesHold }: PackageChange): PackageTransactionScripts {
+const formatPreferences = ({ recommends, release }: InstallPreferences = {}): Script =>
+  script`${raw(recommends === undefined ? "" : ` -o APT::Install-Recommends=${recommends}`)}${release === undefined ? raw("") : script` -t ${release}`}`;
+
+function buildTransaction({ verb, packages, overridesHold, preferences }: PackageChange): PackageTransactionScripts {
   const words = packages.map(({ name, version }) => (version === undefined ? name : `${name}=${version}`));
   const downgrades = packages.some(({ version }) => version !== undefined) ? " --allow-downgrades" : "";
-  const flags = raw(`${downgrades}${overridesHold ? " --allow-change-held-packages" : ""}`);
+  const preferred = formatPreferences(preferences);
+  const flags = script`${raw(`${downgrades}${overridesHold ? " --allow-change-held-packages" : ""}`)}${preferred}`;
   const names = packages.map(({ name }) => name);
   const dryRun = (options: Script) =>
     script`c3x_try c3x_read_only apt-get -s -q -y${options} ${verb} -- ${words}`;
@@ -88,7 +93,7 @@ function buildTransaction({ verb, packages, overridesHold }: PackageChange): Pac
       !overridesHold &&
       packages.every(isLiteralName) && {
         guarded: {
-          apply: script`c3x_apt --no-remove install -- ${names}`,
+          apply: script`c3x_apt --no-remove${preferred} install -- ${names}`,
           refused: raw("*'E: Packages need to be removed but'* | *'E: Unable to locate package'*"),
         },
       }),
@@ -142,7 +147,7 @@ const upgrades: PackageUpgradeScripts = {
   fetchTemporaryLists: raw("c3x_fetch_temporary_lists"),
   simulate: (scope) =>
     "names" in scope
-      ? script`c3x_simulate_apt${scope.overridesHold ? ignoreHolds : raw("")} install -- "$@"`
+      ? script`c3x_simulate_apt${scope.overridesHold ? ignoreHolds : raw("")}${formatPreferences(scope.preferences)} install -- "$@"`
       : script`c3x_simulate_upgrade ${scope.securityOnly ? "security" : "all"}`,
   markAutomatic: (names) => script`c3x_try apt-mark auto -- ${names}`,
 };

@@ -1,4 +1,5 @@
 /** @module Builds the operations that install exactly the package versions of a planned upgrade. */
+import type { InstallPreferences } from "../package-manager.ts";
 import { lines, type Operation, type Planned, raw, type Script, script } from "../../../framework/index.ts";
 import type { PackageManager, PackageTransactionScripts } from "../package-manager.ts";
 import { getListsAge, getLockOptions, packageOperation } from "../package-operation.ts";
@@ -17,6 +18,7 @@ export interface PlannedUpgrade {
   readonly requested?: readonly string[];
   /** Whether the step releases the holds of the requested packages first. */
   readonly releasesHolds?: boolean;
+  readonly preferences?: InstallPreferences | undefined;
 }
 
 /**
@@ -46,7 +48,7 @@ export function buildUpgradeOperations(upgrade: PlannedUpgrade): readonly Operat
   const age = getListsAge(settings);
   const body = lines([
     defineAttempt(
-      selectTransaction(manager, outstanding, requested),
+      selectTransaction(upgrade, outstanding),
       entries,
       buildMarking(upgrade, entries, outstanding),
     ),
@@ -72,9 +74,8 @@ function describeConflict(
 }
 
 function selectTransaction(
-  manager: PackageManager,
+  { manager, requested = [], preferences }: PlannedUpgrade,
   outstanding: readonly UpgradeEntry[],
-  requested: readonly string[],
 ): PackageTransactionScripts {
   const listNames = (wanted: UpgradeEntry["action"]) =>
     outstanding.flatMap(({ action, name }) => (action === wanted ? [name] : []));
@@ -83,7 +84,7 @@ function selectTransaction(
     manager.upgrades.transaction?.(
       listNames("upgrade"),
       listNames("install").filter((name) => requested.includes(name)),
-    ) ?? manager.transaction({ verb: "install", packages, overridesHold: false })
+    ) ?? manager.transaction({ verb: "install", packages, overridesHold: false, preferences })
   );
 }
 
