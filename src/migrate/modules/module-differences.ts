@@ -1,5 +1,52 @@
 /** The named differences between Ansible's modules and their translations, each with the explanation for the report. */
 export const moduleDifferences = {
+  "assembled-parts":
+    "Hidden files and backup files are not assembled. A part that changes in an apply is assembled in the next one, unless you add triggers.",
+  "backup-name": "Backups are named PATH.YYYY-MM-DDTHHMMSSZ-RANDOM~.",
+  "check-once":
+    "The step checks its condition in the first apply and when its settings change. Add triggers to check it after other changes.",
+  "complete-list":
+    "The step describes the complete object, whereas Ansible compares or adds only the listed parts.",
+  "connection-check":
+    "The task needs no step, because every plan connects to the host, and a reboot step waits for it.",
+  "copied-directory":
+    "Files that are executable in the source stay executable, and a file that you delete from the source is removed from the host.",
+  "download-once":
+    "The file is downloaded again only if its URL, its checksum or the file on the host changes.",
+  "extracted-files":
+    "Extracted files do not get the owners from the archive, or setuid bits, and only their owner can write to them. A manifest replaces creates.",
+  "first-apply-repeats": "Conn3x has no record of Ansible's work, so the first apply repeats it once.",
+  "forced-removal":
+    "An account is not removed while it has running processes, and an existing SSH key is not overwritten.",
   "ignored-parameter":
     "A parameter has no equivalent and was left out. It does not affect the resulting state of the host.",
+  "key-format":
+    "The key is stored as a binary .gpg file if its URL ends in .gpg, and otherwise as an armored .asc file. Correct the extension if apt rejects the key.",
+  "line-ending-match":
+    "A pattern from a variable ends in \\s or \\n. Ansible also matches it against the line ending, and Conn3x does not.",
+  "link-owner": "The link itself belongs to the user that creates it.",
+  "missing-object":
+    "The read does not fail if the file or key is missing. A step that uses the missing value fails instead.",
+  "no-password":
+    'A new account without a password gets "*" in /etc/shadow instead of "!". Neither allows a login with a password.',
+  "other-host-keys":
+    "Other keys of the same host are removed, whereas Ansible keeps the keys of other types.",
+  "package-lists":
+    "The task needs no step, because package steps update the package lists when they are outdated.",
+  "parent-directories":
+    "Missing parent directories are created with mode 0755, whereas Ansible gives them the mode, owner and group of the task.",
+  "partial-facts": "The facts have only the commonly used attributes.",
+  "reboot-once": "The host reboots in the first apply that reaches the step, and not in every run.",
+  "recursive-mode": "Files in the directory do not become executable, and do not get setuid or setgid bits.",
+  "reload-stopped": "A reload leaves a stopped service stopped, whereas Ansible starts it.",
+  "replaced-match":
+    "If several lines match, the last one is replaced, or all of them if the pattern does not match the new line. Ansible replaces one line in each run.",
+  "repository-selection":
+    "The packages come from the repositories that are enabled on the host, with the host's exclusions and signature checks.",
+  "selinux-context": "The SELinux context is not set. On hosts with SELinux, add a selinux step.",
+  "source-file":
+    "The step manages the source in one file. Ansible also finds it in other files, and deletes a file that becomes empty.",
+  "text-layout": "The setting is the same, but the text of the file can differ.",
+  "touch-once": "The file is created if it is missing, but its times are not updated in every run.",
+  "verification-kept": "The task turns off a security check that Conn3x keeps.",
 } as const;

@@ -11,6 +11,8 @@ import type { moduleDifferences } from "./module-differences.ts";
 export interface ModuleTranslator {
   /** The names of the module without a collection, such as `systemd` and `systemd_service`. */
   readonly names: readonly string[];
+  /** The result of the translation and its limits, in Markdown, for the table in the reference. */
+  readonly becomes: string;
   /** Returns the steps for a task, in order. The list is empty if the task needs no step. */
   translate(task: ModuleTask): readonly StepDraft[];
 }
@@ -31,6 +33,8 @@ export interface ModuleTask {
   readonly usedResults: readonly string[];
   /** The value of `-os-family`, such as `Debian`. */
   readonly osFamily: string | undefined;
+  /** The user that the task runs as. It is `root` if the project does not specify one. */
+  readonly user: Expr;
   /** The names of the parameters that have not been taken yet. */
   remaining(): readonly string[];
   has(...names: readonly string[]): boolean;

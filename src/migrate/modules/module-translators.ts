@@ -1,6 +1,47 @@
+import { accountTranslators } from "./accounts.ts";
+import { checkSettings } from "./check-settings.ts";
+import { commandTranslators } from "./commands.ts";
+import { containerTranslators } from "./containers.ts";
+import { cronTranslators } from "./cron.ts";
+import { databaseTranslators } from "./databases.ts";
+import { downloadTranslators } from "./downloads.ts";
+import { editTranslators } from "./edits.ts";
+import { fileTranslators } from "./files.ts";
+import { firewallTranslators } from "./firewall.ts";
 import type { ModuleTranslator } from "./module-translator.ts";
+import { packageTranslators } from "./packages.ts";
+import { readTranslators } from "./reads.ts";
+import { repositoryTranslators } from "./repositories.ts";
+import { serviceTranslators } from "./services.ts";
+import { systemTranslators } from "./system.ts";
 
-const translators: readonly ModuleTranslator[] = [];
+const withCheckedSettings = (translator: ModuleTranslator): ModuleTranslator => ({
+  ...translator,
+  translate(task) {
+    const drafts = translator.translate(task);
+    for (const draft of drafts) checkSettings(task, draft);
+    return drafts;
+  },
+});
+
+const translators = [
+  accountTranslators,
+  commandTranslators,
+  containerTranslators,
+  cronTranslators,
+  databaseTranslators,
+  downloadTranslators,
+  editTranslators,
+  fileTranslators,
+  firewallTranslators,
+  packageTranslators,
+  readTranslators,
+  repositoryTranslators,
+  serviceTranslators,
+  systemTranslators,
+]
+  .flat()
+  .map(withCheckedSettings);
 
 /** The translators of Ansible's modules, by module name without a collection. */
 export const moduleTranslators: ReadonlyMap<string, ModuleTranslator> = new Map(

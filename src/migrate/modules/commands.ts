@@ -1,0 +1,93 @@
+/** @module Translates the modules that run commands and scripts. */
+import { call, type Expr, list, literalValue, template } from "../expression/expr.ts";
+import { conditional, mapValue, orElse } from "../expression/logic.ts";
+import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
+import { hasSample, takeDefaults, takeRequired } from "./parameters/choices.ts";
+import { escapeCommandLine, quoteWords, sh } from "./parameters/shell-words.ts";
+import { editOutline, matchParts, outline, splitAt, textIfSet } from "./parameters/strings.ts";
+
+/** Builds a test that a path exists. As in Ansible, the path can have wildcards and be relative to the working directory. */
+function testPath(path: Expr): Expr {
+  const pieces = splitAt(path, /([*?]|\[[\w!-]+\])/);
+  return template(
+    "ls -d -- ",
+    ...pieces.map((piece, at) => (at % 2 === 1 || literalValue(piece) === "" ? piece : sh`${piece}`)),
+  );
+}
+
+/** Takes the parameters that all commands share, and returns the step. */
+function commandSteps(task: ModuleTask, body: Settings): readonly StepDraft[] {
+  task.ignore("warn");
+  const [creates, removes] = [task.takeString("creates"), task.takeString("removes")];
+  const isPlain = creates && /^[/\0][^*?[]*$/.test(outline(creates)) && !hasSample(task, creates, /^[^/]/);
+  if (hasSample(task, creates, /[*?[]/) && !/[*?[]/.test(outline(creates!)))
+    task.manual("The parameter creates is a computed pattern. Write the check in the setting unless.");
+  const guards = {
+    creates: isPlain ? creates : undefined,
+    unless: creates && !isPlain ? mapValue(creates, testPath) : undefined,
+    only_if: removes && mapValue(removes, testPath),
+  };
+  return [
+    { kind: "command", settings: { ...body, cwd: task.takeString("chdir"), ...guards }, isOrdered: true },
+  ];
+}
+
+function takeInput(task: ModuleTask): Expr | undefined {
+  const [input, addsNewline] = [task.takeString("stdin"), orElse(task.takeBool("stdin_add_newline"), true)];
+  return input && mapValue(input, (text) => template(text, conditional(addsNewline, "\n", "")));
+}
+
+const takeLine = (task: ModuleTask): Expr =>
+  editOutline(takeRequired(task, "cmd", "_raw_params"), (text) => text.trim());
+
+const command: ModuleTranslator = {
+  names: ["command"],
+  becomes:
+    "`command`, or `query` with `changed_when: false`. Shell syntax is escaped. A computed command line passes through `regex`, which fails if a value contains shell syntax.",
+  translate(task) {
+    takeDefaults(task, { expand_argument_vars: true, strip_empty_ends: true });
+    const argv = task.takeList("argv");
+    const line = argv ? quoteWords(argv) : escapeCommandLine(task, takeLine(task));
+    // The shell's own echo treats options and backslashes differently from the program.
+    const run = /^echo (?:-|.*\\)/s.test(outline(line)) ? template("env ", line) : line;
+    return commandSteps(task, { run, stdin: takeInput(task) });
+  },
+};
+
+const shell: ModuleTranslator = {
+  names: ["shell", "raw"],
+  becomes: "`command`, or `query` with `changed_when: false`.",
+  translate(task) {
+    const [line, stdin, executable] = [takeLine(task), takeInput(task), task.takeString("executable")];
+    const isMultiline = outline(line).includes("\n");
+    if (executable === undefined || literalValue(executable) === "/bin/sh")
+      return commandSteps(task, { run: isMultiline ? template(line, "\n") : line, stdin });
+    const interpreter = orElse(executable, "/bin/sh");
+    if (stdin || !/sh$/.test(outline(interpreter)))
+      return commandSteps(task, { run: sh`${interpreter} -c ${line}`, stdin });
+    // The interpreter reads the script from standard input, where a command could consume the remaining lines.
+    const script = isMultiline ? template("{\n", line, "\n} </dev/null\n") : line;
+    return commandSteps(task, { script, interpreter: list([interpreter]) });
+  },
+};
+
+const script: ModuleTranslator = {
+  names: ["script"],
+  becomes: "A `command` that runs the script from a temporary file.",
+  translate(task) {
+    const [name, words] =
+      matchParts(takeLine(task), /^([^\s"']+)(.*)$/s) ??
+      task.manual("The name of the script is quoted. Write the command by hand.");
+    const interpreter = textIfSet(task.takeString("executable"), (one) => template(one, " "));
+    const line = literalValue(words) === "" ? "" : escapeCommandLine(task, words!);
+    const run = template(
+      `t=$(mktemp) && trap 'rm -f "$t"' EXIT && cat >"$t" && chmod 700 "$t" && `,
+      interpreter,
+      '"$t"',
+      line,
+    );
+    return commandSteps(task, { run, stdin: call("string", "file", task.findFile(name!).path) });
+  },
+};
+
+export const commandTranslators: readonly ModuleTranslator[] = [command, shell, script];

@@ -1,0 +1,303 @@
+/** @module Translates the modules that manage whole files and directories. */
+import { posix } from "node:path";
+import { type Expr, hcl, literal, literalValue, template } from "../expression/expr.ts";
+import { and, conditional, equals, not, orElse } from "../expression/logic.ts";
+import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
+import {
+  branch,
+  demand,
+  hasSample,
+  isPossible,
+  isSet,
+  isTrue,
+  listSamples,
+  onlyIf,
+  restrict,
+  takeDefaults,
+  takeRequired,
+} from "./parameters/choices.ts";
+import {
+  type FileAttributes,
+  ownershipSettings,
+  permissionsStep,
+  resolveDestination,
+  standardDirectory,
+  symbolicModeStep,
+  takeFileAttributes,
+  takeMode,
+  takePath,
+  takeWriteSettings,
+} from "./parameters/file-attributes.ts";
+import { guardedCommand, sh } from "./parameters/shell-words.ts";
+import { baseName, editOutline, matches, outline } from "./parameters/strings.ts";
+
+/** Takes the parameters that `copy` and `template` share, and returns a function that builds the steps for a file. */
+function takeFileWriter(task: ModuleTask, attributes: FileAttributes) {
+  const force = orElse(task.takeBool("force"), true);
+  const shared = {
+    ...ownershipSettings(attributes),
+    follow: task.takeBool("follow"),
+    ...takeWriteSettings(task),
+  };
+  return (kind: string, path: Expr, body: Settings): readonly StepDraft[] => {
+    const draft = { kind, settings: { path, ...body, ...shared }, result: () => ({ dest: path, path }) };
+    const initial = ["content", ...(["owner", "group", "mode"] as const).filter((name) => attributes[name])];
+    return [
+      ...branch(force, () => [draft]),
+      ...branch(not(force), () => [
+        { ...draft, ignoreDrift: initial, suffix: isPossible(force) ? "initial" : undefined },
+      ]),
+      ...symbolicModeStep(path, attributes),
+    ];
+  };
+}
+
+const copy: ModuleTranslator = {
+  names: ["copy"],
+  becomes:
+    "`file`, or `tree` for a directory. With `remote_src`, a `command` that copies one file if it differs.",
+  translate(task) {
+    const dest = takePath(task, "dest");
+    const attributes = takeFileAttributes(task);
+    const isRemote = task.takeBool("remote_src");
+    if (literalValue(isRemote) === true) return copyOnHost(task, dest, attributes);
+    restrict(task, "remote_src", isRemote, [false]);
+    const isForced = !task.has("force");
+    const write = takeFileWriter(task, attributes);
+    const directoryMode = takeMode(task, "directory_mode", true);
+    const content = task.take("content");
+    if (content !== undefined) {
+      if (content.type === "map" || content.type === "list" || content.type === "bool")
+        task.manual("The content is not a string, so Ansible formats it. Write it with jsonencode.");
+      return write("file", dest, { content });
+    }
+    const src = takeRequired(task, "src");
+    const { path: source, isDirectory } = task.findFile(src);
+    const isTree =
+      isDirectory !== undefined || outline(src).endsWith("/") || !outline(dest).endsWith("/")
+        ? literal(isDirectory ?? outline(src).endsWith("/"))
+        : not(hcl("bool")`try(fileexists(${source}), false)`);
+    return [
+      ...branch(not(isTree), () => write("file", resolveDestination(task, dest, src), { source })),
+      ...branch(isTree, () => {
+        if (!isForced || attributes.symbolicMode)
+          task.manual(
+            "A tree step has no equivalent of force or of a relative mode. Write the step by hand.",
+          );
+        task.differ("copied-directory");
+        const parent = editOutline(dest, (text) => text.replace(/(?<=.)\/+$/, ""));
+        const copiesContents = outline(src).endsWith("/") ? literal(true) : matches(src, /\/$/);
+        const path = conditional(copiesContents, parent, template(parent, "/", baseName(src)));
+        const { owner, group, mode } = attributes;
+        const settings = { path, source, owner, group, file_mode: mode, directory_mode: directoryMode };
+        return [{ kind: "tree", suffix: isPossible(not(isTree)) ? "tree" : undefined, settings }];
+      }),
+    ];
+  },
+};
+
+function copyOnHost(task: ModuleTask, dest: Expr, attributes: FileAttributes): readonly StepDraft[] {
+  const src = takePath(task, "src");
+  if (outline(src).endsWith("/"))
+    task.manual("Directories on the host are not copied. Write a command step.");
+  takeDefaults(task, { backup: false });
+  const path = resolveDestination(task, dest, src);
+  const unless = conditional(
+    orElse(task.takeBool("force"), true),
+    sh`cmp -s ${src} ${path}`,
+    sh`test -e ${path}`,
+  );
+  // Like Ansible, replace the file instead of writing into it, which also works for a running program.
+  const run = sh`t=$(mktemp ${template(path, ".XXXXXX")}) && cat ${src} >"$t" && if [ -f ${path} ]; then chown --reference=${path} "$t" && chmod --reference=${path} "$t"; else chmod ${attributes.mode ?? "0644"} "$t"; fi && mv -T "$t" ${path}`;
+  return [guardedCommand(run, unless, path), ...permissionsStep(path, attributes)];
+}
+
+const templateModule: ModuleTranslator = {
+  names: ["template"],
+  becomes: "`template`. The template stays a Jinja file.",
+  translate(task) {
+    const src = takeRequired(task, "src");
+    const path = resolveDestination(task, takePath(task, "dest"), src);
+    takeDefaults(task, { output_encoding: "utf-8" });
+    const whitespace = {
+      trim_blocks: task.takeBool("trim_blocks"),
+      lstrip_blocks: task.takeBool("lstrip_blocks"),
+    };
+    return takeFileWriter(task, takeFileAttributes(task))("template", path, {
+      ...task.findTemplate(src),
+      ...whitespace,
+    });
+  },
+};
+
+/** The parameters of a `file` task. */
+interface FileTask {
+  readonly task: ModuleTask;
+  readonly path: Expr;
+  readonly attributes: FileAttributes;
+  readonly src: Expr | undefined;
+  readonly force: Expr | undefined;
+  readonly follow: Expr;
+  readonly recurse: Expr | undefined;
+  readonly keepsTimes: boolean;
+}
+
+const fileStates: Readonly<Record<string, (file: FileTask) => readonly StepDraft[]>> = {
+  directory({ task, path, attributes, follow, recurse }) {
+    const isRecursive = isPossible(isTrue(recurse));
+    if (isRecursive && attributes.symbolicMode)
+      task.manual(
+        "A directory step cannot apply a relative mode recursively. Write an octal mode, or a command step.",
+      );
+    if (isRecursive && attributes.mode) task.differ("recursive-mode");
+    if (mayCreateSpecialParents(task, path, attributes)) task.differ("parent-directories");
+    const settings = { path, ...ownershipSettings(attributes), recurse, follow };
+    return [
+      { kind: "directory", settings, shell: shellIfPlain(attributes, sh`mkdir -p ${path}`) },
+      ...symbolicModeStep(path, attributes),
+    ];
+  },
+  link: (file) => linkSteps(file, undefined),
+  hard: (file) => linkSteps(file, "hard"),
+  touch({ task, path, attributes, keepsTimes }) {
+    const run = sh`touch ${path}`;
+    if (!keepsTimes && !task.isHandler) task.differ("touch-once");
+    const unless = task.isHandler && !keepsTimes ? undefined : sh`test -e ${path}`;
+    return [{ kind: "command", settings: { run, unless }, key: path }, ...permissionsStep(path, attributes)];
+  },
+  file({ task, path, attributes, follow }) {
+    restrict(task, "follow", follow, [true]);
+    const steps = permissionsStep(path, attributes).map((step) => ({ ...step, suffix: undefined }));
+    return steps.length > 0 ? steps : [guardedCommand(sh`ls -d ${path}`, sh`test -e ${path}`, path)];
+  },
+  absent({ path }) {
+    const shell = sh`rm -rf -- ${path}`;
+    return outline(path).startsWith("~")
+      ? [guardedCommand(shell, sh`! ls -d ${path}`, path)]
+      : [{ kind: "absent", settings: { path, recurse: true }, shell }];
+  },
+};
+
+const shellIfPlain = (attributes: FileAttributes, command: Expr): Expr | undefined =>
+  Object.values(attributes).some(Boolean) ? undefined : command;
+
+function linkSteps(
+  { task, path, src, force, follow, attributes }: FileTask,
+  kind: "hard" | undefined,
+): readonly StepDraft[] {
+  const target = src ?? task.manual("The link has no src. Write the step by hand.");
+  const isOwnedByRoot = [attributes.owner, attributes.group].every(
+    (one) => !one || literalValue(one) === "root",
+  );
+  if (kind === undefined && isPossible(not(follow)) && !isOwnedByRoot) task.differ("link-owner");
+  // Ansible applies the attributes to the target of the link.
+  const targetSteps = () => permissionsStep(path, attributes, { ignore_missing: true });
+  return [
+    {
+      kind: "link",
+      settings: { path, target, kind, force },
+      shell: kind ? undefined : sh`ln -sfT -- ${target} ${path}`,
+    },
+    ...branch(kind ? literal(true) : follow, targetSteps),
+  ];
+}
+
+/** Checks whether Ansible could create parent directories with other attributes than root's and 0755. */
+function mayCreateSpecialParents(
+  task: ModuleTask,
+  path: Expr,
+  { owner, group, mode, symbolicMode }: FileAttributes,
+): boolean {
+  const isAlways = (value: Expr, test: (text: string) => boolean) => {
+    const samples = listSamples(task, value);
+    return samples.length > 0 && samples.every((one) => test(String(one)));
+  };
+  const isOrdinary = [owner, group, mode, symbolicMode].every(
+    (one) => !one || isAlways(one, (text) => /^(?:root|0?755)$/.test(text)),
+  );
+  return !isOrdinary && !isAlways(path, (text) => standardDirectory.test(posix.dirname(text)));
+}
+
+/** Returns the states that a `file` task needs steps for. For a computed state, these are the plausible ones. */
+function listFileStates(task: ModuleTask, state: Expr): readonly string[] {
+  const possible = Object.keys(fileStates).filter((name) => isPossible(equals(state, name)));
+  if (possible.length > 0 && possible.length < Object.keys(fileStates).length) return possible;
+  const used = possible.filter(
+    (name) => hasSample(task, state, new RegExp(`^${name}$`)) && name !== "absent",
+  );
+  const states = [...(used.length > 0 ? used : [task.has("src") ? "link" : "directory"]), "absent"];
+  restrict(task, "state", state, states);
+  return states;
+}
+
+const file: ModuleTranslator = {
+  names: ["file"],
+  becomes:
+    "`directory`, `link`, `permissions` or `absent`, depending on `state`. For `touch`, a `command` that creates the file.",
+  translate(task) {
+    const recurse = task.takeBool("recurse");
+    const state = orElse(task.takeString("state"), literalValue(recurse) === true ? "directory" : "file");
+    const states = listFileStates(task, state);
+    const times = ["modification_time", "access_time"].map((name) => {
+      const time = task.takeString(name);
+      restrict(task, name, time, states.includes("touch") ? ["preserve", "now"] : ["preserve"]);
+      return literalValue(time);
+    });
+    const parameters: FileTask = {
+      task,
+      path: takePath(task, "path", "dest", "name"),
+      attributes: takeFileAttributes(task, states.includes("directory")),
+      src: task.takeString("src"),
+      force: task.takeBool("force"),
+      follow: orElse(task.takeBool("follow"), true),
+      recurse,
+      keepsTimes: times.every((time) => time === "preserve"),
+    };
+    if (states.includes("file"))
+      demand(
+        task,
+        not(and(equals(state, "file"), isSet(parameters.src))),
+        "The parameter src needs the state link or hard.",
+      );
+    return states.flatMap((name, at) =>
+      branch(equals(state, name), () =>
+        fileStates[name]!(parameters).map((draft) => ({
+          ...draft,
+          suffix: at === 0 ? draft.suffix : [name, draft.suffix].filter(Boolean).join("_"),
+          result: () => ({ path: parameters.path, dest: parameters.path }),
+        })),
+      ),
+    );
+  },
+};
+
+const assemble: ModuleTranslator = {
+  names: ["assemble"],
+  becomes: "`fragments`, for parts on the host.",
+  translate(task) {
+    takeDefaults(task, { remote_src: true });
+    task.ignore("ignore_hidden");
+    task.differ("assembled-parts");
+    const [path, attributes, delimiter] = [
+      takePath(task, "dest"),
+      takeFileAttributes(task),
+      task.takeString("delimiter"),
+    ];
+    const separator =
+      delimiter &&
+      onlyIf(
+        isSet(delimiter),
+        editOutline(delimiter, (text) => text.replaceAll("\\n", "\n").replace(/\n?$/, "\n")),
+      );
+    const settings = {
+      path,
+      directory: takePath(task, "src"),
+      separator,
+      ...ownershipSettings(attributes),
+      ...takeWriteSettings(task),
+    };
+    return [{ kind: "fragments", settings }, ...symbolicModeStep(path, attributes)];
+  },
+};
+
+export const fileTranslators: readonly ModuleTranslator[] = [copy, templateModule, file, assemble];

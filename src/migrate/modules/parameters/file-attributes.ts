@@ -1,0 +1,123 @@
+/** @module Takes the paths, modes and owners that Ansible's file modules have in common. */
+import { call, type Expr, hcl, literal, literalValue, template } from "../../expression/expr.ts";
+import { conditional, mapValue, or } from "../../expression/logic.ts";
+import type { ModuleTask, Settings, StepDraft } from "../module-translator.ts";
+import { branch, hasSample, isSet, listSamples, takeRequired } from "./choices.ts";
+import { baseName, editOutline, matches, outline } from "./strings.ts";
+
+/** The permissions of a file. At most one of `mode` and `symbolicMode` is set. */
+export interface FileAttributes {
+  readonly mode: Expr | undefined;
+  /** A mode that depends on the current permissions, which only a `permissions` step accepts. */
+  readonly symbolicMode: Expr | undefined;
+  readonly owner: Expr | undefined;
+  readonly group: Expr | undefined;
+}
+
+/** Takes a required path on the host. The home directory of root is the only one that is known without a host. */
+export function takePath(task: ModuleTask, ...names: readonly [string, ...string[]]): Expr {
+  const home = literalValue(task.user) === "root" ? /^~(?:root)?(?=\/)/ : /^~root(?=\/)/;
+  return mapValue(takeRequired(task, ...names), (path) =>
+    outline(path).startsWith("~") ? editOutline(path, (text) => text.replace(home, "/root")) : path,
+  );
+}
+
+/** Matches paths that are directories on every host, such as `/usr/local/bin` and `/etc/sudoers.d`. */
+export const standardDirectory =
+  /^(?:\/(?:etc(?:\/default|\/cron\.\w+|\/systemd\/system|\/(?:profile|sudoers|logrotate|sysctl|init|pam)\.d|\/apt)?|home|mnt|opt|root|run|srv|tmp|usr(?:\/local)?(?:\/(?:s?bin|lib|share|src))?|var(?:\/(?:backups|cache|lib|log|run|spool|tmp))?))?\/?$/;
+
+/** Returns the path of the file that a module writes, given that `dest` can also be the directory for it. */
+export function resolveDestination(task: ModuleTask, dest: Expr, source: Expr): Expr {
+  const inside = (directory: Expr) => template(directory, "/", baseName(source));
+  const text = outline(dest);
+  if (text.endsWith("/") || standardDirectory.test(text) || /\.d$/.test(text))
+    return inside(editOutline(dest, (path) => path.replace(/\/+$/, "")));
+  if (!hasSample(task, dest, /\/$/) && !hasSample(task, dest, standardDirectory)) return dest;
+  const isDirectory = hasSample(task, dest, /\/$/) ? matches(dest, /\/$/) : literal(true);
+  return conditional(isDirectory, inside(call("string", "trimsuffix", dest, "/")), dest);
+}
+
+/** Takes `mode`, `owner`, `group` and the SELinux context. */
+export function takeFileAttributes(task: ModuleTask, isDirectory = false): FileAttributes {
+  const context = ["seuser", "serole", "setype", "selevel"].filter((name) => task.has(name));
+  task.ignore(...context);
+  if (context.length > 0) task.differ("selinux-context", `The translation leaves out ${context.join(", ")}.`);
+  const mode = takeMode(task, "mode", isDirectory);
+  const isSymbolic = hasSample(task, mode, /[=+-]/);
+  return {
+    mode: isSymbolic ? undefined : mode,
+    symbolicMode: isSymbolic ? mode : undefined,
+    owner: task.takeString("owner"),
+    group: task.takeString("group"),
+  };
+}
+
+/** Takes a mode. Ansible reads a string as octal or symbolic, and uses the bits of a number as they are. */
+export function takeMode(task: ModuleTask, name: string, isDirectory: boolean): Expr | undefined {
+  const mode = task.take(name);
+  if (hasSample(task, mode, /^preserve$/))
+    task.manual("The mode of a file on the controller cannot be preserved. Set the mode explicitly.");
+  return (
+    mode &&
+    mapValue(mode, (one) => {
+      const known = literalValue(one);
+      if (typeof known === "number") return literal(formatMode(known));
+      if (known !== undefined) return literal(convertMode(String(known), isDirectory));
+      const samples = listSamples(task, one);
+      const fromNumber = call("string", "format", "%04o", one);
+      if (one.type === "number") return fromNumber;
+      const text = samples.some((sample) => typeof sample === "string" && /^[1-5]\d\d$/.test(sample))
+        ? hcl("string")`format("%04o", parseint(${one}, 8))`
+        : { ...one, type: "string" as const };
+      if (!samples.some((sample) => typeof sample === "number")) return text;
+      return conditional(hcl("bool")`${one} == tostring(${one})`, text, fromNumber);
+    })
+  );
+}
+
+const formatMode = (bits: number): string => bits.toString(8).padStart(4, "0");
+
+/** Converts a mode to octal, unless the result depends on the current permissions. */
+function convertMode(mode: string, isDirectory: boolean): string {
+  if (/^(?:0o)?[0-7]+$/.test(mode)) return formatMode(Number.parseInt(mode.replace("0o", ""), 8));
+  const digits = new Map<string, number>();
+  for (const clause of mode.split(",")) {
+    const [, users, letters] =
+      (isDirectory ? /^([ugoa]+)=([rwxX]*)$/ : /^([ugoa]+)=([rwx]*)$/).exec(clause) ?? [];
+    // The usual umask does not affect the read and execute bits.
+    if (users === undefined) return mode.replace(/(^|,)(?=[+-][rxX]+(?:,|$))/g, "$1a");
+    const digit = [/r/, /w/, /x/i].reduce((sum, bit) => sum * 2 + Number(bit.test(letters!)), 0);
+    for (const user of users.replace("a", "ugo")) digits.set(user, digit);
+  }
+  return digits.size === 3 ? `0${[..."ugo"].map((user) => digits.get(user)).join("")}` : mode;
+}
+
+/** Returns the settings for the attributes that `file`, `directory` and similar kinds accept. */
+export const ownershipSettings = ({ owner, group, mode }: FileAttributes): Settings => ({
+  owner,
+  group,
+  mode,
+});
+
+/** Returns a `permissions` step that applies the attributes, or no step if none is set. */
+export function permissionsStep(
+  path: Expr,
+  attributes: Partial<FileAttributes>,
+  settings?: Settings,
+): readonly StepDraft[] {
+  const { owner, group, mode = attributes.symbolicMode } = attributes;
+  return branch(or(isSet(owner), isSet(group), isSet(mode)), () => [
+    { kind: "permissions", suffix: "permissions", settings: { path, owner, group, mode, ...settings } },
+  ]);
+}
+
+/** Returns the step that applies a symbolic mode after another step has written the file. */
+export const symbolicModeStep = (path: Expr, { symbolicMode }: FileAttributes): readonly StepDraft[] =>
+  permissionsStep(path, { symbolicMode });
+
+/** Takes the parameters that control how a file is replaced. */
+export function takeWriteSettings(task: ModuleTask): Settings {
+  const backup = task.takeBool("backup");
+  if (backup !== undefined && literalValue(backup) !== false) task.differ("backup-name");
+  return { validate: task.takeString("validate"), backup, unsafe_write: task.takeBool("unsafe_writes") };
+}

@@ -1,0 +1,112 @@
+/** @module Builds commands for `/bin/sh` from parameters, so that no value can be interpreted as shell syntax. */
+import { call, type Expr, hcl, list, reference, template } from "../../expression/expr.ts";
+import type { ModuleTask, Settings, StepDraft } from "../module-translator.ts";
+import { listSamples } from "./choices.ts";
+import { joinList, matchParts, outline, splitParts } from "./strings.ts";
+
+const quoteText = (text: string): string => text.replaceAll("'", "'\\''");
+
+/** Quotes a string as one word. */
+export function quoteWord(value: Expr): Expr {
+  if (/^[\w./:=,@%+-]+$/.test(outline(value))) return template(value);
+  const parts = splitParts(value).map((part) =>
+    typeof part === "string"
+      ? quoteText(part)
+      : part.type === "number"
+        ? part
+        : call("string", "replace", part, "'", "'\\''"),
+  );
+  return template("'", ...parts, "'");
+}
+
+/** Quotes each element of a list as one word. */
+export const quoteWords = (words: Expr): Expr =>
+  words.shape?.kind === "list"
+    ? joinList(" ", list(words.shape.items.map(quoteWord)))
+    : hcl("string")`join(" ", [for word in ${words} : ${quoteWord(reference("word", "string"))}])`;
+
+/** Quotes a path as one word, except for a leading `~` or `~USER`, which Ansible expands. */
+export function quotePath(path: Expr): Expr {
+  const [home, rest] = matchParts(path, /^(~[\w.-]*\/)(.+)$/s) ?? [];
+  return home && rest ? template(home, quoteWord(rest)) : quoteWord(path);
+}
+
+/** Builds a command in which each expression is one quoted word. Strings and `{ raw }` are inserted as they are. */
+export const sh = (
+  strings: TemplateStringsArray,
+  ...values: readonly (string | Expr | { readonly raw: Expr })[]
+): Expr =>
+  template(
+    ...strings.raw.flatMap((text, at) => {
+      const value = values[at] ?? "";
+      return [text, typeof value === "string" ? value : "raw" in value ? value.raw : quotePath(value)];
+    }),
+  );
+
+/** Returns a `command` step that runs whenever the check `unless` fails. */
+export const guardedCommand = (run: Expr, unless: Expr, key?: Expr, settings?: Settings): StepDraft => ({
+  kind: "command",
+  settings: { run, unless, ...settings },
+  key,
+});
+
+/** Matches a command line that the shell splits into words without interpreting anything else. */
+const plainLine = String.raw`^[\w ./:=,@%+~-]*$`;
+
+/** The patterns for a computed value in each quoting context that the shell treats as Python's `shlex` does. */
+const safeValues = {
+  "": String.raw`^(?:[\w ./:=,@%+~-]|'[^']*'|"[^"$\x60\\]*")*$`,
+  "'": "^[^']*$",
+  '"': String.raw`^[^"$\x60\\]*$`,
+};
+
+/** Matches the environment variables that every login has. Ansible expands them, and leaves unset variables as they are. */
+const loginVariable = /^\$(?:(?:HOME|USER|LOGNAME|PATH|SHELL)\b|\{(?:HOME|USER|LOGNAME|PATH|SHELL)\})/;
+
+/**
+ * Converts a command line that Ansible splits into arguments without a shell. Shell syntax in the literal parts is
+ * escaped. A computed part passes through `regex`, which fails if the shell would interpret the value.
+ */
+export function escapeCommandLine(task: ModuleTask, line: Expr): Expr {
+  const parts = splitParts(line);
+  const computed = parts.filter((part) => typeof part !== "string");
+  const fits = (value: Expr, pattern: string) =>
+    listSamples(task, value).every((one) => new RegExp(pattern).test(String(one)));
+  const isHarmless = (value: Expr) =>
+    value.type === "number" || (task.evaluate(value) !== undefined && fits(value, plainLine));
+  if (new RegExp(plainLine).test(outline(line, "")) && computed.every((part) => fits(part, plainLine)))
+    return computed.every(isHarmless) ? line : call("string", "regex", plainLine, line);
+  const scanner = { quote: "" as keyof typeof safeValues };
+  const escaped = parts.map((part) => {
+    if (typeof part === "string") return escapeText(part, scanner);
+    if (isHarmless(part)) return part;
+    const pattern = scanner.quote === "" && fits(part, plainLine) ? plainLine : safeValues[scanner.quote];
+    if (!fits(part, pattern))
+      task.manual(
+        "A variable in the command line contains shell syntax, which Ansible passes on literally. Write the command by hand, and quote the value.",
+      );
+    return call("string", "regex", pattern, part);
+  });
+  if (scanner.quote !== "") task.manual("The command line has an unclosed quote. Write the command by hand.");
+  return template(...escaped);
+}
+
+/** Escapes the shell syntax in literal text, and tracks the quote that is open at its end. */
+function escapeText(text: string, scanner: { quote: string }): string {
+  return text.replace(/\\.|\$(?:\{\w+\}|\w+)?|[^\w ]/gs, (token) => {
+    const { quote } = scanner;
+    if (quote === "'") {
+      if (token.endsWith("'")) scanner.quote = "";
+      return loginVariable.test(token) ? `'"${token}"'` : token;
+    }
+    if (token === '"' || (token === "'" && quote === "")) scanner.quote = quote === "" ? token : "";
+    if (loginVariable.test(token)) return token;
+    // Between double quotes, shlex keeps the backslash before these characters, whereas the shell removes it.
+    if (quote === '"')
+      return /^\\[$`\n]/.test(token)
+        ? `\\\\${token.slice(1).replace(/[$`]/, "\\$&")}`
+        : token.replace(/^[$`]/, "\\$&");
+    if (token.endsWith("\n")) return " ";
+    return token.replace(/^[;&|<>()$`*?[#{!]/, "\\$&");
+  });
+}
