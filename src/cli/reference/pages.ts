@@ -11,6 +11,7 @@ import { driftBlock } from "../../resources/framework/settings.ts";
 import { dataSources, documentedKinds } from "../../resources/index.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import { commandSet } from "../commands.ts";
+import { ansibleModulesPage } from "./ansible-modules-page.ts";
 import { getCommandPagePath, renderCommandPage } from "./command-page.ts";
 import { errorsPage } from "./errors-page.ts";
 import { code, codeBlock, page, table } from "./markdown.ts";
@@ -43,6 +44,7 @@ export function referencePages(): ReadonlyMap<string, string> {
     ["data.md", dataPage()],
     ["ephemeral.md", ephemeralPage()],
     ["functions.md", functionsPage()],
+    ["ansible-modules.md", ansibleModulesPage()],
     ...all.map((kind): [string, string] => [getKindPagePath(kind), renderKindPage(kind)]),
     ...commands.map((command): [string, string] => [
       getCommandPagePath(command),
@@ -69,6 +71,7 @@ function indexPage(all: readonly KindReference[]): string {
     "[`host.facts`](facts.md) contains information that Conn3x gathers from each host. You can reference it without adding a step.",
     "[Data sources](data.md) read files, command output and facts from hosts. [Ephemeral resources](ephemeral.md) read secrets from Vault, OpenBao and encrypted files. [Provider functions](functions.md) load hosts from Ansible inventories and `ssh_config` files.",
     "See [Rules](rules.md) for the checks that `conn3x lint` and the built-in analyzers perform. See [Diagnostic codes](diagnostics.md) for the codes that identify errors and warnings in `-json` output. For the causes of common errors and their fixes, see [Errors and warnings explained](errors.md).",
+    "[Ansible modules](ansible-modules.md) lists the steps that each module is translated into.",
     "## Commands",
     table(
       ["Command", "Description"],

@@ -20,8 +20,18 @@ describe("withLine", () => {
   test.each<[string, string, Partial<LineEditSettings>, string]>([
     ["appends the line to the end of the file", "a\nb\n", { line: "c" }, "a\nb\nc\n"],
     ["writes the first line of an empty file", "", { line: "c" }, "c\n"],
-    ["inserts before the last anchor", "a\na\n", { line: "c", insert_before: "a", insert_match: "last" }, "a\nc\na\n"],
-    ["inserts after the first anchor", "a\na\n", { line: "c", insert_after: "a", insert_match: "first" }, "a\nc\na\n"],
+    [
+      "inserts before the last anchor",
+      "a\na\n",
+      { line: "c", insert_before: "a", insert_match: "last" },
+      "a\nc\na\n",
+    ],
+    [
+      "inserts after the first anchor",
+      "a\na\n",
+      { line: "c", insert_after: "a", insert_match: "first" },
+      "a\nc\na\n",
+    ],
     ["adds a missing line ending before appending", "a\nUseDNS no", { line: "c" }, "a\nUseDNS no\nc\n"],
     ["does not change a file that already contains the line", "a\nc\nb\n", { line: "c" }, "a\nc\nb\n"],
     ["recognises the line at the end of the file without a line ending", "a\nc", { line: "c" }, "a\nc"],

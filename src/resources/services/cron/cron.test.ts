@@ -62,8 +62,17 @@ test("removes the header that crontab adds, so that it is not duplicated", () =>
 const shared = 'PATH="/bin"\n#Ansible: a b\n#*/5 * * * * www one  two\n#Ansible: a\n@daily root three\n';
 
 test("finds a job below its exact marker", () => {
-  expect(parseMarkedJob(shared, "#Ansible: a b", true)).toEqual({ enabled: false, schedule: "*/5 * * * *", user: "www", command: "one  two" });
-  expect(parseMarkedJob(shared, "#Ansible: a", false)).toEqual({ enabled: true, schedule: "@daily", command: "root three" });
+  expect(parseMarkedJob(shared, "#Ansible: a b", true)).toEqual({
+    enabled: false,
+    schedule: "*/5 * * * *",
+    user: "www",
+    command: "one  two",
+  });
+  expect(parseMarkedJob(shared, "#Ansible: a", false)).toEqual({
+    enabled: true,
+    schedule: "@daily",
+    command: "root three",
+  });
   expect(parseMarkedJob(shared, "#Ansible: b", true)).toBeUndefined();
 });
 
@@ -71,7 +80,9 @@ test("writes and removes a marked job without changing the other lines", () => {
   const job = { name: "x", enabled: true, schedule: "@hourly", user: "ops", command: "é", environment: {} };
   const edit = (text: string, marker: string, wanted?: typeof job) =>
     String(withMarkedJob({ content: Buffer.from(text) }, marker, wanted, true));
-  expect(edit(shared, "#Ansible: a b", job)).toBe(shared.replace("#*/5 * * * * www one  two", "@hourly ops é"));
+  expect(edit(shared, "#Ansible: a b", job)).toBe(
+    shared.replace("#*/5 * * * * www one  two", "@hourly ops é"),
+  );
   expect(edit(shared, "# ü", job)).toBe(`${shared}# ü\n@hourly ops é\n`);
   expect(edit(shared, "#Ansible: a b")).toBe('PATH="/bin"\n#Ansible: a\n@daily root three\n');
   expect(edit("# job\nA=b", "# job", job)).toBe("# job\n@hourly ops é\nA=b\n");

@@ -11,6 +11,7 @@
 
 import {
   type ApplyRequest,
+  createsFile,
   type DeleteRequest,
   type Desired,
   defineStep,
@@ -28,15 +29,14 @@ import {
   reportReadFailure,
   requireAccounts,
   script,
+  sharedFile,
   slowScript,
   systemFile,
   type ValidateRequest,
   warningAt,
   wholeFile,
-  sharedFile,
-  createsFile,
-  writeRemainder,
   withEntry,
+  writeRemainder,
 } from "../../framework/index.ts";
 import { requireUser } from "../shared/job-user-check.ts";
 import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
@@ -70,7 +70,13 @@ export const cronKind = defineStep({
       format: ({ settings: { name, crontab, marker } }) =>
         `${crontab ? `${name}:${crontab}` : name}${marker ? ` ${marker}` : ""}`,
     },
-    paths: [{ pattern: "/etc/cron.d/{name}", unless: "crontab", occupies: (known) => (known("marker") === null ? wholeFile : sharedFile)(known) }],
+    paths: [
+      {
+        pattern: "/etc/cron.d/{name}",
+        unless: "crontab",
+        occupies: (known) => (known("marker") === null ? wholeFile : sharedFile)(known),
+      },
+    ],
     lock: getTableName,
     container: getTableName,
     createsContainer: ({ facts }) => facts?.lacksCrontab === true || createsFile({ facts: facts?.table }),
@@ -101,7 +107,9 @@ export const cronKind = defineStep({
   },
 });
 
-function validateJob({ config: { command, crontab, marker, environment } }: ValidateRequest<CronSettings>): Problems {
+function validateJob({
+  config: { command, crontab, marker, environment },
+}: ValidateRequest<CronSettings>): Problems {
   const sharing = typeof crontab === "string" ? "crontab" : typeof marker === "string" ? "marker" : undefined;
   if (sharing !== undefined && knownEntries(environment).length > 0) {
     const detail = `The setting "environment" cannot be used with "${sharing}", because variables in a crontab also apply to its other jobs. Write NAME=value before the command, or ${sharing === "crontab" ? 'use "user" instead of "crontab"' : 'remove "marker"'}.`;
@@ -148,7 +156,10 @@ function writeJob({
   const { name, crontab, marker, enabled, command } = desired;
   if (job !== undefined && findDifferingSettings(cronSettings, desired, job).length === 0) return [];
   if (crontab !== null) {
-    const content = marker === null ? withEntry(table, matchesJob(name), formatCrontabLine(desired)) : withMarkedJob(table, marker, desired, false);
+    const content =
+      marker === null
+        ? withEntry(table, matchesJob(name), formatCrontabLine(desired))
+        : withMarkedJob(table, marker, desired, false);
     return [installCrontab(crontab, content, enabled && literalHash.test(command))];
   }
   // Rewrite the file even if only its mode is wrong. Cron reloads files when the directory's modification time changes,
@@ -156,7 +167,10 @@ function writeJob({
   const file = { ...systemFile(cronFile(name)), mode: "0644", owner: "0" };
   return [
     ...requireUser(isSet("user") ? desired.user : undefined),
-    putContent(marker === null ? Buffer.from(formatCronFile(desired)) : withMarkedJob(table, marker, desired, true), file),
+    putContent(
+      marker === null ? Buffer.from(formatCronFile(desired)) : withMarkedJob(table, marker, desired, true),
+      file,
+    ),
   ];
 }
 
@@ -167,7 +181,10 @@ function removeJob({
 }: DeleteRequest<CronSettings, CronFacts>): readonly Operation[] {
   if (crontab === null && marker === null) return removeText(table, { path: cronFile(name), follow: false });
   if (job === undefined) return [];
-  const rest = marker === null ? withEntry(table, matchesJob(name), undefined) : withMarkedJob(table, marker, undefined, false);
+  const rest =
+    marker === null
+      ? withEntry(table, matchesJob(name), undefined)
+      : withMarkedJob(table, marker, undefined, false);
   if (crontab === null) return writeRemainder(table, rest, systemFile(cronFile(name)), createdCrontab);
   if (rest.length > 0 || !createdCrontab) return [installCrontab(crontab, rest, false)];
   const remove = script`${crontabFunction}

@@ -1,4 +1,4 @@
-import { knownEntries, type TextFile, splitWords } from "../../framework/index.ts";
+import { knownEntries, splitWords, type TextFile } from "../../framework/index.ts";
 
 /** The settings of a cron job that are written to the host. */
 interface CronJob {
@@ -79,7 +79,12 @@ export function parseMarkedJob(text: string, marker: string, hasUser: boolean): 
 }
 
 /** Returns a crontab in which the job below a marker comment is written, or is removed with its marker if `job` is undefined. */
-export function withMarkedJob(table: TextFile, marker: string, job: CronJob | undefined, hasUser: boolean): Buffer {
+export function withMarkedJob(
+  table: TextFile,
+  marker: string,
+  job: CronJob | undefined,
+  hasUser: boolean,
+): Buffer {
   // Latin-1 preserves the bytes of the other lines, whatever their encoding is.
   const encode = (line: string) => Buffer.from(line).toString("latin1");
   const text = table.content?.toString("latin1") ?? "";

@@ -1,5 +1,5 @@
 /** @module Implements `state = "latest"` of `conn3x_package`. */
-import { getPreferences } from "./required-change.ts";
+
 import {
   asRefusal,
   at,
@@ -22,7 +22,7 @@ import {
 } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
 import { getNameSetting, getPackageNames } from "./package-names.ts";
-import { findRequiredChange } from "./required-change.ts";
+import { findRequiredChange, getPreferences } from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";
 import { listRemovablePatterns } from "./side-effects.ts";
 import { buildUpgradeOperations } from "./upgrade/upgrade-operations.ts";

@@ -184,7 +184,11 @@ export interface PackageManager {
 
 /** The installed packages that an upgrade covers. */
 export type UpgradeScope =
-  | { readonly names: readonly string[]; readonly overridesHold: boolean; readonly preferences?: InstallPreferences | undefined }
+  | {
+      readonly names: readonly string[];
+      readonly overridesHold: boolean;
+      readonly preferences?: InstallPreferences | undefined;
+    }
   /** All packages that are not held and match no pattern in `exclude`. */
   | { readonly securityOnly: boolean; readonly exclude: readonly string[] };
 

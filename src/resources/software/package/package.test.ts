@@ -113,7 +113,9 @@ describe("operate", () => {
 
   test("passes the preferred release and the choice of recommended packages to every run of apt-get", () => {
     const settings = { name: "pkg", install_recommends: false, default_release: "trixie-backports" };
-    const [{ script }] = packageKind.operate(packageObject(settings), found({ pkg: states.absent })) as [ScriptOperation];
+    const [{ script }] = packageKind.operate(packageObject(settings), found({ pkg: states.absent })) as [
+      ScriptOperation,
+    ];
     const runs = script.text.split("\n").filter((line) => line.includes("install -- pkg"));
     expect(runs).not.toEqual([]);
     for (const run of runs) expect(run).toContain(" -o APT::Install-Recommends=false -t trixie-backports ");

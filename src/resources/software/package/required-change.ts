@@ -3,10 +3,8 @@
  * (`apt-mark hold`).
  */
 
-import { definiteValue } from "../../framework/index.ts";
-import type { InstallPreferences } from "./package-manager.ts";
-import { isSameSet, type Planned, type Stored } from "../../framework/index.ts";
-import type { InstalledPackageSnapshot, PackageChange } from "./package-manager.ts";
+import { definiteValue, isSameSet, type Planned, type Stored } from "../../framework/index.ts";
+import type { InstalledPackageSnapshot, InstallPreferences, PackageChange } from "./package-manager.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
 import type { PackageSettings } from "./schema.ts";
 import { isInState, listPackagesToInstall } from "./status-to-attributes.ts";
@@ -38,7 +36,10 @@ export function findRequiredChange(
 
 /** Returns the step's preferences for an installation, or undefined if it has none. */
 export function getPreferences(planned: Planned<PackageSettings>): InstallPreferences | undefined {
-  const [recommends, release] = [definiteValue(planned.install_recommends), definiteValue(planned.default_release)];
+  const [recommends, release] = [
+    definiteValue(planned.install_recommends),
+    definiteValue(planned.default_release),
+  ];
   return recommends === undefined && release === undefined ? undefined : { recommends, release };
 }
 

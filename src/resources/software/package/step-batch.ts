@@ -39,7 +39,14 @@ const onlyInstalls = (config: Config<PackageSettings>): boolean =>
 const addsSources = (settings: Stored<PackageSettings>): boolean =>
   getPackageNames(settings).some((name) => /(^|-)(release|repos?|keyring|apt-config)\d*(-|$)/.test(name));
 
-const sharedOptions = ["update_cache", "cache_valid_time", "lock_timeout", "automatic", "install_recommends", "default_release"] as const;
+const sharedOptions = [
+  "update_cache",
+  "cache_valid_time",
+  "lock_timeout",
+  "automatic",
+  "install_recommends",
+  "default_release",
+] as const;
 
 const haveSameOptions = (a: Stored<PackageSettings>, b: Stored<PackageSettings>): boolean =>
   sharedOptions.every((name) => a[name] === b[name]);

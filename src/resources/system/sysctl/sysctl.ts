@@ -42,11 +42,11 @@ import {
   sharedFile,
   suggestName,
   systemFile,
+  Unknown,
   warningAt,
   withEntry,
   writeRemainder,
   writeText,
-  Unknown,
 } from "../../framework/index.ts";
 import { type SysctlFacts, sysctlFacts } from "./facts.ts";
 import { configPath, type SysctlSettings, sysctlSettings } from "./schema.ts";
@@ -69,7 +69,10 @@ export const sysctlKind = defineStep({
   settings: sysctlSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => dottedName(settings.name) },
-    paths: [{ pattern: "/etc/sysctl.d/{file}", unless: "path", occupies: sharedFile }, { pattern: "{path}", occupies: sharedFile }],
+    paths: [
+      { pattern: "/etc/sysctl.d/{file}", unless: "path", occupies: sharedFile },
+      { pattern: "{path}", occupies: sharedFile },
+    ],
     lock: ({ settings }) => configPath(settings),
     reach: "configuration",
     claims: ({ settings }) => claimAliasedValue(settings),
@@ -282,5 +285,10 @@ function removeLine({
   const rest = withEntry(file, matchesAssignment(dottedName(prior.name)), undefined);
   // An empty file with a custom name is kept unless Conn3x created it, because it may be masking a vendor file of the
   // same name.
-  return writeRemainder(file, rest, systemFile(configPath(prior)), createdContainer || !(isSet("file") || isSet("path")));
+  return writeRemainder(
+    file,
+    rest,
+    systemFile(configPath(prior)),
+    createdContainer || !(isSet("file") || isSet("path")),
+  );
 }

@@ -5,9 +5,9 @@
  * Commands never prompt, and they keep configuration files that have been edited.
  */
 
-import type { InstallPreferences } from "../package-manager.ts";
 import { lines, raw, type Script, script } from "../../../framework/index.ts";
 import type {
+  InstallPreferences,
   PackageChange,
   PackageConflictCheck,
   PackageListUpdater,
@@ -79,7 +79,12 @@ c3x_read_only apt-get -s -q -y${ignoreHolds} --allow-downgrades install -- ${pre
 const formatPreferences = ({ recommends, release }: InstallPreferences = {}): Script =>
   script`${raw(recommends === undefined ? "" : ` -o APT::Install-Recommends=${recommends}`)}${release === undefined ? raw("") : script` -t ${release}`}`;
 
-function buildTransaction({ verb, packages, overridesHold, preferences }: PackageChange): PackageTransactionScripts {
+function buildTransaction({
+  verb,
+  packages,
+  overridesHold,
+  preferences,
+}: PackageChange): PackageTransactionScripts {
   const words = packages.map(({ name, version }) => (version === undefined ? name : `${name}=${version}`));
   const downgrades = packages.some(({ version }) => version !== undefined) ? " --allow-downgrades" : "";
   const preferred = formatPreferences(preferences);

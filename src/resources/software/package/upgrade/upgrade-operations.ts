@@ -1,7 +1,7 @@
 /** @module Builds the operations that install exactly the package versions of a planned upgrade. */
-import type { InstallPreferences } from "../package-manager.ts";
+
 import { lines, type Operation, type Planned, raw, type Script, script } from "../../../framework/index.ts";
-import type { PackageManager, PackageTransactionScripts } from "../package-manager.ts";
+import type { InstallPreferences, PackageManager, PackageTransactionScripts } from "../package-manager.ts";
 import { getListsAge, getLockOptions, packageOperation } from "../package-operation.ts";
 import type { UpgradeSettings } from "../shared-settings.ts";
 import { refusalStatus, withListUpdate, withPackageManager } from "../transaction.ts";

@@ -85,7 +85,14 @@ c3x_skip_blocked c3x_simulate_names ${scope.names}`
     ...("names" in scope && scope.names.length === 0 ? [] : [upgrade]),
     ...(missing.length === 0
       ? []
-      : [manager.transaction({ verb: "install", packages, overridesHold: false, preferences: "names" in scope ? scope.preferences : undefined }).simulate]),
+      : [
+          manager.transaction({
+            verb: "install",
+            packages,
+            overridesHold: false,
+            preferences: "names" in scope ? scope.preferences : undefined,
+          }).simulate,
+        ]),
   ];
   const fetch =
     listsAge === undefined
