@@ -567,6 +567,7 @@ export const diagnosticCodes: readonly string[] = [
   "quoted-heredoc-marker",
   "quoted-name",
   "read-only-attribute",
+  "read-outdated",
   "reboot-unavailable",
   "recursion-changes-managed-path",
   "recursion-without-attributes",
