@@ -23,6 +23,7 @@ const layers = parseTable({
   "lang/regexp": "",
   "lang/hcl": "values diagnostics",
   "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
+  "lang/jinja": "diagnostics platform/files lang/regexp",
   "lang/decryption": "values diagnostics platform/files platform/process lang/regexp values/schema",
   "host/shell": "values",
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
@@ -80,6 +81,7 @@ const layersWithIndex = [
   "host/login",
   "host/ssh",
   "lang/decryption",
+  "lang/jinja",
 ];
 
 /** The only import against the order of the layers. The function that selects an engine must be able to create each one. */

@@ -1,0 +1,147 @@
+/** @module The functions that render and scan templates. They are synchronous, and a resolver may call them again. */
+import { JinjaError, type JinjaLocation } from "./jinja-error.ts";
+import { Marker } from "./python/marker.ts";
+import { toText } from "./python/to-text.ts";
+import { omit, type PythonObject, type Value } from "./python/value.ts";
+import { finalize, type JinjaData } from "./runtime/output.ts";
+import { guardEvaluation, type RenderRequest, render, type VariableResolver } from "./runtime/render.ts";
+import { type FileReader, SearchPath } from "./runtime/search-path.ts";
+import { parseExpression, unknownOrigin } from "./syntax/parse-string.ts";
+import { defaultSyntax, type SyntaxOptions } from "./syntax/syntax-options.ts";
+import { type TemplateScan, TemplateScanner } from "./template-scanner.ts";
+
+export interface ScanOptions {
+  /**
+   * The only directories from which a template may read. A template file's own directory is added at the end.
+   * As in Ansible, the subdirectory `templates` (or `files`, for the `file` lookup) of each directory is tried first.
+   */
+  readonly searchPath?: readonly string[] | undefined;
+  /** Replaces the default reader, which honours `-untrusted`. It is called only for paths in the search path. */
+  readonly readFile?: FileReader | undefined;
+  /** The settings of Ansible's `template` module, such as `lstrip_blocks`. A `#jinja2:` header overrides them. */
+  readonly syntax?: Partial<SyntaxOptions> | undefined;
+  /** The location of a string, for error messages. */
+  readonly origin?: JinjaLocation | undefined;
+}
+
+export interface JinjaOptions extends ScanOptions {
+  readonly variables: VariableResolver;
+}
+
+function getSyntax({ syntax }: ScanOptions, origin: JinjaLocation): SyntaxOptions {
+  if (!syntax) return defaultSyntax;
+  if (Object.values(syntax).includes("")) throw new JinjaError("syntax", "A delimiter is empty.", origin);
+  return { ...defaultSyntax, ...syntax };
+}
+
+function renderString(source: string, form: RenderRequest["form"], options: JinjaOptions): Value {
+  const { variables, origin = unknownOrigin } = options;
+  const searchPath = new SearchPath(options.searchPath ?? [], options.readFile);
+  return render({ source, form, origin, syntax: getSyntax(options, origin), variables, searchPath });
+}
+
+/**
+ * Renders a file as Ansible's `template` module does.
+ * @throws {JinjaError} if the template cannot be read or rendered
+ */
+export function renderTemplateFile(path: string, options: JinjaOptions): string {
+  const origin = { file: path, line: 1 };
+  return guardEvaluation(origin, () => {
+    const searchPath = SearchPath.forTemplate(path, options.searchPath, options.readFile);
+    const source = searchPath.readMain(path).text;
+    const syntax = getSyntax(options, origin);
+    return toText(
+      finalize(render({ source, form: "file", origin, syntax, variables: options.variables, searchPath })) ??
+        "",
+    );
+  });
+}
+
+/**
+ * Evaluates a string such as `"{{ a | combine(b) }}"` as Ansible evaluates the argument of a task, with native types.
+ * @returns plain data, or {@link omit} if the whole result is omitted
+ * @throws {JinjaError} if the string cannot be evaluated
+ */
+export function evaluateString(source: string, options: JinjaOptions): JinjaData | PythonObject {
+  return guardEvaluation(options.origin ?? unknownOrigin, () => {
+    const value = renderString(source, "string", options);
+    return value === omit ? omit : finalize(value);
+  });
+}
+
+/**
+ * Evaluates an expression without delimiters, such as a `when` condition.
+ * @throws {JinjaError} if the expression cannot be evaluated
+ */
+export function evaluateExpression(source: string, options: JinjaOptions): JinjaData {
+  return guardEvaluation(options.origin ?? unknownOrigin, () =>
+    finalize(renderString(source, "expression", options)),
+  );
+}
+
+/**
+ * Evaluates a string in the value of a variable, for a {@link VariableResolver}. Unlike {@link evaluateString}, it
+ * returns a marker if the string is undefined or fails, so that `default` works on the variable as in Ansible.
+ * @throws {JinjaError} if a limit is exceeded
+ */
+export function evaluateVariable(source: string, options: JinjaOptions): Value {
+  const origin = options.origin ?? unknownOrigin;
+  return guardEvaluation(origin, () => {
+    try {
+      return renderString(source, "string", options);
+    } catch (error) {
+      if (error instanceof JinjaError && error.kind === "syntax")
+        return new Marker("syntax", error.reason, error);
+      throw error;
+    }
+  });
+}
+
+/**
+ * Converts the result of {@link evaluateVariable} to plain data.
+ * @throws {JinjaError} for the first marker in the value
+ */
+export function toJinjaData(value: Value, origin = unknownOrigin): JinjaData {
+  return guardEvaluation(origin, () => finalize(value));
+}
+
+function scan(
+  origin: JinjaLocation,
+  searchPath: SearchPath,
+  run: (scanner: TemplateScanner) => void,
+): TemplateScan {
+  const scanner = new TemplateScanner(searchPath);
+  guardEvaluation(origin, () => run(scanner));
+  return scanner.result;
+}
+
+/**
+ * Lists the variables and files that a template file and its includes need.
+ * @throws {JinjaError} if the file cannot be read, or if it or an included file has a syntax error
+ */
+export function scanTemplateFile(path: string, options: ScanOptions = {}): TemplateScan {
+  const origin = { file: path, line: 1 };
+  const searchPath = SearchPath.forTemplate(path, options.searchPath, options.readFile);
+  return scan(origin, searchPath, (scanner) =>
+    scanner.scanSource(searchPath.readMain(path).text, origin, getSyntax(options, origin), false),
+  );
+}
+
+/** Like {@link scanTemplateFile}, but for a string such as `"{{ a }}"`. */
+export function scanString(source: string, options: ScanOptions = {}): TemplateScan {
+  const { origin = unknownOrigin } = options;
+  return scan(origin, new SearchPath(options.searchPath ?? [], options.readFile), (scanner) =>
+    scanner.scanSource(source, origin, getSyntax(options, origin), true),
+  );
+}
+
+/** Like {@link scanTemplateFile}, but for an expression without delimiters. */
+export function scanExpression(source: string, options: ScanOptions = {}): TemplateScan {
+  const { origin = unknownOrigin } = options;
+  return scan(origin, new SearchPath(options.searchPath ?? [], options.readFile), (scanner) =>
+    scanner.scanExpression(parseExpression(source, origin), new Set(), {
+      file: origin.file,
+      syntax: defaultSyntax,
+    }),
+  );
+}

@@ -1,0 +1,57 @@
+/**
+ * @module Bounds the time and memory of an evaluation. One unit is the cost of copying a list item or four characters.
+ * The evaluations that a variable resolver starts share the budget of the outermost evaluation.
+ */
+import { Marker } from "./marker.ts";
+
+const maxUnits = 80_000_000;
+const maxStringLength = 32 * 1024 * 1024;
+const maxListLength = 2_000_000;
+const maxDepth = 64;
+
+/** The cost of one interpreted operation, such as evaluating a node or visiting an item. */
+export const stepCost = 8;
+
+let remaining = Number.POSITIVE_INFINITY;
+let depth = 0;
+
+/** Runs an evaluation within the budget. */
+export function withBudget<T>(evaluate: (isOutermost: boolean) => T): T {
+  if (depth >= maxDepth) failLimit("Variables or templates refer to each other in a loop, or too deeply.");
+  if (depth++ === 0) remaining = maxUnits;
+  try {
+    return evaluate(depth === 1);
+  } finally {
+    if (--depth === 0) remaining = Number.POSITIVE_INFINITY;
+  }
+}
+
+/** Charges units of work, and fails if the budget is used up. */
+export function spend(units: number): void {
+  remaining -= units;
+  if (!(remaining >= 0))
+    failLimit("The template needs too much time or memory. Reduce its loops or its data.");
+}
+
+/** Charges for a string. Call it before creating a string that can be much longer than its inputs. */
+export function reserveString(length: number): void {
+  if (length > maxStringLength) failLimit("A string in the template is longer than 32 MiB.");
+  spend(Math.max(length, 0) / 4);
+}
+
+/** Charges for a list. Call it before creating a list that can be much longer than its inputs. */
+export function reserveList(length: number): void {
+  if (length > maxListLength) failLimit("A list in the template has more than two million items.");
+  spend(Math.max(length, 0));
+}
+
+/** Joins strings within the budget. */
+export function joinStrings(parts: readonly string[], separator = ""): string {
+  reserveString(parts.reduce((length, part) => length + part.length + separator.length, 0));
+  return parts.join(separator);
+}
+
+/** Ends the evaluation because it exceeds a limit. */
+export function failLimit(reason: string): never {
+  throw new Marker("limit", reason);
+}
