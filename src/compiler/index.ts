@@ -117,3 +117,4 @@ export { mayDecryptFiles } from "./emit/decryption-calls.ts";
 export type { EphemeralResource } from "./ephemeral-model.ts";
 export { findTerraformCycles } from "./emit/secrets-provider.ts";
 export type { FleetBlock } from "./fleet-model.ts";
+export { isGuardedStep } from "./model.ts";

@@ -260,6 +260,8 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
    * The `ignore_errors` expression, which decides whether later steps run after this step fails. The default is false.
    */
   readonly ignoreErrors?: Expression | undefined;
+  /** Set if the instances on a host run one at a time, in the order of their keys. */
+  readonly isSequential?: true;
   /** The tags that `-tags` and `-skip-tags` match. Absent if the step has no tags. */
   readonly tags?: readonly string[];
   readonly procedure?: ProcedureStepRole;
@@ -406,3 +408,7 @@ export interface OutputBlock extends NamedExpression {
   /** The `precondition` blocks. Absent if the output has no preconditions. */
   readonly preconditions?: readonly CustomCondition[];
 }
+
+/** Checks whether a resource is a step, whose `when` also guards the evaluation of its settings (rule L4). */
+export const isGuardedStep = ({ origin }: Resource): boolean =>
+  origin?.role === "step" && origin.maintenance === undefined;

@@ -2,8 +2,11 @@
 
 import type { DriftDescriptionsByAttribute } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { isLiveRead } from "../resources/framework/kind.ts";
+import { kinds } from "../resources/index.ts";
 import type { Decision } from "../revision/plan-decision.ts";
 import type { InstanceKey } from "../values/address.ts";
+import { isWhollyKnown } from "../values/nested-values.ts";
 import type { Value } from "../values/value.ts";
 import type { AggregateCheckResult } from "./state/check-results.ts";
 
@@ -170,10 +173,16 @@ export interface OutputChange {
 export const planHasChanges = (plan: Plan): boolean =>
   (plan.mode === "refresh-only" && plan.stateChanged) ||
   plan.changes.some(
-    ({ decision, movedFrom, importing }) =>
-      decision.action !== "none" || movedFrom !== undefined || importing !== undefined,
+    (change) =>
+      (change.decision.action !== "none" && !storesKnownResult(change)) ||
+      change.movedFrom !== undefined ||
+      change.importing !== undefined,
   ) ||
   plan.outputs.some((output) => output.before !== output.after);
+
+/** Checks whether a change only stores what a read has found, for example after another read has enabled it (rule L1). */
+const storesKnownResult = (change: PlannedChange): boolean =>
+  change.decision.action === "update" && isLiveRead(kinds.get(change.type)) && isWhollyKnown(change.after);
 
 /**
  * Returns all instances in the state that a plan excludes, in no particular order. This is slow for a large state.

@@ -4,6 +4,7 @@
  * host, step or module does not trigger the handler.
  */
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isLiveRead } from "../../resources/framework/kind.ts";
 import type { CircuitDeclaration, ModuleCallDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { resourceName } from "../generated-names.ts";
 import { buildInstancesOnHost } from "../lower/step-instances.ts";
@@ -30,7 +31,9 @@ export function buildCircuitChanges(
   build: SyntaxNodeBuilder,
 ): ModuleTriggerExpressions {
   const all = circuits.flatMap((circuit): readonly Partial<ModuleTriggerExpressions>[] => [
-    ...circuit.steps.map((step) => buildStepChanges(host, step, circuit, build)),
+    ...circuit.steps
+      .filter(({ kind }) => !isLiveRead(kind))
+      .map((step) => buildStepChanges(host, step, circuit, build)),
     ...circuit.calls.map((call) => buildCallChanges(host, call, circuit, build)),
     ...buildHandlerRevisions(host, circuit, build).map((handlers) => ({ handlers })),
   ]);

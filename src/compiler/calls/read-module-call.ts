@@ -1,7 +1,6 @@
 /** @module Reads a `module` block that is nested in a `circuit` block. */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
 import { checkBoolean } from "../check/literal-values.ts";
 import { declareAllowances } from "../declare/allow-findings.ts";
@@ -10,7 +9,7 @@ import { fleetAttributes } from "../declare/host-execution-settings.ts";
 import { readNameLabel } from "../declare/labels.ts";
 import { declareModule } from "../declare/opentofu-blocks/module.ts";
 import { readReferenceList } from "../declare/reference-list.ts";
-import { readNotifications, readRunOnce } from "../declare/step.ts";
+import { readLiteralFlag, readNotifications } from "../declare/step.ts";
 import { declareTags } from "../declare/tags.ts";
 import { isNullLiteral } from "../hosts/literal-expressions.ts";
 import type { Configuration } from "../model.ts";
@@ -70,7 +69,7 @@ export function declareCall(
     engineArguments: ["source", "version", "providers"].flatMap((one) => argument(one) ?? []),
     forEach: call.forEach,
     when,
-    runOnce: readRunOnce(argument("run_once"), report),
+    runOnce: readLiteralFlag(argument("run_once"), report),
     notify: notify === undefined ? [] : readNotifications(notify, report),
     dependsOn: dependsOn === undefined ? [] : readReferenceList(dependsOn, report),
     allowances: declareAllowances(argument("allow_findings"), report),

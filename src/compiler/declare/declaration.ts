@@ -159,6 +159,8 @@ export interface StepDeclaration extends StepOrHandlerDeclaration {
   readonly drift: Block | undefined;
   readonly retries: RetrySettings | undefined;
   readonly ignoreErrors: Expression | undefined;
+  /** Set if the instances on a host run one at a time, in the order of their keys. */
+  readonly isSequential?: true;
   readonly notify: readonly HandlerNotification[];
   readonly onRemove: Attribute | undefined;
   /** The elements of the step's `depends_on` argument. */

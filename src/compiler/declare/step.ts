@@ -2,9 +2,9 @@
  * @module Reads a `step` block.
  */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isLiveRead } from "../../resources/framework/kind.ts";
 import { checkAttempts, checkBoolean, checkDuration } from "../check/literal-values.ts";
 import { resourceName } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
@@ -23,6 +23,7 @@ import { declareTags } from "./tags.ts";
 const attributeNames = [
   "for_each",
   "when",
+  "sequential",
   "run_once",
   "run_on",
   "notify",
@@ -53,22 +54,25 @@ export function declareStep(
   if (lifecycle !== undefined) checkLifecycle(lifecycle, report);
   const ignoreErrors = attributes.get("ignore_errors")?.expression;
   checkBoolean("ignore_errors", ignoreErrors, report);
+  const action = declareKind(
+    block,
+    "step",
+    blocks.filter((candidate) => !blockTypes.includes(candidate.type)),
+    kinds,
+    report,
+  );
+  if (notify !== undefined && isLiveRead(action.kind)) report(notifyingReadError(notify));
   return {
     name: name.value,
     nameRange: name,
     block,
-    ...declareKind(
-      block,
-      "step",
-      blocks.filter((candidate) => !blockTypes.includes(candidate.type)),
-      kinds,
-      report,
-    ),
+    ...action,
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes.get("ssh"), ofType("ssh"), "a step", report),
     forEach: forEach?.expression,
     when: attributes.get("when"),
-    runOnce: readRunOnce(attributes.get("run_once"), report),
+    runOnce: readLiteralFlag(attributes.get("run_once"), report),
+    ...(readLiteralFlag(attributes.get("sequential"), report) && { isSequential: true }),
     runOn: attributes.get("run_on")?.expression,
     drift,
     retries: retries === undefined ? undefined : declareRetries(retries, report),
@@ -80,6 +84,14 @@ export function declareStep(
     lifecycle,
   };
 }
+
+const notifyingReadError = ({ nameRange }: Attribute) =>
+  errorDiagnostic(
+    "invalid-notify",
+    "A read cannot notify handlers",
+    "This step never changes the host. Remove the argument. To run a command when the result changes, use the result in the triggers of a command step.",
+    { range: nameRange },
+  );
 
 function createStepRules(kinds: KindRegistry): BlockBodySchema {
   const stepKinds = [...kinds.values()].filter((kind) => kind.role === "step").map((kind) => kind.name);
@@ -107,16 +119,16 @@ function createStepRules(kinds: KindRegistry): BlockBodySchema {
   };
 }
 
-/** Reads `run_once`, which must be a literal because it determines which instances exist. */
-export function readRunOnce(attribute: Attribute | undefined, report: DiagnosticCallback): boolean {
+/** Reads `run_once` or `sequential`, which must be literals because the compiler needs their values. */
+export function readLiteralFlag(attribute: Attribute | undefined, report: DiagnosticCallback): boolean {
   if (attribute === undefined) return false;
   const { expression } = attribute;
   if (expression.kind === "keyword" && expression.value !== null) return expression.value;
   report(
     errorDiagnostic(
       "literal-required",
-      '"run_once" must be a literal value',
-      "This argument determines which instances exist, so it cannot be an expression. Use true or false.",
+      `"${attribute.name}" must be a literal value`,
+      `This argument determines ${attribute.name === "run_once" ? "which instances exist" : "how the instances run"}, so it cannot be an expression. Use true or false.`,
       {
         range: expression,
       },

@@ -6,14 +6,14 @@
  * as the path of a skipped step, are harmless because they only cause fewer files to be removed.
  */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { fillPath, linkTargetSeparator, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
 import type { Occupies } from "../../values/schema/schema.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
+import { guardCopiedList } from "./guard-for-each.ts";
 import { resolveExpression } from "./resolve-references.ts";
 import { type CircuitNameScope, findMembersBefore, generatedHostVariable } from "./scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
@@ -182,7 +182,9 @@ function collectSameCircuitPaths(
 ): readonly PathExpression[] {
   const isDelegated = other.runOn !== undefined;
   const pathScope = { ...(isDelegated ? withHostVariable(scope) : scope), where: `step "${other.name}"` };
-  const found = resolveStepPaths(other, pathScope, build, report(pathScope));
+  const found = resolveStepPaths(other, pathScope, build, report(pathScope)).map((paths) =>
+    guardPaths(other, paths),
+  );
   return isDelegated ? found.map((paths) => repeatForHosts(scope.circuit, paths, build)) : found;
 }
 
@@ -209,8 +211,17 @@ function collectOtherCircuitPaths(
     };
     // Ignore errors in these paths here. They are reported when the step that declares the path is compiled.
     const found = resolveStepPaths(step, pathScope, build, () => undefined);
-    return found.map((paths) => repeatForHosts(circuit, paths, build, isSameHost));
+    return found.map((paths) => repeatForHosts(circuit, guardPaths(step, paths), build, isSameHost));
   });
+}
+
+/** Omits the paths of a conditional step that are invalid or null. */
+function guardPaths(step: StepDeclaration, paths: PathExpression): PathExpression {
+  const { form, expression } = paths;
+  if (step.when === undefined || literalString(expression) !== undefined) return paths;
+  const build = buildAt(expression);
+  const list = build.call("compact", form === "one" ? build.tuple([expression]) : expression);
+  return { form: "list", expression: guardCopiedList(step, list) };
 }
 
 const withHostVariable = (scope: CircuitNameScope): CircuitNameScope => ({

@@ -1,7 +1,6 @@
 /** @module Compiles a `step` or `handler` block to an OpenTofu resource. */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
 import { checkSettings } from "../check/settings.ts";
@@ -20,6 +19,7 @@ import type { Resource, ResourceOrigin } from "../model.ts";
 import { buildRunCondition } from "../per-host/run-condition.ts";
 import { buildLaterEdits } from "./edits/later-edits.ts";
 import { buildHiddenValidation } from "./edits/secret-edits.ts";
+import { buildForEachGuard } from "./guard-for-each.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildManagedPaths } from "./managed-paths.ts";
@@ -131,6 +131,7 @@ export function lowerStep(
       ownKeys: step.forEach !== undefined,
       literalKeys: step.forEach && literalKeys(step.forEach),
       runOnce: step.runOnce,
+      ...(step.isSequential && { isSequential: true }),
       runOn: resolveOptional(step.runOn),
       ...(step.runOn && context.delegation.needsLookup(step.runOn, step.ssh) && { mayLeaveCircuit: true }),
       retries: step.retries && {
@@ -200,7 +201,10 @@ function buildForEach(
   if (step.forEach === undefined) return hosts;
   const scope = createForEachScope(setting);
   const own = resolveExpression(step.forEach, scope, report);
-  return buildHostKeyPairs(hosts, own, buildRunCondition([step.forEach], scope, buildAt(step.forEach)));
+  const isIncluded = buildRunCondition([step.forEach], scope, buildAt(step.forEach));
+  const guard = buildForEachGuard(step, own, scope);
+  const both = isIncluded && guard && build.conditional(isIncluded, guard, build.keyword(false));
+  return buildHostKeyPairs(hosts, own, both ?? isIncluded ?? guard);
 }
 
 /** Copies the step's `when` argument and `drift` block into the body of the generated resource. */

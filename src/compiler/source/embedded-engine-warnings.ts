@@ -135,6 +135,7 @@ function checkStep({ address, origin, range }: Resource): readonly Diagnostic[] 
   const settings = [
     ...(origin?.retries === undefined ? [] : ["retries"]),
     ...(origin?.ignoreErrors === undefined ? [] : ["ignore_errors"]),
+    ...(origin?.isSequential ? ["sequential"] : []),
   ];
   return warnAboutIgnoredSettings(address, settings, range);
 }

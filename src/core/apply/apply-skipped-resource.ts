@@ -3,11 +3,12 @@
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { isNull } from "../../values/value.ts";
+import { isNull, Unknown } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
+import { validateSettings } from "../validate/validate.ts";
 import { assignRevision, resolveId } from "./apply-response.ts";
 import { removeStep } from "./remove-step.ts";
 
@@ -25,7 +26,9 @@ export async function applySkipped(
     isNull(prior) || wasSkipped(getFields(prior)) ? undefined : await removeStep(context, kind, request);
   if (removed !== undefined && hasErrors(removed.diagnostics)) return removed;
   const plain = plainObject(planned);
-  const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
+  // The settings of a skipped step need not be valid, so they may not form an ID.
+  const hasNoId = plain.id instanceof Unknown && hasErrors(validateSettings(kind, request.config));
+  const object = withPlain(kind.schema, planned, { ...plain, id: hasNoId ? "" : resolveId(kind, plain) });
   return {
     state: assignRevision(object, context.generateRevision),
     private: new Uint8Array(),

@@ -35,6 +35,7 @@ export async function planLiveRead(
 ): Promise<PlanResponse> {
   const { prior, config, priorPrivate } = request;
   const { decision } = outcome;
+  for (const { type, object } of request.removals ?? []) context.run.changedPaths.record(type, object);
   const respond = (object: Value, { diagnostics, unseen }: PlannedResults): PlanResponse => {
     // Without a revision, a read can neither notify a handler nor start a maintenance.
     const planned = withValues(object, ["revision"], nullValue);

@@ -10,8 +10,14 @@ import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import { readSmallFileSync } from "../../platform/files/read-regular.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import type { LocalEntry, LocalTree, LocalTreeRequest } from "../../resources/framework/local-tree.ts";
-import { createExcludeMatcher } from "../../resources/framework/local-tree.ts";
+import {
+  createExcludeMatcher,
+  type LocalEntry,
+  type LocalTree,
+  type LocalTreeRequest,
+} from "../../resources/framework/local-tree.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import type { Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { hashFile } from "./hash-file.ts";
@@ -28,7 +34,8 @@ export function readLocalTree(
   config: Value,
   scans: LocalTreeScans,
 ): Promise<LocalTree> | undefined {
-  const request = kind.localTree?.(plainObject(config));
+  if (kind.localTree === undefined || isSkippedByCondition(getFields(config)!)) return undefined;
+  const request = kind.localTree(plainObject(config));
   // An imported object has an empty source.
   if (request === undefined || request.path === "") return undefined;
   const key = JSON.stringify(request);

@@ -2,10 +2,11 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { expandSshSettings, sshSettingsName, sshSettingsSchema } from "../../host/login/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { fromJson } from "../../values/json/json.ts";
 import { parseRetainedJson } from "../../values/json/json-text.ts";
-import type { Json } from "../../values/json/json-tree.ts";
-import { isJsonObject } from "../../values/json/json-tree.ts";
+import { isJsonObject, type Json } from "../../values/json/json-tree.ts";
 import { formatPath } from "../../values/path.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import {
@@ -64,6 +65,8 @@ function decodeStoredObject(type: string, schema: ResourceSchema, current: Json)
  * could be corrupted on the way to the host.
  */
 function validateStoredObject(type: string, schema: ResourceSchema, value: Value): StoredObjectUpgradeResult {
+  // The settings of a skipped step never reach a host, and need not be valid (rule L4).
+  if (wasSkipped(getFields(value))) return { value, diagnostics: [] };
   const problem = findBlockError(schema, value) && findBlockError(relaxForImport(schema), value);
   if (problem === undefined) return { value, diagnostics: [] };
   return invalidObjectResult(type, `${problem.detail} Restore the state from a backup.`);

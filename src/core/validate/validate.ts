@@ -5,6 +5,7 @@ import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { validateIgnoreList } from "../../revision/drift-policy.ts";
+import { getRootName } from "../../revision/edits-and-drift.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -30,7 +31,22 @@ const loginEntry = at("ssh", "login");
  * Validates a resource's configuration against its schema. If that succeeds, runs the resource type's custom
  * validation.
  */
-export function validateResource(kind: Pick<Kind, "schema" | "check">, config: Value): readonly Diagnostic[] {
+export function validateResource(
+  kind: Pick<Kind, "schema" | "check"> & Partial<Pick<Kind, "role">>,
+  config: Value,
+): readonly Diagnostic[] {
+  const problems = validateSettings(kind, config);
+  const isSkipped =
+    problems.length > 0 && kind.role === "step" && getPath(config, at("when"))?.data === false;
+  return isSkipped ? problems.filter(concernsSkippedStep) : problems;
+}
+
+/** A skipped step needs only its login, to remove its object. Its other settings may be placeholders (rule L4). */
+const concernsSkippedStep = ({ attribute = [] }: Diagnostic): boolean =>
+  ["ssh", "on_remove"].includes(getRootName(attribute));
+
+/** Validates a configuration as if its step were not skipped. */
+export function validateSettings(kind: Pick<Kind, "schema" | "check">, config: Value): readonly Diagnostic[] {
   const diagnostics = validateBlock(kind.schema, config, []);
   if (diagnostics.length > 0) return diagnostics;
   if (getPath(config, loginEntry)?.data === moduleSecretMarker)

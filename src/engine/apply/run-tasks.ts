@@ -27,10 +27,24 @@ import { runGroups } from "./task-scheduler.ts";
 /** Runs task groups in dependency order, and resolves when all tasks have finished. */
 export async function runTasks(context: ApplyContext, groups: readonly ApplyTaskGroup[]): Promise<void> {
   const watches = createServiceWatches(context.decided);
+  const runInSequence = createSequencer();
   await runGroups(groups, context.parallelism, (task) =>
-    watches.runAfterWatches(task, (onWatching) => runTask(context, task, onWatching)),
+    runInSequence(task, () =>
+      watches.runAfterWatches(task, (onWatching) => runTask(context, task, onWatching)),
+    ),
   );
   await watches.waitForAll();
+}
+
+/** Returns a function that runs the instances of a `sequential` step on one host one after another, as they arrive. */
+function createSequencer(): (task: ApplyTask, run: () => Promise<void>) => Promise<void> {
+  const latest = new Map<string, Promise<void>>();
+  return (task, run) => {
+    if (task.taskType !== "apply" || !task.instance.loaded?.resource.origin?.isSequential) return run();
+    const key = `${task.instance.resource} ${task.instance.subject.host}`;
+    latest.set(key, latest.get(key)?.then(run) ?? run());
+    return latest.get(key)!;
+  };
 }
 
 const instanceTaskRunners = {

@@ -8,6 +8,7 @@ import { groupBy } from "../../values/group-by.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import { drainsRemovedHost } from "../maintenance/actions.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { toActionChange } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import {
@@ -141,6 +142,13 @@ const getTaskPartition = (
     ? { batch: task.batch, host: undefined }
     : getPartition(task.instance, fleet);
 
+/** Lists the first instance of every host before any second one, so that a waiting instance does not hold up other hosts. */
+const interleaveHosts = (instances: readonly PlannedInstance[]): readonly PlannedInstance[] =>
+  [...groupBy(instances, ({ subject }) => subject.host).values()]
+    .flatMap((onHost) => onHost.map((instance, position) => ({ instance, position })))
+    .sort((a, b) => a.position - b.position)
+    .map(({ instance }) => instance);
+
 function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
   const { loaded } = work;
   const unread = (work.reads ?? []).flatMap(({ instance, object }) =>
@@ -154,10 +162,12 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
     const fleet = resource.origin?.sharesFacts ? undefined : getCircuitFleet(work, resource.origin?.circuit);
     const taskType = resource.mode === "data" ? "read" : "apply";
     const isShared = resource.origin?.isShared === true;
+    const instances = byResource.get(address) ?? [];
     const own = stepBatches.has(address)
       ? createStepBatchTasks(stepBatches.get(address)!)
-      : (byResource.get(address) ?? []).flatMap((instance): readonly InstanceTask[] =>
-          isShared ? listSharedHandlerTasks(instance, work, fleet) : [{ taskType, instance }],
+      : (resource.origin?.isSequential ? interleaveHosts(instances) : instances).flatMap(
+          (instance): readonly InstanceTask[] =>
+            isShared ? listSharedHandlerTasks(instance, work, fleet) : [{ taskType, instance }],
         );
     const tasks = groupBy<InstanceTask, string>(own, (task) =>
       applyGroupName(address, getTaskPartition(task, fleet)),

@@ -4,8 +4,14 @@
  * instance.
  */
 
-import type { Circuit, Configuration, Resource } from "../../compiler/index.ts";
-import { createBeforeDestroyError, mayDecryptFiles } from "../../compiler/index.ts";
+import {
+  type Circuit,
+  type Configuration,
+  createBeforeDestroyError,
+  isGuardedStep,
+  mayDecryptFiles,
+  type Resource,
+} from "../../compiler/index.ts";
 import type { ProviderSchema } from "../../core/index.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestName } from "../../diagnostics/suggestions.ts";
@@ -268,7 +274,13 @@ function prepareResources(
         ofText.report(unknownTypeError(resource, types.keys()));
         continue;
       }
-      const decoder = createBodyDecoder(withDirectLookups(resource.body), type.schema, resource.range);
+      const decoder = createBodyDecoder(
+        withDirectLookups(resource.body),
+        type.schema,
+        resource.range,
+        "stored",
+        isGuardedStep(resource),
+      );
       ofText.reportAll(decoder.problems);
       const lifecycle = readLifecycle(
         resource.lifecycle && withDirectLookups(resource.lifecycle),

@@ -58,6 +58,7 @@ export interface InstanceToPlan {
   readonly unsettled: boolean;
   /** See `PlanRequest.followsOtherHosts`. */
   readonly followsOtherHosts: boolean;
+  readonly removals?: PlanRequest["removals"];
   /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
   readonly replacing: Reason | undefined;
   /** Whether the instance edits a file that an earlier step no longer delivers. See `orphaned-edits.ts`. */
@@ -291,6 +292,7 @@ async function requestPlans(
     dependencies,
     sensitivePaths: marks.map(({ path }) => path),
     ...(instance.followsOtherHosts && { followsOtherHosts: true }),
+    ...(instance.removals?.length && { removals: instance.removals }),
     ...(forced === undefined && { mayInherit: true }),
   };
   if (existing === undefined || forced !== undefined) {

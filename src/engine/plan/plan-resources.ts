@@ -23,6 +23,7 @@ import { changingDependencies } from "./change-reasons.ts";
 import { listFleetInstances, listUnappliedForeignKeys } from "./foreign-instances.ts";
 import { startInGroups } from "./host-limiter.ts";
 import { createOrphanedEditFinder, type OrphanedEditFinder } from "./orphaned-edits.ts";
+import { indexPendingRemovals } from "./pending-removals.ts";
 import { planData } from "./plan-data-sources.ts";
 import { type InstanceToPlan, planInstance, planUnselectedInstance } from "./plan-instance.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
@@ -218,6 +219,7 @@ function expandInstances(
   const dependencies: InstanceToPlan["dependencies"] = (referring) =>
     changingDependencies(referring, (other) => listFleetInstances(planning, other, false));
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
+  const listRemovals = isLiveRead(kinds.get(type.name)) ? indexPendingRemovals(planning, loaded) : undefined;
   const keys = planning.bypassed.omit(address, listInstanceKeys(expansion));
   adaptOptimization(keys.length * planning.loaded.resources.size);
   const toInstance = (key: InstanceKey): InstanceToPlan => {
@@ -236,6 +238,7 @@ function expandInstances(
       interruptedCreate: planning.interruptedCreates.get(address)?.get(key),
       unsettled: isUnsettled(planning, address, key),
       followsOtherHosts,
+      ...(listRemovals && { removals: listRemovals(subject.host) }),
       replacing: findReplaceReason(planning, loaded, key, self, problems),
       ...(refreshed !== undefined && orphans.isOrphaned(loaded, refreshed) && { isOrphanedEdit: true }),
     };

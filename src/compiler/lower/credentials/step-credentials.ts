@@ -17,6 +17,7 @@ import { isAvailableToProvider, listEphemeralInputs } from "../../check/provider
 import type { KindRegistry } from "../../declare/declaration.ts";
 import type { Configuration, ModuleCall, Resource, VariableBlock } from "../../model.ts";
 import { readNamedReference } from "../../per-host/host-values.ts";
+import { usesEach } from "../guard-for-each.ts";
 import { buildCallPath } from "../removal-settings.ts";
 import { rewriteExpression, visitExpression } from "../rewrite-expression.ts";
 import { withAttribute } from "../step-or-handler.ts";
@@ -102,14 +103,6 @@ function buildMap(resource: Resource, kinds: KindRegistry): readonly Expression[
   ]);
   const item = { key, value: build.object(Object.fromEntries(values)) };
   return [repeatForEach({ ...build.object({}), items: [item] }, resource.forEach)];
-}
-
-function usesEach(expression: Expression): boolean {
-  let found = false;
-  visitExpression(expression, (node, bound) => {
-    found ||= node.kind === "variable" && node.name === "each" && !bound.has("each");
-  });
-  return found;
 }
 
 /** Merges the values that a map has for all elements of a `for_each`. A map that does not use `each` is unchanged. */

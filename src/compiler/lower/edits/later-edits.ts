@@ -10,6 +10,7 @@ import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { getDeliveredName, getPathOccupant, secretEditMarker } from "../../../values/schema/file-roles.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../../declare/declaration.ts";
 import { literalString } from "../../hosts/literal-expressions.ts";
+import { guardCopiedList } from "../guard-for-each.ts";
 import { buildFirstHost } from "../host-order.ts";
 import { bindLaterStepEach, repeatForLaterStep } from "../later-step-each.ts";
 import { resolveExpression } from "../resolve-references.ts";
@@ -81,7 +82,7 @@ export function buildLaterEdits(
   );
 }
 
-const isSingleEdit = ({ kind }: Expression): boolean => kind === "call";
+const isSingleEdit = (node: Expression): boolean => node.kind === "call" && node.name === "jsonencode";
 
 const findArgument = (block: Block | undefined, name: string): Expression | undefined =>
   findAttribute(block?.body, name)?.expression;
@@ -145,7 +146,8 @@ function buildEdits(other: StepDeclaration, delivering: DeliveringStep): Express
           value: edit,
         });
   const all = repeatForLaterStep(forEach && resolve(forEach), selected, build);
-  return problems.length === 0 ? all : undefined;
+  const guarded = forEach === undefined ? all : guardCopiedList(other, all);
+  return problems.length === 0 ? guarded : undefined;
 }
 
 const buildIsFirstHost = ({ scope, build }: DeliveringStep): Expression =>

@@ -94,8 +94,8 @@ export function getStepFamily(
   { resource, lifecycle }: LoadedResource,
   instances: readonly PlannedInstance[],
 ): string | undefined {
-  const { role, runOnce, runOn, retries, ignoreErrors } = resource.origin!;
-  if (role !== "step" || runOnce || runOn || retries || ignoreErrors) return undefined;
+  const { role, runOnce, runOn, retries, ignoreErrors, isSequential } = resource.origin!;
+  if (role !== "step" || runOnce || runOn || retries || ignoreErrors || isSequential) return undefined;
   if (lifecycle.preconditions.length + lifecycle.postconditions.length > 0) return undefined;
   const of = ({ type, config, planned, decision }: PlannedInstance) =>
     isWhollyKnown(config) && !decision.createFirst ? stepBatches!.familyOf(type.name, planned) : undefined;

@@ -3,8 +3,13 @@
  * evaluation are reported once instead of once per instance.
  */
 
-import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { isNullLiteral } from "../../../compiler/hosts/literal-expressions.ts";
+import {
+  type Diagnostic,
+  type DiagnosticCallback,
+  errorDiagnostic,
+  hasErrors,
+} from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
 import { conflictingLoginFormsError, sshSettingsName } from "../../../host/login/index.ts";
@@ -22,7 +27,8 @@ import {
   isConfigurable,
   schemaType,
 } from "../../../values/schema/schema.ts";
-import { nullValue, objectValue, unknownValue, type Value } from "../../../values/value.ts";
+import { boolType } from "../../../values/type.ts";
+import { isUnknown, nullValue, objectValue, unknownValue, type Value } from "../../../values/value.ts";
 import { ephemeralValueError } from "../variables/ephemeral-values.ts";
 import {
   type AttributeEvaluator,
@@ -70,12 +76,14 @@ export interface FieldwiseBodyDecoder extends BlockBodyDecoder {
  * @param body the body of a resource, a provider or a nested block
  * @param owner the source range to report when a required argument is missing
  * @param usage whether the object is stored in the state, in which case it must not contain ephemeral values
+ * @param isGuarded whether the body's `when` guards the evaluation of its other arguments
  */
 export function createBodyDecoder(
   body: HclBody,
   schema: BlockSchema,
   owner: SourceRange,
   usage: BlockValuePersistence = "stored",
+  isGuarded = false,
 ): FieldwiseBodyDecoder {
   const createNestedDecoder = (...of: Parameters<BlockDecoderFactory>): BlockBodyDecoder =>
     createBodyDecoder(...of, usage);
@@ -104,11 +112,17 @@ export function createBodyDecoder(
     written.delete(sshSettingsName);
     blocks.set("ssh", createSshSettingsDecoder(sshSettings));
   }
+  const guard = isGuarded ? written.get("when")?.expression : undefined;
   const readers = Object.entries(schema.attributes).map(
     ([name, attribute]) =>
       [
         name,
-        createAttributeReader(name, attribute, written.get(name), { owner, usage: usage, problems }),
+        createAttributeReader(name, attribute, written.get(name), {
+          owner,
+          usage,
+          problems,
+          guard: name === "when" ? undefined : guard,
+        }),
       ] as const,
   );
   for (const [name, block] of Object.entries(schema.blocks)) {
@@ -162,13 +176,15 @@ interface AttributeDecodeContext {
   readonly usage: BlockValuePersistence;
   /** Collects the errors that can be found without evaluation, such as a missing required argument. */
   readonly problems: Diagnostic[];
+  /** The condition of the step. Unless it is true, the attribute may fail to evaluate (rule L4). */
+  readonly guard: Expression | undefined;
 }
 
 function createAttributeReader(
   name: string,
   schema: AttributeSchema,
   attribute: Attribute | undefined,
-  { owner, usage, problems }: AttributeDecodeContext,
+  { owner, usage, problems, guard }: AttributeDecodeContext,
 ): AttributeEvaluator {
   if (attribute === undefined) {
     if (schema.required) problems.push(missingAttribute(name, owner));
@@ -182,6 +198,13 @@ function createAttributeReader(
   const { expression } = attribute;
   const read: AttributeEvaluator = (scope, report) => {
     const { value, diagnostics } = evaluate(expression, scope);
+    const hasFailed = hasErrors(diagnostics);
+    if (guard !== undefined && (hasFailed || (schema.required && value.data === null))) {
+      const condition = convert(evaluate(guard, scope).value, boolType);
+      const applies = isConversionError(condition) ? undefined : condition.value;
+      if (applies?.data === false) return nullValue(schema.type);
+      if (hasFailed && applies !== undefined && isUnknown(applies)) return unknownValue(schema.type);
+    }
     for (const diagnostic of diagnostics) report(diagnostic);
     return (usage === "stored" ? convertStoredAttribute : convertAttribute)(
       name,
@@ -191,7 +214,9 @@ function createAttributeReader(
       report,
     );
   };
-  return isConstant(expression) ? cacheReader(read) : read;
+  return isConstant(expression) && !(guard !== undefined && isNullLiteral(expression))
+    ? cacheReader(read)
+    : read;
 }
 
 /** Converts a value that is stored in the state, unless it is write-only. Such a value must not be ephemeral. */

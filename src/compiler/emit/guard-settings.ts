@@ -1,0 +1,65 @@
+/**
+ * @module Makes `when` a guard for OpenTofu and Terraform, which evaluate the settings of a skipped step too (rule L4).
+ * The embedded engine does the same while it decodes a step.
+ *
+ *     path = try(var.site.path, [null][var.site != null ? 1 : 0])
+ *
+ * The second argument fails unless the condition is false, and `try` then reports the error of the first one. A plain
+ * conditional would instead make the path unknown while the condition is unknown, which would replace the object.
+ */
+
+import { type Expression, findAttribute, type HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
+import { isGuardedStep, type Resource } from "../model.ts";
+
+/** The arguments that the compiler generates from the step's identity and login. */
+const unguardedNames = ["when", "ssh_settings", "credentials", "delegated", "removal_scopes"];
+
+/** Returns the body of a resource. In a step with a condition, each setting that can fail is null if the step is skipped. */
+export function guardSettings(resource: Resource): HclBody {
+  const { body, origin } = resource;
+  const condition = isGuardedStep(resource) ? findAttribute(body, "when")?.expression : undefined;
+  if (condition === undefined) return body;
+  const host = origin!.ownKeys ? "each.value.host" : "each.value";
+  const strings = new Set(["each.key", "each.value.key", `${host}.name`, `${host}.address`]);
+  const items = body.items.map((item) => {
+    if (item.kind === "block" || unguardedNames.includes(item.name) || !canFail(item.expression, strings))
+      return item;
+    const build = buildAt(item.expression);
+    const test = condition.kind === "conditional" ? build.parentheses(condition) : condition;
+    const position = build.conditional(test, build.number(1), build.number(0));
+    const fallback = build.index(build.tuple([build.nullValue()]), position);
+    return { ...item, expression: build.call("try", item.expression, fallback) };
+  });
+  return { ...body, items };
+}
+
+/**
+ * Checks whether the evaluation of an expression can fail. Most settings cannot, and are written as they are.
+ *
+ * @param strings the references that are known to be strings other than null
+ */
+function canFail(node: Expression, strings: ReadonlySet<string>): boolean {
+  const isString = (inner: Expression) => strings.has(spell(inner)) || /^path\.\w+$/.test(spell(inner));
+  switch (node.kind) {
+    case "number":
+    case "keyword":
+      return false;
+    case "template":
+      return !node.parts.every(
+        (part) => part.kind === "literal" || (part.kind === "interpolation" && isString(part.expression)),
+      );
+    case "tuple":
+      return node.items.some((item) => canFail(item, strings));
+    default:
+      return !isString(node) && !/^(?:(?:var|local)\.[\w-]+|each\.value\.value)$/.test(spell(node));
+  }
+}
+
+/** Returns a reference such as `var.port` as a string. Any other expression yields a string that is not a reference. */
+const spell = (node: Expression): string =>
+  node.kind === "variable"
+    ? node.name
+    : node.kind === "attributeAccess"
+      ? `${spell(node.object)}.${node.name}`
+      : "?";

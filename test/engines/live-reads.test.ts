@@ -1,0 +1,239 @@
+/** Tests reads such as `stat`, conditions as guards, and sequential loops under every engine. The hosts are local. */
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, test } from "vitest";
+import { bundleProgram, type Program } from "../support/program.ts";
+import { applyWith, type Runner } from "./apply-with.ts";
+import { type Engine, findEngines, withTitles } from "./engine.ts";
+import { providerWorkspaces } from "./provider-workspaces.ts";
+
+let program: Program;
+beforeAll(async () => {
+  program = await bundleProgram();
+}, 120_000);
+const open = providerWorkspaces();
+
+const circuit = (members: string, outside = "") => `${outside}
+locals { root = "\${path.cwd}/host" }
+circuit "web" {
+  hosts = { a = "a" }
+  ssh   = { transport = "local" }
+  ${members}
+}`;
+
+const step = (name: string, kind: string, settings: string, args = "") =>
+  `step "${name}" {\n${args}\n${kind} {\n${settings}\n}\n}\n`;
+const at = (name: string) => `"\${local.root}/${name}"`;
+const log = (word: string) => `run = "echo ${word} >> \${local.root}/log"`;
+const handler = `handler "note" {\ncommand {\n${log("handler")}\n}\n}\n`;
+
+function openProject(engine: Engine, runner: Runner) {
+  const workspace = open(engine, {});
+  const path = (name: string) => join(workspace.directory, "host", name);
+  mkdirSync(path(""));
+  const conn3x = (...args: readonly string[]) =>
+    program.run(args, { cwd: workspace.directory, env: { TF_CLI_CONFIG_FILE: "/dev/null" } });
+  const option = runner === "driven" ? [`-engine=${engine.program}`] : [];
+  const plan = () =>
+    runner === "plain"
+      ? workspace.run(["plan", "-detailed-exitcode", "-no-color"])
+      : conn3x("plan", "-detailed-exitcode", ...option);
+  return {
+    workspace,
+    path,
+    conn3x,
+    option,
+    apply: applyWith(program, engine, workspace, runner),
+    read: (name: string) => readFileSync(path(name), "utf8"),
+    write: (name: string, text: string) => workspace.write(`host/${name}`, text),
+    async expectEmptyPlan() {
+      const { status, stdout, stderr } = await plan();
+      expect(status, stdout + stderr).toBe(0);
+    },
+  };
+}
+
+describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
+  for (const runner of ["embedded", "driven", "plain"] as const) {
+    const options = runner === "embedded" ? {} : { tags: ["exhaustive"] };
+
+    test(`${runner} reads after the earlier steps and handlers have run`, options, async () => {
+      const { apply, read, expectEmptyPlan } = openProject(engine, runner);
+      const text = (version: string) =>
+        circuit(
+          step(
+            "tool",
+            "file",
+            `path = ${at("tool")}\nmode = "0755"\ncontent = "echo ${version}"`,
+            "notify = [handler.note]",
+          ) +
+            handler +
+            step("found", "stat", `path = ${at("tool")}`) +
+            step("version", "query", `run = ${at("tool")}`, "when = step.found.exists") +
+            step("log", "read_file", `path = ${at("log")}`, "depends_on = [handler.note]") +
+            step(
+              "report",
+              "file",
+              `path = ${at("report")}\ncontent = "\${step.version.stdout}\${step.log.content}"`,
+            ),
+        );
+      await apply(text("1"));
+      expect(read("report")).toBe("1\nhandler\n");
+      await expectEmptyPlan();
+      await apply(text("2"));
+      expect(read("report")).toBe("2\nhandler\nhandler\n");
+      await expectEmptyPlan();
+    });
+
+    test(`${runner} runs a command whenever a read finds its path missing`, options, async () => {
+      const { apply, read, path, expectEmptyPlan } = openProject(engine, runner);
+      const text = circuit(
+        step("key", "stat", `path = ${at("key")}`) +
+          step(
+            "create",
+            "command",
+            'run = "cd ${local.root}; touch key; echo ran >> log"',
+            "when = !step.key.exists\nnotify = [handler.note]",
+          ) +
+          handler,
+      );
+      await apply(text);
+      await expectEmptyPlan();
+      // No apply has stored a result in which the path exists.
+      rmSync(path("key"));
+      await apply(text);
+      expect(read("log")).toBe("ran\nhandler\n".repeat(2));
+      await apply(text);
+      expect(read("log")).toBe("ran\nhandler\n".repeat(2));
+    });
+
+    test(`${runner} repeats a step for the results of find`, options, async () => {
+      const { apply, write, path } = openProject(engine, runner);
+      for (const name of ["a.old", "b c.old", "d.conf"]) write(name, "");
+      await apply(
+        circuit(
+          step("old", "find", 'paths = [local.root]\npatterns = ["*.old"]') +
+            step("gone", "absent", "path = each.value", "for_each = toset(step.old.files)"),
+        ),
+      );
+      expect(["a.old", "b c.old", "d.conf"].filter((name) => existsSync(path(name)))).toEqual(["d.conf"]);
+    });
+
+    test(`${runner} reports neither a new result nor a secret one`, options, async () => {
+      const { apply, write, read, conn3x, option, expectEmptyPlan } = openProject(engine, runner);
+      write("secret", "hunter2-hunter2");
+      const output = await apply(
+        circuit(
+          step("clock", "query", 'run = "date +%N"') +
+            step("file", "read_file", `path = ${at("secret")}\nsensitive = true`) +
+            step("cat", "query", 'run = "cat ${local.root}/secret"\nsensitive = true') +
+            step(
+              "copy",
+              "file",
+              `path = ${at("copy")}\nsecret_content = "\${step.file.sensitive_content} \${step.cat.sensitive_stdout}"`,
+            ),
+        ),
+      );
+      expect(output).not.toContain("hunter2");
+      expect(read("copy")).toBe("hunter2-hunter2 hunter2-hunter2");
+      await expectEmptyPlan();
+      if (runner !== "plain") expect(await conn3x("drift", ...option)).toMatchObject({ status: 0 });
+    });
+
+    test(`${runner} skips a step whose settings or for_each cannot be evaluated`, options, async () => {
+      const { workspace, apply, path, expectEmptyPlan } = openProject(engine, runner);
+      workspace.write(
+        "site/main.circuit.hcl",
+        `variable "site" { type = any }\ncircuit "site" {\n${step("page", "file", 'path = "${var.site.path}.${each.key}.module"\ncontent = ""', "for_each = var.site.pages")}}`,
+      );
+      const text = (site: string, when = "local.site != null") =>
+        circuit(
+          step("tidy", "directory", 'path = local.root\npurge = true\nkeep = ["*.module"]') +
+            step(
+              "one",
+              "file",
+              "path = local.site.path\ncontent = <<-END\n${local.site.path}\nEND",
+              `when = ${when}`,
+            ) +
+            step(
+              "many",
+              "directory",
+              'path = "${local.site.path}.${each.key}"',
+              `for_each = local.site.pages\nwhen = ${when} && each.key != "y"`,
+            ) +
+            step("none", "directory", "path = local.nothing", "when = false") +
+            `module "site" {\nsource = "./site"\nsite = local.site\nwhen = ${when}\n}`,
+          `locals {\nsite = ${site}\nnothing = null\n}`,
+        );
+      const listFound = () =>
+        ["site", "site.x", "site.y", "site.x.module"].filter((name) => existsSync(path(name)));
+      await apply(text("null"));
+      await expectEmptyPlan();
+      await apply(text(`{ path = ${at("site")}, pages = { x = 1, y = 2 } }`));
+      expect(listFound()).toEqual(["site", "site.x", "site.x.module"]);
+      await apply(text("null"));
+      expect(listFound()).toEqual([]);
+      await expectEmptyPlan();
+      expect(await apply(text("{ pages = {} }", "local.site != 1"), 1)).toMatch(
+        /attribute[\s│]+named[\s│]+"path"/,
+      );
+    });
+  }
+
+  test("the first plan knows the results after steps that are only adopted", async () => {
+    const { workspace, write, conn3x, option } = openProject(engine, "embedded");
+    write("first", "1");
+    write("second", "1");
+    workspace.write(
+      "main.circuit.hcl",
+      circuit(
+        step("first", "file", `path = ${at("first")}\ncontent = "1"`) +
+          step("value", "query", 'run = "cat ${local.root}/first"') +
+          step("second", "file", `path = ${at("second")}\ncontent = step.value.stdout`) +
+          step("later", "command", 'run = "true"'),
+      ),
+    );
+    const { stdout } = await conn3x("plan", ...option);
+    expect(stdout).toContain("2 to adopt; 1 command to run");
+    expect(stdout).not.toMatch(/known after apply|query/);
+  });
+
+  test("a read follows the removal of an earlier step", async () => {
+    const { apply, read } = openProject(engine, "embedded");
+    const rest =
+      step("seen", "stat", `path = ${at("old")}`) +
+      step("report", "file", `path = ${at("report")}\ncontent = step.seen.exists`);
+    await apply(circuit(step("old", "file", `path = ${at("old")}\ncontent = ""`) + rest));
+    expect(read("report")).toBe("true");
+    await apply(circuit(rest));
+    expect(read("report")).toBe("false");
+  });
+
+  test("a read does not start a maintenance, and runs no command with -untrusted", async () => {
+    const { workspace, apply, read, path, conn3x } = openProject(engine, "embedded");
+    const text = (run: string) =>
+      circuit(
+        `${step("probe", "query", `run = "${run}"`)}maintenance "m" {\nbefore "out" {\ncommand {\n${log("out")}\n}\n}\nafter "in" {\ncommand {\n${log("in")}\n}\n}\n}`,
+      );
+    await apply(text("date +%N"));
+    await apply(text("echo other"));
+    expect(read("log")).toBe("in\n");
+    workspace.write("main.circuit.hcl", text("touch ${local.root}/ran"));
+    await conn3x("plan", "-untrusted");
+    expect(existsSync(path("ran"))).toBe(false);
+    await conn3x("plan");
+    expect(existsSync(path("ran"))).toBe(true);
+  });
+
+  test("a sequential step runs its instances in the order of their keys", async () => {
+    const { apply, read } = openProject(engine, "embedded");
+    const loop =
+      'sequential = true\nfor_each = { for i, delay in [0.3, 0, 0.1] : format("%03d", i) => delay }';
+    await apply(
+      circuit(
+        step("each", "command", 'run = "sleep ${each.value}; echo ${each.key} >> ${local.root}/log"', loop),
+      ),
+    );
+    expect(read("log")).toBe("000\n001\n002\n");
+  });
+});
