@@ -21,7 +21,7 @@ import { createUrnResolver } from "../values/urn.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import { getActiveAnalyzerOptions } from "./command-line/analyzer-options.ts";
 import type { BooleanOptionSpec } from "./command-line/option.ts";
-import type { RunOption, RunSessionOption } from "./command-line/shared-options.ts";
+import type { PlanModeOption, RunOption, RunSessionOption } from "./command-line/shared-options.ts";
 import { readConfiguration } from "./configuration/configuration.ts";
 import { selectProcedure } from "./configuration/procedures.ts";
 import {
@@ -162,6 +162,7 @@ async function planWithSessions(
       fleet: getFleetOptions(options, terminal, { ...createWarningHandler(report), ...pool }),
       refresh: options.flag("refresh"),
       replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],
+      adopts: options.declaring<PlanModeOption>("adopt")?.flag("adopt"),
       lockTimeout: getLockTimeout(options),
       parallelism: parallelism === undefined ? undefined : Number(parallelism),
       events(event) {

@@ -68,6 +68,7 @@ export { withProvisionalId } from "./objects/object-identity.ts";
 // Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete
 // data.
 export { memberNames } from "./members/track-list-items.ts";
+export { getAdoptionRole, recordedResults } from "./adoption/adoption-role.ts";
 export { adoptionKeys, plansAdoption } from "./objects/verify-adopted-object.ts";
 export { configuredWithId } from "./objects/object-claims.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss-warning.ts";

@@ -11,6 +11,7 @@ import type { ClaimKey, SharedParts } from "../resources/framework/claim.ts";
 import type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { EditedFiles } from "../resources/framework/text/file-diffs.ts";
+import type { AdoptionDecision } from "../revision/adoption-decision.ts";
 import type { Decision, DependencyChange, PropertyChange } from "../revision/plan-decision.ts";
 import type { Path } from "../values/path.ts";
 import type { PlainObject } from "../values/plain-data.ts";
@@ -144,6 +145,8 @@ export interface PlanRequest {
   readonly mayFollow?: boolean;
   /** Whether the configured machine lacks the prior object, so that an update creates it. Only the core sets this. */
   readonly isMissing?: boolean;
+  /** Whether the plan evaluates the guards of a new command, as `-adopt` requires. Defaults to false. */
+  readonly checksGuards?: boolean;
 }
 
 /**
@@ -268,6 +271,8 @@ export interface ApplyRequest {
   readonly inheritedPrivate?: Uint8Array;
   /** Whether the approved plan adopts an existing object. The apply then fails if the object is missing. Default: false. */
   readonly adopts?: boolean;
+  /** The effect of `-adopt` on a create. It is undefined if the option has none. */
+  readonly adoption?: AdoptionDecision["outcome"] | undefined;
   /** Whether creating a handler runs it even though its `when` is false, as `-replace` can request. Default: false. */
   readonly runs?: boolean;
   /** Whether a removal leaves the object on the host because another instance manages it. Defaults to false. */

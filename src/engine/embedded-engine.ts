@@ -266,6 +266,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     mode,
     refresh,
     replace,
+    adopts: request.adopts,
     lockTimeout,
     parallelism,
     operation,

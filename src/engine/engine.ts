@@ -264,6 +264,8 @@ export interface RunRequest extends DriftRequest {
   readonly refresh: boolean;
   /** The addresses or step names of instances to replace even if they are up to date. */
   readonly replace: readonly string[];
+  /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
+  readonly adopts?: boolean | undefined;
   /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
   /** The maximum number of concurrent operations. The default is 64. */

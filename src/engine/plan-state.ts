@@ -86,8 +86,9 @@ export async function planState(
       provider,
       mode,
       events: options.events,
-      // The changes of a procedure are incomplete until their conditions have been added.
-      onPlanned: options.configuration.procedure === undefined ? options.onPlanned : undefined,
+      // The changes of a procedure are incomplete until their conditions have been added. So are those of `-adopt`.
+      onPlanned:
+        options.configuration.procedure === undefined && !options.adopts ? options.onPlanned : undefined,
       ...start,
       interruptedCreates: store.begun.resources,
       isUnsettled: (resource, key) => store.begun.isUpdating(resource, key),
@@ -99,6 +100,7 @@ export async function planState(
         mode,
       ),
       replace: new Set(options.replace),
+      adopts: options.adopts,
       drainedByProcedures,
       shard: options.shard,
     },

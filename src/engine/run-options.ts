@@ -32,6 +32,8 @@ export interface RunOptions extends RunFilterOptions {
   readonly refresh: boolean;
   /** The addresses or step names of instances to replace even if they are up to date (`-replace`). */
   readonly replace?: readonly string[];
+  /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
+  readonly adopts?: boolean | undefined;
   /** The operation that the state lock records, such as `OperationTypePlan`. The default is `OperationTypeApply`. */
   readonly operation?: string;
   /** The time to wait for the state lock, in milliseconds. */
@@ -72,8 +74,8 @@ export function withSavedOptions(
   problems: DiagnosticCollector,
 ): RunOptions {
   // Copy only these options. Otherwise a tampered plan file could override others, such as `statePath`.
-  const { mode, refresh, replace } = options;
-  const planned = { mode, refresh, replace, ...normalizeSelection(options) };
+  const { mode, refresh, replace, adopts } = options;
+  const planned = { mode, refresh, replace, adopts, ...normalizeSelection(options) };
   // The caller only displays the plan, so the values of ephemeral variables are not required.
   if (current.operation === "OperationTypePlan")
     return { ...current, ...planned, variables: getInputsForDisplay(options) };
@@ -87,6 +89,7 @@ export const getOptionsToSave = (options: RunOptions): SavedPlanOptions => ({
   mode: options.mode,
   refresh: options.refresh,
   replace: options.replace ?? [],
+  ...(options.adopts && { adopts: true }),
   ...getInputsToSave(options.variables, options.configuration),
   ...normalizeSelection(options),
 });

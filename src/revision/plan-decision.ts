@@ -5,6 +5,7 @@
 
 import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
+import type { AdoptionDecision } from "./adoption-decision.ts";
 import type { FileDiff } from "./file-diff.ts";
 
 /**
@@ -187,6 +188,8 @@ export interface Decision {
    * handler, it means that the handler does not run. Only an engine sets it.
    */
   readonly isIdle?: true;
+  /** The effect of `-adopt` on the instance, if it has one (rule C18). Only an engine sets it. */
+  readonly adoption?: AdoptionDecision;
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */
   readonly deletesData?: true;
   /**

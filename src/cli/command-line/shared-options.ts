@@ -301,6 +301,10 @@ export const runOptions = [
 export const planModes = [
   flag("destroy", "Plan to destroy all managed objects"),
   flag("refresh-only", "Update the state to match the hosts, without changing any host"),
+  flag(
+    "adopt",
+    "On hosts that are already configured, record handlers and commands as done without running them",
+  ),
 ] as const satisfies readonly OptionSpec[];
 
 export const confirmCanary = flag(

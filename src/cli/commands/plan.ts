@@ -74,12 +74,12 @@ export async function runPlan(context: CommandContext<PlanOption>): Promise<Exit
 /** Returns the plan mode that the options select, or undefined if both `-destroy` and `-refresh-only` are set. */
 export function getPlanMode(options: ParsedOptions<PlanModeOption>): Plan["mode"] | undefined {
   const [destroys, refreshesOnly] = [options.flag("destroy"), options.flag("refresh-only")];
-  if (destroys && refreshesOnly) return undefined;
+  if ([destroys, refreshesOnly, options.flag("adopt")].filter(Boolean).length > 1) return undefined;
   return destroys ? "destroy" : refreshesOnly ? "refresh-only" : "normal";
 }
 
 export const conflictingModesError = errorDiagnostic(
   "conflicting-options",
   "Conflicting options",
-  "The -destroy and -refresh-only options are mutually exclusive. Use only one of them.",
+  "The -destroy, -refresh-only and -adopt options are mutually exclusive. Use only one of them.",
 );

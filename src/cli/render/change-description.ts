@@ -8,6 +8,7 @@ import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
+import { describeAdoptionObstacle, describeRecording } from "./adoption-text.ts";
 
 /**
  * Callbacks that supply the name and planned action of a dependency, for phrases such as "because config will be
@@ -30,9 +31,12 @@ export function describeChange(change: PlannedChange, names: ChangeReasonLookups
   const has = (kind: Reason["kind"]): boolean => reasons.some((reason) => reason.kind === kind);
   if (change.role === "handler" && change.decision.isIdle)
     return "will not run because the steps that notify it do not change the host";
+  const recording = describeRecording(change, "will be", names.name);
+  if (recording !== undefined) return recording;
+  const obstacle = classifyEffect(change) === "runs" ? describeAdoptionObstacle(change, names.name) : "";
   const skipping = change.decision.runs ? undefined : describeSkipping(change, names);
   if (skipping !== undefined) return skipping;
-  if (change.role === "handler") return describeHandler(change, names);
+  if (change.role === "handler") return describeHandler(change, names) + obstacle;
   if (action === "update" && has("drift") && !hasNonDriftReason(reasons))
     return "changed outside Conn3x and will be reverted";
   if (action !== "delete" && has("gone"))
@@ -48,7 +52,7 @@ export function describeChange(change: PlannedChange, names: ChangeReasonLookups
   const text = withReasons(outcome, reasons, { ...names, isImport: change.importing !== undefined });
   if (action !== "delete" && classifyEffect(change) === "recorded" && change.decision.needsNoOperation)
     return `${text} (no effect on the host)`;
-  return action === "replace" ? `${text}${describeKeptOldObject(change)}` : text;
+  return action === "replace" ? `${text}${describeKeptOldObject(change)}` : text + obstacle;
 }
 
 export const whenFalseReason = 'its "when" condition is false';

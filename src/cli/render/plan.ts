@@ -8,6 +8,7 @@ import type { InstancePlanAction } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";
 import type { Value } from "../../values/value.ts";
+import { suggestAdoption } from "./adoption-text.ts";
 import { renderSections } from "./circuits/plan-sections.ts";
 import { createPlanListing } from "./circuits/row-grouping.ts";
 import { renderPlanSummary } from "./circuits/summary-counts.ts";
@@ -66,7 +67,9 @@ export function renderPlan(plan: Plan, options: PlanRenderOptions): string {
     options.format === "circuits"
       ? renderPlanSummary(plan, options)
       : renderResourceSummary(plan, options.colors);
-  return `${sections}${resources}${sections !== "" && resources === "" ? "\n" : ""}${renderDeferredReads(plan, options)}${renderRolloutOrder(plan, options.width)}${last}\n${outputs}`;
+  const advice = suggestAdoption(plan);
+  const note = advice && `\n${wrapToString(advice, options.width)}\n`;
+  return `${sections}${resources}${sections !== "" && resources === "" ? "\n" : ""}${renderDeferredReads(plan, options)}${renderRolloutOrder(plan, options.width)}${last}\n${note}${outputs}`;
 }
 
 /**

@@ -138,7 +138,7 @@ function getEffectLabels(
     case "none":
       return { beginning: "Checking...", done: "Applied" };
     case "recorded":
-      return { beginning: "Updating state...", done: "Recorded in state" };
+      return { beginning: "Updating state...", done: event.runs ? "Ran" : "Recorded in state" };
     case "left_out":
       return { beginning: "Updating state...", done: "Skipped (when = false)" };
     default:

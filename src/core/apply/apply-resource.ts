@@ -4,6 +4,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { getHostIdentity } from "../../host/login/index.ts";
 import { type ActionKind, isLiveRead } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
+import { hasOnlyAdoptedRevisions } from "../../revision/adopted-revision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -26,6 +27,7 @@ import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import {
   assignRevision,
+  createRevision,
   deletedResponse,
   failureResponse,
   getSshBlock,
@@ -80,7 +82,10 @@ async function applyAction(
     const hasToRun = isNull(prior)
       ? request.runs === true || !wasSkipped(getFields(planned))
       : needsFinalRun(plainObject(prior), plain);
-    if (hasToRun && !isBeforeAction(planned))
+    // A step that has changed the host contrary to the plan still notifies its handlers.
+    const isRecorded =
+      request.adoption === "recorded" && hasOnlyAdoptedRevisions(getFields(planned)!.get("triggers")!);
+    if (hasToRun && !isRecorded && !isBeforeAction(planned))
       await runAction(
         context,
         kind,
@@ -90,7 +95,7 @@ async function applyAction(
       );
     const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
     return {
-      state: assignRevision(object, context.generateRevision),
+      state: assignRevision(object, () => createRevision(context, request, isRecorded || !hasToRun)),
       private: await updateCredentialHashes(context, kind, planned, encodeActionPrivate(context, planned)),
       diagnostics: warnings,
     };

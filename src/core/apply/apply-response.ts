@@ -1,6 +1,8 @@
 /** @module Builds the parts of an apply response that are the same for all resource types. */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
+import { toAdoptedRevision } from "../../revision/adopted-revision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -37,6 +39,20 @@ export function assignRevision(object: Value, generateRevision: () => string): V
   return setPath(object, at("revision"), (revision) =>
     isUnknown(revision) ? stringValue(generateRevision()) : revision,
   );
+}
+
+/**
+ * Returns a new revision for an instance.
+ *
+ * @param isUnchanged whether the apply has left the host as it was, so that `-adopt` marks the revision (rule C18)
+ */
+export function createRevision(
+  { generateRevision }: { readonly generateRevision: () => string },
+  { adoption }: ApplyRequest,
+  isUnchanged: boolean,
+): string {
+  const isAdopted = isUnchanged && adoption !== undefined && adoption !== "runs";
+  return isAdopted ? toAdoptedRevision(generateRevision()) : generateRevision();
 }
 
 /** Returns the planned `id` of a resource, or computes it from the settings if it was unknown during planning. */

@@ -9,7 +9,7 @@ import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { validateSettings } from "../validate/validate.ts";
-import { assignRevision, resolveId } from "./apply-response.ts";
+import { assignRevision, createRevision, resolveId } from "./apply-response.ts";
 import { removeStep } from "./remove-step.ts";
 
 /**
@@ -30,7 +30,7 @@ export async function applySkipped(
   const hasNoId = plain.id instanceof Unknown && hasErrors(validateSettings(kind, request.config));
   const object = withPlain(kind.schema, planned, { ...plain, id: hasNoId ? "" : resolveId(kind, plain) });
   return {
-    state: assignRevision(object, context.generateRevision),
+    state: assignRevision(object, () => createRevision(context, request, removed === undefined)),
     private: new Uint8Array(),
     diagnostics: removed?.diagnostics ?? [],
   };

@@ -9,6 +9,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
+import { getAdoptionRole } from "../adoption/adoption-role.ts";
 import { recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
@@ -34,6 +35,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import {
   assignRevision,
+  createRevision,
   failureResponse,
   getSshBlock,
   prependDiagnostics,
@@ -181,7 +183,8 @@ export async function buildStepResponse(
     const [localRequest, data] = [dropPriorIfMoved(request, before.recreate), buildPrivateData(work, before)];
     const filled = fillUnknownValues(kind, request.planned, after);
     const revision = await findRevisionToKeep({ ...work, request: localRequest }, after, filled);
-    const state = assignRevision(filled, () => revision ?? context.generateRevision());
+    const isUnchanged = after.wasUpToDate === true || getAdoptionRole(kind.type, filled) === "read";
+    const state = assignRevision(filled, () => revision ?? createRevision(context, request, isUnchanged));
     const applied = plainObject(state);
     context.objects.recordWrite(getHostIdentity(session), kind, applied);
     if (!isCreate(localRequest) || !after.wasUpToDate)

@@ -1,6 +1,6 @@
 /** @module Brings a managed object, such as a file or package, into its desired state and verifies the result. */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { FileWrites, ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepOperationsOutcome } from "../../resources/framework/kind.ts";
@@ -11,11 +11,13 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
+import { recordedResults } from "../adoption/adoption-role.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-list-items.ts";
 import { assertAdoptable } from "../objects/verify-adopted-object.ts";
 import type { ApplyRequest } from "../provider.ts";
+import { InstanceFailure } from "../provider-context.ts";
 import { type AnyStepImplementation, belongsToInstance, exactNames } from "../read/step-facts.ts";
 import type { EditedFileRecords } from "../stored/edited-file-records.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
@@ -88,6 +90,7 @@ export const getStoredSettings = (
  * @throws InstanceFailure if an operation or the verification fails
  */
 export async function converge(work: StepApplyContext, before: ReadResult<unknown>): Promise<ConvergeResult> {
+  if (work.request.adoption === "recorded") return recordedResult(work, before);
   const first = await decideOperations(work, before);
   const hasWaited = await waitForEarlierCommands(work.session, first.operations, work.progress);
   const { found, desired, operations } = hasWaited
@@ -104,6 +107,23 @@ export async function converge(work: StepApplyContext, before: ReadResult<unknow
   );
   return { ...verifiedResult(work, desired, responses, after), wasUpToDate };
 }
+
+const outdatedAdoptionError = (kind: AnyStepImplementation, desired: PlainObject): Diagnostic =>
+  errorDiagnostic(
+    "host-changed-since-plan",
+    "Host has changed since the plan",
+    `The ${kind.name} ${kind.id.of(desired)} is no longer up to date. Conn3x did not change it, because the plan relied on it to record commands without running them. Create a new plan, then apply it.`,
+  );
+
+/** Returns the result for a command or reboot that `-adopt` records as done (rule C18). */
+const recordedResult = ({ kind }: StepApplyContext, found: ReadResult<unknown>): ConvergeResult => ({
+  facts: found.state === "present" ? found.facts : undefined,
+  observed: {},
+  exact: new Map(),
+  outcome: { attributes: recordedResults.get(kind.type)!, changed: true },
+  idle: true,
+  wasUpToDate: true,
+});
 
 export const readBeforeApply = ({
   context,
@@ -170,6 +190,8 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     removals,
     stored !== undefined && decodePrivate(kind.schema, request.plannedPrivate).holderMade === true,
   );
+  if (request.adoption === "required" && operations.length > 0)
+    throw new InstanceFailure(outdatedAdoptionError(kind, desired));
   // Check whether an existing object may be adopted only if the create would change the host. Otherwise the object
   // already matches the configuration.
   if (request.adopts && isCreate(request) && operations.length > 0 && !isPartOfChangedFile(work))

@@ -186,10 +186,13 @@ const deletesObject = (change: SequencedChange): boolean =>
   change.decision.keeps === undefined &&
   change.decision.removesNothing !== true;
 
+const isCertainlyRecorded = ({ adoption }: SequencedChange["decision"]): boolean =>
+  adoption?.outcome === "recorded" && adoption.unless === undefined;
+
 /** Checks whether a change creates or updates an object, or runs an action. */
 function appliesObject(change: SequencedChange): boolean {
   const { decision, after } = change;
-  if (decision.action === "none" || isNull(after)) return false;
+  if (decision.action === "none" || isNull(after) || isCertainlyRecorded(decision)) return false;
   return wasSkipped(getFields(after)) ? decision.runs === true : renewsRevision(change);
 }
 

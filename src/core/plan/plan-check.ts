@@ -26,6 +26,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { pinnedAttributes } from "../../values/schema/attribute-flags.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, type Value } from "../../values/value.ts";
+import { isSkippedByGuard } from "../adoption/is-skipped-by-guard.ts";
 import {
   getPlannedRemovals,
   withAdvisorySettings,
@@ -79,6 +80,8 @@ export interface PlanCheckInput extends PlannedValuesAndAction {
   readonly priorPrivate: Uint8Array;
   /** See `PlanRequest.followsOtherHosts`. */
   readonly followsOtherHosts?: boolean;
+  /** See `PlanRequest.checksGuards`. */
+  readonly checksGuards?: boolean;
 }
 
 /** Runs the plan checks for a planned create, update or replacement, and returns their diagnostics and findings. */
@@ -113,9 +116,12 @@ export async function checkPlan(
   const creating = (decision.action === "create" || isEnabledNow) && readsHost(kind);
   const isNew = readsHost(kind) && isNewObject(decision.action, prior, object);
   const needs = kind.needs?.(object, local) ?? [];
-  if (kind.planCheck === undefined && kind.diffFiles === undefined && needs.length === 0 && !isNew)
-    return checkPrivilegeEscalation(context, session);
   try {
+    const checksGuards = input.checksGuards === true && decision.action === "create";
+    if (checksGuards && (await isSkippedByGuard(context, session, kind, object)))
+      return { diagnostics: [], needsNoOperation: true };
+    if (kind.planCheck === undefined && kind.diffFiles === undefined && needs.length === 0 && !isNew)
+      return await checkPrivilegeEscalation(context, session);
     const [found, warning, ...needed] = await Promise.all([
       context.facts.read(session, kind, object, isNew ? "plan_create" : "plan_check"),
       context.machines.register(session),

@@ -4,6 +4,8 @@
 
 import { type ApplyResponse, failureReason, type Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { isAdoptedRevision } from "../../revision/adopted-revision.ts";
+import { isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { mapEntries } from "../../values/compact-entries.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
@@ -239,9 +241,14 @@ export function emitApplyStart(
  */
 function getRunsField(instance: PlannedInstance, action: ApplyEventAction, object: Value | undefined) {
   const { subject, decision } = instance;
-  if (subject.role !== "handler") return {};
-  const runs = getMaintenanceRunsField(toActionChange(instance), action);
+  const runs =
+    subject.role === "handler" ? getMaintenanceRunsField(toActionChange(instance), action) : undefined;
   if (runs !== undefined) return { runs };
+  if (action === "create" && isRecordedWithoutRunning(decision)) {
+    const revision = object && getPath(object, at("revision"))?.data;
+    return { runs: typeof revision === "string" && !isAdoptedRevision(revision) };
+  }
+  if (subject.role !== "handler") return {};
   if (action === "update") return decision.runs ? { runs: true } : {};
   return action === "create" &&
     !decision.runs &&

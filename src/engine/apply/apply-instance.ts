@@ -30,6 +30,7 @@ import {
 } from "./apply-context.ts";
 import { isDeletedLate } from "./apply-task.ts";
 import { type ApplyTimePlan, computeFinalPlan } from "./apply-time-plan.ts";
+import { confirmAdoption } from "./confirm-adoption.ts";
 import { destroyObject } from "./destroy-instance.ts";
 import { postponeNotifications } from "./postponed-notifications.ts";
 import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
@@ -283,6 +284,7 @@ export function buildApplyRequest(
     checked: true,
     ...(plansAdoption(decision) && { adopts: true }),
     ...(decision.runs && { runs: true }),
+    ...(decision.adoption && { adoption: confirmAdoption(context, instance) }),
     ...(updates && context.decided.forgotten.has(objectName(instance)) && { keepsObject: true }),
     ...(updates && { shared: context.decided.keptParts.get(objectName(instance))?.shared }),
     ...getInheritedPrivate(context, instance),

@@ -27,6 +27,7 @@ import {
 } from "./apply-context.ts";
 import { applyInstance, resolveCurrentSelf } from "./apply-instance.ts";
 import type { SharedHandlerTask, TaskGraphInput } from "./apply-task.ts";
+import { wasAdopted } from "./confirm-adoption.ts";
 
 /** Returns the tasks of a shared handler's instance, one for each host batch in which it may have to run. */
 export function listSharedHandlerTasks(
@@ -106,8 +107,11 @@ async function applyInProcedure(
 function isNotified(context: ApplyContext, { instance, batch, steps }: SharedHandlerTask): boolean {
   const wasPending = instance.existing === undefined || instance.existing.stored.tainted;
   const completed = steps.filter((step) => !context.failureTracker.isFailedOrSkipped(step));
-  if (wasPending && batch === 0 && steps.length === 0) return true;
-  return completed.some((step) => wasPending || hasChangedHost(context, step));
+  if (wasPending && batch === 0 && steps.length === 0)
+    return instance.decision.adoption?.outcome !== "recorded";
+  return completed.some(
+    (step) => !wasAdopted(context, step) && (wasPending || hasChangedHost(context, step)),
+  );
 }
 
 function hasChangedHost({ values, idleRevisions }: ApplyContext, step: PlannedInstance): boolean {

@@ -200,6 +200,7 @@ function buildRunOptions(
     mode,
     refresh,
     replace,
+    adopts: request.adopts,
     lockTimeout,
     events,
     parallelism,

@@ -1,6 +1,7 @@
 /** @module Records the apply of a plan, with any engine. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { formatPath } from "../../values/path.ts";
@@ -106,9 +107,10 @@ export function* listAppliedChanges(
   const statuses = outcome && events.results(plan, outcome);
   for (const [position, change] of plan.changes.entries()) {
     // A procedure also applies a step that was up to date in its plan.
-    const action =
-      actions[classifyEffect(change)] ??
-      (change.condition && actions[statuses?.[position]?.effect ?? "none"]);
+    const effect = statuses?.[position]?.effect ?? "none";
+    const action = isRecordedWithoutRunning(change.decision)
+      ? actions[effect === "runs" ? effect : "adopted"]
+      : (actions[classifyEffect(change)] ?? (change.condition && actions[effect]));
     if (action === undefined) continue;
     const status = statuses === undefined ? events.statusSoFar(change) : statuses[position]!.status;
     // A `before` action runs when its instance is deleted, even if a failure then prevents the new instance.

@@ -1,4 +1,5 @@
 /** @module Determines the result of each planned change from the events of an apply. */
+import { isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { Event } from "../event.ts";
@@ -92,6 +93,8 @@ function toFinishedResult(change: PlannedChange, last: Completion | undefined): 
       };
     if (effect !== "none" && effect !== "left_out") return { change, status: "unneeded", effect: "none" };
   }
+  if (isRecordedWithoutRunning(change.decision) && last?.runs === true)
+    return { change, status: "done", effect: "runs" };
   if (change.condition === undefined && wasUnneeded(change, effect, last))
     return { change, status: "unneeded", effect: "none" };
   return { change, status: "done", effect: effect === "removed" && last?.kept === true ? "kept" : effect };

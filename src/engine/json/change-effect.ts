@@ -2,6 +2,7 @@
 
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
+import { isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -54,6 +55,7 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (action === "delete") return isSkipped(before) ? "forgotten" : classifyRemoval(change);
   if (decision.isIdle && role === "handler") return "left_out";
   if (decision.runs) return "runs";
+  if (isRecordedWithoutRunning(decision)) return "recorded";
   if (isSkipped(after))
     return action === "update" && !isSkipped(before) ? classifyRemoval(change) : "left_out";
   if (role === "handler") return action === "update" || isCreatedWithoutRunning(change) ? "recorded" : "runs";
@@ -62,7 +64,7 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (!hasReadableObject(type)) return "runs";
   if (action === "update" && !isSkipped(before)) return "updated";
   if (action === "replace") return decision.isIdle ? "recorded" : "replaced";
-  if (decision.isIdle && decision.found === undefined) return "recorded";
+  if (isIdle(decision) && decision.found === undefined) return "recorded";
   return decision.found === "different" ? "taken_over" : decision.found === "as_wanted" ? "adopted" : "new";
 }
 
@@ -100,10 +102,14 @@ const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.da
  * touches the host, so any other update affects only the state.
  */
 export function changesHost(change: PlannedChange): boolean {
-  const { action, isIdle } = change.decision;
   if (isLiveRead(kinds.get(change.type))) return false;
-  return isIdle !== true && (action === "update" ? changesRevision(change) : action !== "none");
+  const { decision } = change;
+  if (isIdle(decision) || isRecordedWithoutRunning(decision)) return false;
+  return decision.action === "update" ? changesRevision(change) : decision.action !== "none";
 }
+
+const isIdle = (decision: PlannedChange["decision"]): boolean =>
+  decision.isIdle === true || decision.adoption?.outcome === "required";
 
 function changesRevision({ before, after }: PlannedChange): boolean {
   const [old, now] = [before, after].map((object) => getFields(object)?.get("revision"));

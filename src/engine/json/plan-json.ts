@@ -159,6 +159,7 @@ function stepData(change: PlannedChange, declarations: ConfigurationDeclarations
   const active = !isNull(change.after) && getPath(change.after, at("when"))?.data !== false;
   return {
     effect: classifyEffect(change),
+    ...(change.decision.adoption && { adoption: change.decision.adoption }),
     active,
     ...(change.condition !== undefined && { procedure: change.circuit! }),
     written,

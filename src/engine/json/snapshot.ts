@@ -3,6 +3,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 
+import type { AdoptionDecision } from "../../revision/adoption-decision.ts";
 import type * as tree from "../../values/json/json-tree.ts";
 
 /**
@@ -69,6 +70,8 @@ export interface ResourceChange {
      * host. The values `adopted`, `kept`, `forgotten`, `recorded`, `left_out` and `none` do not.
      */
     readonly effect: string;
+    /** The effect of `-adopt` on the instance. It is absent if the option has none. */
+    readonly adoption?: AdoptionDecision;
     /**
      * Whether the instance is still managed after the apply. It is false if the instance is removed or its `when` is
      * false.

@@ -59,6 +59,8 @@ export interface InstanceToPlan {
   /** See `PlanRequest.followsOtherHosts`. */
   readonly followsOtherHosts: boolean;
   readonly removals?: PlanRequest["removals"];
+  /** See `PlanRequest.checksGuards`. */
+  readonly checksGuards?: boolean;
   /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
   readonly replacing: Reason | undefined;
   /** Whether the instance edits a file that an earlier step no longer delivers. See `orphaned-edits.ts`. */
@@ -293,6 +295,7 @@ async function requestPlans(
     sensitivePaths: marks.map(({ path }) => path),
     ...(instance.followsOtherHosts && { followsOtherHosts: true }),
     ...(instance.removals?.length && { removals: instance.removals }),
+    ...(instance.checksGuards && { checksGuards: true }),
     ...(forced === undefined && { mayInherit: true }),
   };
   if (existing === undefined || forced !== undefined) {

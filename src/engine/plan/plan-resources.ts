@@ -239,6 +239,7 @@ function expandInstances(
       unsettled: isUnsettled(planning, address, key),
       followsOtherHosts,
       ...(listRemovals && { removals: listRemovals(subject.host) }),
+      ...(planning.adopts && { checksGuards: true }),
       replacing: findReplaceReason(planning, loaded, key, self, problems),
       ...(refreshed !== undefined && orphans.isOrphaned(loaded, refreshed) && { isOrphanedEdit: true }),
     };

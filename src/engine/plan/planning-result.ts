@@ -16,6 +16,7 @@ import { type HostRolloutSchedule, toPlanRollouts } from "../evaluate/hosts/host
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
 import { storableVariables } from "../evaluate/variables/ephemeral-values.ts";
 import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
+import { withAdoptions } from "./adoption/with-adoptions.ts";
 import { applyForecasts } from "./apply-forecasts.ts";
 import type { BypassedInstances } from "./bypass/bypassed-instances.ts";
 import { findReferencedInstances, indexByResource, withReasons } from "./change-reasons.ts";
@@ -110,7 +111,7 @@ export function assemblePlan(
   const keptParts = findSharedParts([...deletions, ...configured], managing);
   const getKeptParts = (instance: PlannedInstance) =>
     keptParts.size === 0 ? undefined : keptParts.get(objectName(instance));
-  const adjusted = configured.map((instance) => {
+  const adjusted = withAdoptions(planning, deletions, configured).map((instance) => {
     const decision = withKeptParts(instance.decision, getKeptParts(instance));
     return decision === instance.decision ? instance : { ...instance, decision };
   });

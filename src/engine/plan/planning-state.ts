@@ -50,6 +50,8 @@ export interface PlanningOptions {
   readonly bypassedKeys: BypassedKeys;
   /** The values of `-replace`. Step names are converted to instance addresses before any resource is planned. */
   readonly replace: ReadonlySet<string>;
+  /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
+  readonly adopts?: boolean | undefined;
   /** The hosts that procedures have left in maintenance. A rollout starts with them. */
   readonly drainedByProcedures: readonly HostInMaintenance[];
   /** The connection to the other shards, if the plan covers only one shard of a fleet. */

@@ -17,6 +17,8 @@ export interface FleetRunSettings {
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
   readonly replace: readonly string[];
+  /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
+  readonly adopts?: boolean | undefined;
   readonly selection: RunFilterOptions;
   readonly planTime: Date;
   readonly runCache: RunCache;
@@ -48,7 +50,7 @@ export interface EventLog {
  * @param skipped the unreachable hosts to exclude
  */
 export const toPlanStateOptions = (
-  { project, mode, refresh, replace, selection, connections, events }: ShardRunOptions,
+  { project, mode, refresh, replace, adopts, selection, connections, events }: ShardRunOptions,
   skipped: readonly string[],
 ): Omit<PlanStateOptions, "shard"> => ({
   ...normalizeSelection({ ...selection, skipped }),
@@ -58,6 +60,7 @@ export const toPlanStateOptions = (
   mode,
   refresh,
   replace,
+  adopts,
   events,
 });
 

@@ -39,6 +39,8 @@ export interface PlanOptions extends Omit<RunFilterOptions, "skipped"> {
   readonly refresh?: boolean;
   /** The addresses or step names of instances to replace even if they are unchanged, as with `-replace`. */
   readonly replace?: readonly string[];
+  /** Whether to record handlers and commands as done on configured hosts, as with `-adopt`. Defaults to false. */
+  readonly adopt?: boolean;
   /** The maximum number of instances to process concurrently. Defaults to 64. */
   readonly parallelism?: number;
   /** The time to wait for the state lock, in milliseconds. Defaults to 0. */
@@ -148,6 +150,7 @@ async function openRun(
       onPlanned,
       procedureMaintenance: createMaintenanceStore(history, configuration),
       replace: options.replace ?? [],
+      adopts: options.adopt,
       lockTimeout: options.lockTimeout ?? 0,
       parallelism: options.parallelism,
       events(event) {

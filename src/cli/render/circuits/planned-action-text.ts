@@ -12,6 +12,7 @@ import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-
 import type { Reason } from "../../../revision/plan-decision.ts";
 import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
+import { describeAdoptionObstacle, describeRecording } from "../adoption-text.ts";
 import { describeReason, keepReasonTexts, whenFalseReason } from "../change-description.ts";
 import { instanceFromAddress } from "../parse-resource-address.ts";
 import { findRevertedDifferences } from "./drift-descriptions.ts";
@@ -110,16 +111,20 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
         ? withReason(`${be} removed from the state`, why)
         : withReason(`${be} skipped`, describeSkipReason(change));
     case "recorded":
-      if (decision.isIdle && decision.needsNoOperation)
-        return `${why && `${why}; `}the host ${context.tense === "past" ? "was" : "is"} already up to date, so only the state ${be} updated`;
-      return `${why && `${why}; `}only the state ${be} updated`;
+      return describeRecording(change, be, context.name) ?? describeStateUpdate(change, why, context);
     case "left_out":
       return withReason(`${be} skipped`, describeSkipReason(change));
     case "runs":
-      return describeRun(change, why, context);
+      return describeRun(change, why, context) + describeAdoptionObstacle(change, context.name);
     case "none":
       return "";
   }
+}
+
+function describeStateUpdate({ decision }: PlannedChange, why: string, { tense }: PlanRowContext): string {
+  const isUpToDate = decision.isIdle && decision.needsNoOperation;
+  const cause = isUpToDate ? `the host ${tense === "past" ? "was" : "is"} already up to date, so ` : "";
+  return `${why && `${why}; `}${cause}only the state ${verbs[tense].be} updated`;
 }
 
 const describeSkipReason = (change: PlannedChange): string =>

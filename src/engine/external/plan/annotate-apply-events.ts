@@ -3,6 +3,7 @@
  * runs, and whether a delete only removes the resource from the state.
  */
 
+import { isRecordedWithoutRunning } from "../../../revision/adoption-decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
@@ -62,6 +63,11 @@ function resolveRunsField(
   if (event.kind !== "apply_start" && event.kind !== "apply_complete") return undefined;
   const change = changes.get(event.subject.address);
   if (change === undefined) return undefined;
+  if (event.action === "create" && isRecordedWithoutRunning(change.decision))
+    return (
+      getMaintenanceRunsField(change, "create") ??
+      (event.kind === "apply_complete" && log.adoptions.hasRun(change.address))
+    );
   if (change.role !== "handler") {
     const isApplied = event.kind === "apply_complete" && event.action !== "delete";
     return isApplied && log.wasIdle(change.type, unmarkDeep(change.after).value) ? false : undefined;

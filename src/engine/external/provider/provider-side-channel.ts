@@ -39,6 +39,7 @@ import {
 } from "../../saved/serialize-planned-action.ts";
 import { createSecretObjects } from "../plan/sensitive-instances.ts";
 import { createStepPathLookup, type StepPathLookup } from "../plan/step-path-lookup.ts";
+import { AdoptionLookup } from "./adoption-lookup.ts";
 
 /**
  * A side channel between Conn3x and its in-process provider. It records the results of provider calls, and carries
@@ -90,6 +91,8 @@ export interface ProviderSideChannel {
    * instead of creating it.
    */
   adopt(type: string, planned: Value): void;
+  /** The decisions of `-adopt`. */
+  readonly adoptions: AdoptionLookup;
   /** Records that creating a handler must run it, although no step notifies it. */
   requestRun(type: string, planned: Value): void;
   /**
@@ -181,6 +184,7 @@ export function createProviderLog(
   const toKeep = new Map(saved.keeps);
   const keptParts = new Map(saved.keptParts);
   const adopted = new Set<string>();
+  const adoptions = new AdoptionLookup();
   const requestedRuns = new Map<string, Set<string>>();
   const logins = new Map<string, Value>();
   const hostDiagnostics = new Set<string>();
@@ -219,6 +223,7 @@ export function createProviderLog(
   for (const { prior, planned, decision } of saved.decisions)
     addEntry(prior, { planned, decision: deserializeDecision(decision) });
   return {
+    adoptions,
     listDeliveredFiles: async (type, planned) => planner?.listDeliveredFiles?.(type, planned),
     watch: (provider) => ({
       ...provider,
@@ -243,7 +248,9 @@ export function createProviderLog(
       },
       async planResource(request) {
         planner = provider;
-        const response = await provider.planResource(request);
+        const response = await provider.planResource(
+          adoptions.isEnabled ? { ...request, checksGuards: true } : request,
+        );
         const prior = objectKey(request.type, request.prior);
         if (response.removalErrors !== undefined) removalErrors.set(prior, response.removalErrors);
         const schema = provider.schema.resources.get(request.type);
@@ -286,7 +293,7 @@ export function createProviderLog(
           requestedRuns.get(request.type)?.has(valueKey(withoutGeneratedValues(request.planned)));
         const sensitive = secrets.has(request.type, request.prior, request.planned);
         const login = isNull(request.planned) ? logins.get(key) : undefined;
-        const response = await provider.applyResource({
+        const response = await adoptions.apply(provider, {
           ...request,
           ...(sensitive && { sensitive }),
           ...(login && { login }),

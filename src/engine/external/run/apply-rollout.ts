@@ -12,6 +12,7 @@ import { withMaintenanceOutcome } from "../../maintenance/maintenance-outcome.ts
 import type { Plan } from "../../plan.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import { isTargeted, withEmptyTargets } from "../plan/targets.ts";
+import { withApprovedAdoptions } from "../plan/with-adoptions.ts";
 import type { EngineSession } from "../program/engine-session.ts";
 import { beginMaintenance } from "./begin-maintenance.ts";
 import {
@@ -59,7 +60,8 @@ export async function applyRollout(
         return { plan: undefined, streamed: { ...streamed, status: 1, diagnostics } };
       }
       const facts = { mode, refresh: shouldRefresh, isPartial: true, diagnostics: streamed.diagnostics };
-      return { plan: convertEnginePlan(json, facts, log, loaded), streamed };
+      const batch = convertEnginePlan(json, facts, log, loaded);
+      return { plan: options.adopts ? withApprovedAdoptions(batch, plan) : batch, streamed };
     },
     applyStage: (stagePlan, sink) => {
       log.nameSteps(stagePlan.changes);

@@ -34,6 +34,7 @@ import {
 import { keepSharedObjects } from "../plan/retain-shared-objects.ts";
 import { lazyKnownConfiguration, type StaticallyKnownConfiguration } from "../plan/static-configuration.ts";
 import { checkPlanWithinSelection } from "../plan/targets.ts";
+import { withAdoptions } from "../plan/with-adoptions.ts";
 import { type EngineSession, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
@@ -106,6 +107,7 @@ async function planInSession(
     return createRunWithoutPlan(selection.problems, session);
   const { targets, coverage } = selection.targets ?? {};
   const file = session.file("plan");
+  log.adoptions.isEnabled = options.adopts === true;
   const streamed = await runEnginePlan(
     engine,
     file,
@@ -156,6 +158,7 @@ async function planInSession(
             ...facts,
             log: log.serialise(coverage),
             plugins: pluginChecksums(),
+            ...(options.adopts && { adopts: true }),
             workspace: selectedWorkspace(process.env),
           })
         : [rolloutNotSavableError],
@@ -187,8 +190,11 @@ async function checkAndNarrowPlan(
   ];
   if (hasErrors(refusals)) return { refusals };
   const shared = keepRetainedObjects(keepSharedObjects({ ...fullPlan, changes }, log), loaded, log);
+  const reachable = options.refresh
+    ? handleGoneHosts(shared, loaded, log, (change) => isHostListed(loaded, change))
+    : shared;
   const { plan: whole, errors } = applyExternalForecasts(
-    options.refresh ? handleGoneHosts(shared, loaded, log, (change) => isHostListed(loaded, change)) : shared,
+    options.adopts ? withAdoptions(reachable, loaded, log) : reachable,
     log,
     loaded,
   );

@@ -317,6 +317,8 @@ export interface ExternalRunOptions
   readonly refresh: boolean;
   /** The addresses of the instances to replace even if they are up to date. */
   readonly replace?: readonly string[];
+  /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
+  readonly adopts?: boolean | undefined;
   readonly events: EventSink;
   /** The record of the hosts that procedures have left in maintenance, if there is one. */
   readonly procedureMaintenance?: ProcedureMaintenanceStore | undefined;

@@ -26,6 +26,8 @@ export interface SavedPlanMetadata extends PlanMetadata {
   readonly plugins?: string;
   /** The selected workspace. The engines apply a plan in any workspace if neither workspace has a state yet. */
   readonly workspace?: string;
+  /** Set if the plan was created with `-adopt`. */
+  readonly adopts?: true;
 }
 
 export type ReadEnginePlanResult =
@@ -50,6 +52,7 @@ export async function saveEnginePlan(
 ): Promise<readonly Diagnostic[]> {
   try {
     const plan = await readRegular(from);
+    if (facts.adopts && !isZip(plan)) return [encryptedAdoptionError];
     const text = JSON.stringify({ version, ...facts, diagnostics: facts.diagnostics.map(withoutRange) });
     // An encrypted plan is not a ZIP archive, and the other metadata would expose values in clear text.
     const file = withZipEntry(plan, entryName, Buffer.from(text)) ?? addWorkspace(plan, facts.workspace);
@@ -66,6 +69,12 @@ export async function saveEnginePlan(
     ];
   }
 }
+
+const encryptedAdoptionError = errorDiagnostic(
+  "adopt-plan-not-savable",
+  "Cannot save an encrypted plan with -adopt",
+  'An encrypted plan file of OpenTofu cannot store the decisions of -adopt, so applying it would run every handler and command. Run "conn3x apply -adopt" without a plan file.',
+);
 
 /** Adds the workspace to an encrypted plan, which is a JSON object. OpenTofu ignores members that it does not define. */
 const addWorkspace = (plan: Buffer, workspace: string | undefined): Buffer =>

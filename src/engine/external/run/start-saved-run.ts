@@ -10,6 +10,7 @@ import { selectedWorkspace } from "../../state/backend/workspace.ts";
 import { applyExternalForecasts } from "../plan/apply-forecasts.ts";
 import { keepSharedObjects } from "../plan/retain-shared-objects.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";
+import { withAdoptions } from "../plan/with-adoptions.ts";
 import { openSession } from "../program/engine-session.ts";
 import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { keepRetainedObjects } from "../state/retained-instances.ts";
@@ -58,7 +59,11 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     // must not be deleted because another instance still manages them.
     const kept =
       facts === undefined ? keepRetainedObjects(keepSharedObjects(saved, log), loaded, log) : saved;
-    const { plan } = applyExternalForecasts(kept, log, loaded);
+    const { plan } = applyExternalForecasts(
+      facts?.adopts ? withAdoptions(kept, loaded, log) : kept,
+      log,
+      loaded,
+    );
     return createSinglePassRun(session, options, path, plan, loaded);
   });
 }

@@ -24,6 +24,8 @@ export interface FleetRunRequest {
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
   readonly replace: readonly string[];
+  /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
+  readonly adopts?: boolean | undefined;
   readonly selection: RunFilterOptions;
   /** The time to wait for a shard that another run has reserved, in milliseconds. */
   readonly lockTimeout: number;

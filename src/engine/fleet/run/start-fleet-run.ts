@@ -99,6 +99,7 @@ function describeRun(options: RunRequest): Omit<FleetRunRequest, "shards"> {
     planTime: new Date().toISOString(),
     history: options.fleet?.readHistoryPolicy?.(),
     ...(procedure !== undefined && { procedure }),
+    ...(options.adopts && { adopts: true }),
     ...(options.fleet?.confirmsCanary && { confirmsCanary: true }),
   };
 }

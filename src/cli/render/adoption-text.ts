@@ -1,0 +1,65 @@
+/** @module Describes the effect of `-adopt` in a plan, and suggests the option for a plan that lacks it. */
+
+import { getAdoptionRole } from "../../core/index.ts";
+import { formatNameList } from "../../diagnostics/name-list.ts";
+import type { Plan, PlannedChange } from "../../engine/index.ts";
+import { classifyEffect } from "../../engine/json/index.ts";
+import type { AdoptionObstacle } from "../../revision/adoption-decision.ts";
+import { isNull } from "../../values/value.ts";
+
+type NameLookup = (address: string) => string;
+
+/**
+ * Returns the phrase for a handler or command that `-adopt` records, or undefined for any other change.
+ *
+ * @param be `will be` or `was`
+ */
+export function describeRecording(change: PlannedChange, be: string, name: NameLookup): string | undefined {
+  const { adoption } = change.decision;
+  const recorded = `${be} recorded without running`;
+  if (adoption?.outcome === "guarded") return `${recorded} because its condition skips it`;
+  if (adoption?.outcome !== "recorded") return undefined;
+  const names = be === "was" ? [] : [...new Set(adoption.unless?.map(name))];
+  if (names.length === 0) return recorded;
+  return `${recorded}, unless ${formatNameList(names)} ${names.length === 1 ? "turns" : "turn"} out to change the host`;
+}
+
+/** Returns the clause that explains why `-adopt` does not record a handler or command, or an empty string. */
+export function describeAdoptionObstacle(
+  { decision: { adoption } }: PlannedChange,
+  name: NameLookup,
+): string {
+  if (adoption?.outcome !== "runs") return "";
+  const { kind, address } = adoption.obstacle;
+  return `; not adopted because ${obstacleTexts[kind](address === undefined ? "it" : name(address))}`;
+}
+
+const obstacleTexts: Readonly<Record<AdoptionObstacle["kind"], (step: string) => string>> = {
+  changes: (step) => `${step} changes the host`,
+  uncertain: (step) => `${step} may change the host`,
+  elsewhere: (step) => `${step} may change its host`,
+  applied: (step) => `an earlier apply of ${step} may have left it pending`,
+  output_used: () => "the configuration uses its output",
+  guard: () => "its condition does not show that it is done",
+  no_evidence: () => "no step shows that the host is already configured",
+};
+
+/** Returns the advice for a first plan that adopts every object but runs handlers. It is empty for any other plan. */
+export function suggestAdoption({ changes, procedure }: Plan): string {
+  const isFirst = ({ decision, before }: PlannedChange) =>
+    decision.action === "create" && decision.adoption === undefined && isNull(before);
+  if (procedure !== undefined || !changes.every(isFirst)) return "";
+  const effects = new Set(changes.map(classifyEffect));
+  const changesObjects = changes.some(
+    (change) =>
+      !change.decision.needsNoOperation &&
+      ["new", "taken_over"].includes(classifyEffect(change)) &&
+      !isReadOnly(change),
+  );
+  const runsHandlers = changes.some((one) => one.role === "handler" && classifyEffect(one) === "runs");
+  return effects.has("adopted") && runsHandlers && !changesObjects
+    ? "All objects are already up to date, but a first apply runs the handlers. To record them without running them, add -adopt."
+    : "";
+}
+
+const isReadOnly = ({ type, after }: PlannedChange): boolean => getAdoptionRole(type, after) === "read";

@@ -1,0 +1,299 @@
+/**
+ * @module Decides which handlers and commands a run with `-adopt` records without running them (rule C18). It works on
+ * the finished plan of any engine.
+ */
+import { amendsFile, getAdoptionRole } from "../../../core/index.ts";
+import { hasOnlyAdoptedRevisions, isAdoptedRevision } from "../../../revision/adopted-revision.ts";
+import type { AdoptionDecision, AdoptionObstacle } from "../../../revision/adoption-decision.ts";
+import { mayCause } from "../../../revision/changes-caused-by-dependencies.ts";
+import { getActionPhase } from "../../../revision/maintenance-change.ts";
+import { getFields } from "../../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../../revision/skipped-instances.ts";
+import { groupBy } from "../../../values/group-by.ts";
+import { isNull, isUnknown } from "../../../values/value.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import type { PlannedChange } from "../../plan.ts";
+import { getRevision } from "../idle-revisions.ts";
+import { findUsedResults } from "./find-used-results.ts";
+
+/** The parts of a planned change that the decision depends on. */
+export interface AdoptionInput
+  extends Pick<
+    PlannedChange,
+    "address" | "type" | "circuit" | "host" | "role" | "isShared" | "decision" | "before" | "after"
+  > {
+  readonly resource: string;
+  /** Whether an earlier apply began to create the instance. */
+  readonly isInterrupted?: boolean;
+}
+
+/**
+ * Returns the decisions for the instances that `-adopt` affects, by address.
+ *
+ * @param changes all planned changes in dependency order, including the unchanged instances
+ * @param listForeign returns the instances of a resource in other shards
+ */
+export function decideAdoptions(
+  changes: readonly AdoptionInput[],
+  loaded: LoadedConfiguration,
+  listForeign: (resource: string) => readonly AdoptionInput[] = () => [],
+): ReadonlyMap<string, AdoptionDecision> {
+  const planner = new AdoptionPlanner(changes, loaded, listForeign);
+  const decisions = new Map<string, AdoptionDecision>();
+  for (const change of changes) {
+    const decision = planner.decide(change);
+    if (decision !== undefined) decisions.set(change.address, decision);
+  }
+  return decisions;
+}
+
+const unchanged: AdoptionDecision = { outcome: "unchanged" };
+
+/** Decides on a handler or command. Steps that are merely uncertain do not prevent recording it. */
+function toDecision(obstacles: readonly AdoptionObstacle[], { address }: AdoptionInput): AdoptionDecision {
+  const obstacle = obstacles.find(({ kind }) => kind !== "uncertain");
+  if (obstacle !== undefined)
+    return { outcome: "runs", obstacle: obstacle.address === address ? { kind: obstacle.kind } : obstacle };
+  const unless = new Set(obstacles.map((one) => one.address!));
+  return { outcome: "recorded", ...(unless.size > 0 && { unless: [...unless] }) };
+}
+
+const getLocation = ({ circuit, host }: AdoptionInput): string => JSON.stringify([circuit, host]);
+
+const getRole = ({ type, after }: AdoptionInput) => getAdoptionRole(type, after);
+
+const isSkipped = ({ after }: AdoptionInput): boolean => wasSkipped(getFields(after));
+
+const isNew = ({ decision: { action, reasons }, isInterrupted }: AdoptionInput): boolean =>
+  action === "create" && !isInterrupted && !reasons.some(({ kind }) => kind === "gone");
+
+const isUpToDate = ({ decision }: AdoptionInput): boolean => decision.needsNoOperation === true;
+
+/** Checks whether a step is a command or a reboot that would run for the first time. */
+const isFirstRun = (step: AdoptionInput): boolean =>
+  step.role === "step" && isNew(step) && !isSkipped(step) && !isUpToDate(step) && getRole(step) === "once";
+
+/** Checks whether a handler is replaced only because its triggers have changed since `-adopt` recorded it. */
+const isRetriggered = (handler: AdoptionInput): boolean =>
+  handler.decision.action === "replace" &&
+  handler.decision.reasons.every(({ kind }) => kind === "triggers") &&
+  getActionPhase(handler) === undefined &&
+  hasOnlyAdoptedRevisions(getFields(handler.before)!.get("triggers")!);
+
+/** Returns the reason why an instance does not count as unchanged, regardless of the other instances. */
+function findOwnObstacle(step: AdoptionInput): AdoptionObstacle | undefined {
+  const { address, decision, before, after } = step;
+  if (step.role === "step" && getRole(step) === "read") return undefined;
+  if (step.isInterrupted) return { kind: "applied", address };
+  if (!isNull(before) && !isNull(after) && !isUnknown(getRevision(after) ?? after))
+    return isAdoptedRevision(getRevision(before)?.data) ? undefined : { kind: "applied", address };
+  if (!isNew(step)) return { kind: "changes", address };
+  if (isSkipped(step) || isUpToDate(step)) return undefined;
+  // The ID is unknown if `when` or an identifying setting is.
+  const isUncertain =
+    (decision.found !== undefined && decision.existing === undefined) ||
+    isUnknown(getFields(after)?.get("id") ?? after);
+  return { kind: isUncertain ? "uncertain" : "changes", address };
+}
+
+class AdoptionPlanner {
+  readonly #loaded: LoadedConfiguration;
+  readonly #listForeign: (resource: string) => readonly AdoptionInput[];
+  readonly #byResource: ReadonlyMap<string, readonly AdoptionInput[]>;
+  /** The instances of each circuit on each host. */
+  readonly #byLocation: ReadonlyMap<string, readonly AdoptionInput[]>;
+  readonly #deletionsByCircuit: ReadonlyMap<string | undefined, readonly AdoptionInput[]>;
+  readonly #runOnceByCircuit: ReadonlyMap<string | undefined, readonly string[]>;
+  readonly #usedResults: ReadonlySet<string>;
+  readonly #decisions = new Map<AdoptionInput, AdoptionDecision | undefined>();
+  readonly #locationObstacles = new Map<string, AdoptionObstacle | undefined>();
+  readonly #resourceObstacles = new Map<string, AdoptionObstacle | undefined>();
+  readonly #active = new Map<string, readonly AdoptionInput[]>();
+
+  constructor(
+    changes: readonly AdoptionInput[],
+    loaded: LoadedConfiguration,
+    listForeign: (resource: string) => readonly AdoptionInput[],
+  ) {
+    this.#loaded = loaded;
+    this.#listForeign = listForeign;
+    this.#byResource = groupBy(changes, ({ resource }) => resource);
+    this.#byLocation = groupBy(changes, getLocation);
+    this.#deletionsByCircuit = groupBy(changes.filter(isDeletedStep), ({ circuit }) => circuit);
+    this.#runOnceByCircuit = groupBy(
+      [...loaded.resources.keys()].filter((address) => this.#getOrigin(address)?.runOnce),
+      (address) => this.#getOrigin(address)!.circuit,
+    );
+    this.#usedResults = findUsedResults(loaded);
+  }
+
+  decide(change: AdoptionInput): AdoptionDecision | undefined {
+    if (change.circuit === undefined || (change.role !== "handler" && !isNew(change))) return undefined;
+    // The shard that owns an instance has decided on it.
+    if (change.decision.adoption !== undefined) return change.decision.adoption;
+    if (!this.#decisions.has(change))
+      this.#decisions.set(
+        change,
+        change.role === "handler" ? this.#decideHandler(change) : this.#decideStep(change),
+      );
+    return this.#decisions.get(change);
+  }
+
+  #getOrigin(resource: string) {
+    return this.#loaded.resources.get(resource)?.resource.origin;
+  }
+
+  #decideStep(step: AdoptionInput): AdoptionDecision | undefined {
+    const role = getRole(step);
+    if (role === "read" || isSkipped(step)) return unchanged;
+    if (isFirstRun(step)) return toDecision(this.#listCommandObstacles(step), step);
+    if (this.#findObstacle(step)?.kind === "changes")
+      return role === "guarded" ? toDecision([{ kind: "guard" }], step) : undefined;
+    if (role === "once" || role === "guarded") return isUpToDate(step) ? { outcome: "guarded" } : unchanged;
+    const earlier = this.#listEarlierSteps(step);
+    const command = this.#listNeighbours(step).find(isFirstRun);
+    const isRequired =
+      command !== undefined &&
+      this.#findLocationObstacle(command) === undefined &&
+      [...earlier, step].every((one) => this.#findNotification(one) === undefined);
+    return isRequired ? { outcome: "required" } : unchanged;
+  }
+
+  #listCommandObstacles(command: AdoptionInput): readonly AdoptionObstacle[] {
+    if (this.#usedResults.has(command.resource)) return [{ kind: "output_used" }];
+    const obstacle = this.#findLocationObstacle(command);
+    if (obstacle !== undefined) return [obstacle];
+    return this.#listEarlierSteps(command).flatMap((step) =>
+      isFirstRun(step) ? [] : (findOwnObstacle(step) ?? []),
+    );
+  }
+
+  #decideHandler(handler: AdoptionInput): AdoptionDecision | undefined {
+    if (!isNew(handler) && !isRetriggered(handler)) return undefined;
+    if (isSkipped(handler)) return isNew(handler) ? unchanged : undefined;
+    const notifiers = this.#listNotifiers(handler);
+    if (notifiers.length === 0) return undefined;
+    // A removed step is no longer among the notifiers, but it may have left the handler pending.
+    const removed = handler.isShared
+      ? this.#deletionsByCircuit.get(handler.circuit)?.[0]
+      : this.#listNeighbours(handler).find(isDeletedStep);
+    const obstacles = [...notifiers, ...(removed ? [removed] : [])].flatMap(
+      (step): AdoptionObstacle | readonly [] =>
+        this.#findNotification(step) ??
+        (this.#mayBeUndone(step) ? { kind: "uncertain", address: step.address } : []),
+    );
+    return toDecision(obstacles, handler);
+  }
+
+  /** Checks whether a step is up to date now, but follows a change with wide effects, such as a package installation. */
+  #mayBeUndone(step: AdoptionInput): boolean {
+    const hasWideEffects = (one: AdoptionInput) =>
+      getRole(one) !== "evidence" && this.#findNotification(one)?.kind === "changes";
+    return isUpToDate(step) && getRole(step) !== "read" && this.#listEarlierSteps(step).some(hasWideEffects);
+  }
+
+  /** Returns the steps that precede a step on its host, including the other instances of its own resource. */
+  #listEarlierSteps(step: AdoptionInput): readonly AdoptionInput[] {
+    const neighbours = this.#listNeighbours(step);
+    const end = neighbours.findLastIndex(({ resource }) => resource === step.resource) + 1;
+    return neighbours.slice(0, end).filter(({ role }) => role === "step");
+  }
+
+  #listNeighbours(change: AdoptionInput): readonly AdoptionInput[] {
+    return this.#byLocation.get(getLocation(change)) ?? [];
+  }
+
+  #listInstances(resource: string): readonly AdoptionInput[] {
+    return [...(this.#byResource.get(resource) ?? []), ...this.#listForeign(resource)];
+  }
+
+  #listNotifiers(handler: AdoptionInput): readonly AdoptionInput[] {
+    const resources = new Set(this.#loaded.resources.get(handler.resource)?.notifiers);
+    const instances = handler.isShared
+      ? [...resources].flatMap((resource) => this.#listInstances(resource))
+      : this.#listNeighbours(handler).filter(({ resource }) => resources.has(resource));
+    return instances.filter((one) => mayCause(one, { role: "handler", planned: handler.after }));
+  }
+
+  /** Returns the reason why a step, or a handler that a maintenance action watches, may notify a handler. */
+  #findNotification(change: AdoptionInput): AdoptionObstacle | undefined {
+    if (change.role !== "handler" && !isFirstRun(change)) return this.#findObstacle(change);
+    const decision = this.decide(change);
+    if (decision === undefined) return findOwnObstacle(change);
+    const { address } = change;
+    if (decision.outcome === "runs")
+      return change.role === "handler" ? decision.obstacle : { kind: "changes", address };
+    const [uncertain] = decision.outcome === "recorded" ? (decision.unless ?? []) : [];
+    return uncertain === undefined ? undefined : { kind: "uncertain", address: uncertain };
+  }
+
+  /** Like `findOwnObstacle`, but an uncertain edit counts as a change if the step that delivers its file may make it. */
+  #findObstacle(step: AdoptionInput): AdoptionObstacle | undefined {
+    const obstacle = findOwnObstacle(step);
+    if (obstacle?.kind !== "uncertain" || !amendsFile(step.type)) return obstacle;
+    const mayDeliver = (one: AdoptionInput) =>
+      getRole(one) === "evidence" && findOwnObstacle(one)?.kind === "changes";
+    return this.#listEarlierSteps(step).some(mayDeliver) ? { ...obstacle, kind: "changes" } : obstacle;
+  }
+
+  /** Returns the reason why the commands of a circuit cannot be recorded on the host of one of them. */
+  #findLocationObstacle(command: AdoptionInput): AdoptionObstacle | undefined {
+    const location = getLocation(command);
+    if (!this.#locationObstacles.has(location)) {
+      // This entry ends the recursion if the commands of two circuits refer to each other.
+      this.#locationObstacles.set(location, { kind: "changes", address: command.address });
+      const obstacle = this.#checkLocation(command);
+      // The apply can check only the steps of the same circuit and host.
+      this.#locationObstacles.set(
+        location,
+        obstacle?.kind === "uncertain" ? { ...obstacle, kind: "elsewhere" } : obstacle,
+      );
+    }
+    return this.#locationObstacles.get(location);
+  }
+
+  #checkLocation(command: AdoptionInput): AdoptionObstacle | undefined {
+    const steps = this.#listNeighbours(command).filter(({ role }) => role === "step");
+    const firstRuns = new Set(steps.filter(isFirstRun));
+    for (const step of steps) {
+      if (firstRuns.has(step) && this.#usedResults.has(step.resource))
+        return { kind: "changes", address: step.address };
+      const obstacle = firstRuns.has(step) ? undefined : findOwnObstacle(step);
+      if (obstacle !== undefined && obstacle.kind !== "uncertain") return obstacle;
+    }
+    if (!steps.some((step) => isNew(step) && isUpToDate(step) && getRole(step) === "evidence"))
+      return { kind: "no_evidence" };
+    for (const resource of this.#runOnceByCircuit.get(command.circuit) ?? [])
+      for (const step of this.#listActive(resource)) {
+        const obstacle = step.host === command.host ? undefined : this.#findNotification(step);
+        if (obstacle !== undefined) return obstacle;
+      }
+    for (const { resource } of firstRuns)
+      for (const used of this.#loaded.resources.get(resource)?.uses ?? []) {
+        const isLocal = this.#getOrigin(used)?.circuit === command.circuit;
+        const obstacle = isLocal ? undefined : this.#findResourceObstacle(used);
+        if (obstacle !== undefined) return obstacle;
+      }
+    return undefined;
+  }
+
+  #listActive(resource: string): readonly AdoptionInput[] {
+    if (!this.#active.has(resource))
+      this.#active.set(
+        resource,
+        this.#listInstances(resource).filter((one) => !isSkipped(one)),
+      );
+    return this.#active.get(resource)!;
+  }
+
+  #findResourceObstacle(resource: string): AdoptionObstacle | undefined {
+    if (!this.#resourceObstacles.has(resource)) {
+      const step = this.#listActive(resource).find((one) => this.#findNotification(one) !== undefined);
+      this.#resourceObstacles.set(resource, step && this.#findNotification(step));
+    }
+    return this.#resourceObstacles.get(resource);
+  }
+}
+
+const isDeletedStep = ({ role, decision }: AdoptionInput): boolean =>
+  role !== "handler" && decision.action === "delete";

@@ -1,0 +1,27 @@
+/** @module Adds the decisions of `-adopt` to the instances that the embedded engine has planned. */
+import { type PlannedInstance, toActionChange } from "../planned-instance.ts";
+import type { PlannerWorkingState } from "../planning-state.ts";
+import { type AdoptionInput, decideAdoptions } from "./decide-adoptions.ts";
+
+/** Returns the configured instances with their adoption decisions. Without `-adopt`, it returns them unchanged. */
+export function withAdoptions(
+  { adopts, loaded, shard }: Pick<PlannerWorkingState, "adopts" | "loaded" | "shard">,
+  deletions: readonly PlannedInstance[],
+  configured: readonly PlannedInstance[],
+): readonly PlannedInstance[] {
+  if (!adopts) return configured;
+  const decisions = decideAdoptions([...deletions, ...configured].map(toInput), loaded, (resource) =>
+    (shard?.importResource(resource) ?? []).map(toInput),
+  );
+  return configured.map((instance) => {
+    const adoption = decisions.get(instance.subject.address);
+    return adoption === undefined ? instance : { ...instance, decision: { ...instance.decision, adoption } };
+  });
+}
+
+const toInput = (instance: PlannedInstance): AdoptionInput => ({
+  ...instance.subject,
+  ...toActionChange(instance),
+  resource: instance.resource,
+  isInterrupted: instance.hasInterruptedCreate === true,
+});

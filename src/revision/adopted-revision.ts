@@ -1,0 +1,22 @@
+/**
+ * @module Marks the revisions that `-adopt` assigns without changing a host (rule C18). The mark is part of the revision
+ * so that it reaches the triggers of a handler in every engine, in other shards and in later runs.
+ */
+import { isEntries } from "../values/compact-entries.ts";
+import { isElements } from "../values/nested-values.ts";
+import type { Value } from "../values/value.ts";
+
+const mark = "000000";
+
+/** Converts a random revision to one that stands for no change on the host. */
+export const toAdoptedRevision = (revision: string): string => mark + revision.slice(mark.length);
+
+export const isAdoptedRevision = (revision: unknown): boolean =>
+  typeof revision === "string" && revision.startsWith(mark);
+
+/** Checks whether none of the revisions in a handler's `triggers` stands for a change. */
+export function hasOnlyAdoptedRevisions({ data }: Value): boolean {
+  if (isElements(data)) return data.every(hasOnlyAdoptedRevisions);
+  if (isEntries(data)) return [...data.values()].every(hasOnlyAdoptedRevisions);
+  return data === null || isAdoptedRevision(data);
+}

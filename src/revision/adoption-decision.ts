@@ -1,0 +1,48 @@
+/** @module Describes how a run with `-adopt` treats an instance (rule C18). */
+
+/** The reason why `-adopt` does not record a handler or a command. */
+export interface AdoptionObstacle {
+  /**
+   * - `changes`: the step changes the host, or runs.
+   * - `uncertain`: only the apply can determine whether the step changes the host.
+   * - `elsewhere`: the same as `uncertain`, for a step on another host or in another circuit.
+   * - `applied`: an earlier apply has handled the step, and may have left the handler or command pending.
+   * - `output_used`: an expression needs a result of the step, such as `stdout`.
+   * - `guard`: the step's `creates` or `unless` does not show that its work is done.
+   * - `no_evidence`: no step shows that the host has been configured.
+   */
+  readonly kind: "changes" | "uncertain" | "elsewhere" | "applied" | "output_used" | "guard" | "no_evidence";
+  /** The address of the step, unless it is the handler or command itself. */
+  readonly address?: string;
+}
+
+export type AdoptionDecision =
+  /** The instance is applied as usual. It notifies no handler if it performs no operation. */
+  | { readonly outcome: "unchanged" }
+  /** The step is up to date, and recorded commands rely on that. The apply fails instead of changing the host. */
+  | { readonly outcome: "required" }
+  /** The instance is a command that one of its guards skips. It is applied like an `unchanged` one. */
+  | { readonly outcome: "guarded" }
+  /** The handler or command is recorded without running. It still runs if a step in `unless` makes a change. */
+  | { readonly outcome: "recorded"; readonly unless?: readonly string[] }
+  | { readonly outcome: "runs"; readonly obstacle: AdoptionObstacle };
+
+/** Checks whether `-adopt` plans to add a handler or a command to the state without running it. */
+export const isRecordedWithoutRunning = ({ adoption }: { readonly adoption?: AdoptionDecision }): boolean =>
+  adoption?.outcome === "recorded" || adoption?.outcome === "guarded";
+
+/**
+ * Returns the outcome to request from the provider. A command runs after all if an uncertain step has made a change. For
+ * a handler, the provider finds that out from the triggers.
+ *
+ * @param wasAdopted checks whether the apply has given an instance an adopted revision
+ */
+export function confirmOutcome(
+  adoption: AdoptionDecision | undefined,
+  isHandler: boolean,
+  wasAdopted: (address: string) => boolean,
+): AdoptionDecision["outcome"] | undefined {
+  const isRefuted =
+    !isHandler && adoption?.outcome === "recorded" && adoption.unless?.every(wasAdopted) === false;
+  return isRefuted ? "runs" : adoption?.outcome;
+}

@@ -1,0 +1,91 @@
+/** Tests `-adopt` on lab hosts. The oracle is the log that the service `lab-web` writes when it starts or stops. */
+import { describe, expect, test } from "vitest";
+import { findEngines } from "../../engines/engine.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+import {
+  createTwins,
+  hasPostgres,
+  renderCircuit,
+  renderStep,
+  useTwinServers,
+} from "../fleet/twin-fixture.ts";
+
+const exhaustive = { tags: ["exhaustive"], timeout: 600_000 };
+
+const notify = "notify = [handler.restart]";
+const steps =
+  renderStep("config", "file", 'path = "/etc/lab-web/config" ; content = "one\\n"', notify) +
+  renderStep("old", "absent", 'path = "/etc/lab-web/old"', notify) +
+  renderStep("init", "command", 'run = "echo init >>/run/lab-web/log"') +
+  renderStep("service", "service", 'name = "lab-web" ; running = true') +
+  renderStep("restart", "service", 'name = "lab-web" ; action = "restart"', "", "handler");
+
+const start = (content: string): string => `echo ${content} >/etc/lab-web/config; systemctl start lab-web`;
+const readLog = "xargs </run/lab-web/log";
+
+for (const { name, program } of [{ name: "embedded", program: "embedded" }, ...findEngines()])
+  describeLab(`-adopt under ${name}`, name === "embedded" ? {} : exhaustive, () => {
+    const lab = labHosts(2);
+
+    test("restarts the service only on the host whose configuration differs", async () => {
+      const [configured, outdated] = lab.hosts;
+      await Promise.all([configured.must(start("one")), outdated.must(start("zero"))]);
+      const reboot = renderStep("boot", "reboot", "", `when = host.name == "${configured.name}"`);
+      const fixture = createCircuitFixture(lab, steps + reboot);
+      const run = (commandLine: string) => fixture.run(`${commandLine} -engine=${program}`);
+      const readLogs = () => Promise.all(lab.hosts.map(async (host) => (await host.must(readLog)).trim()));
+      expect(await run("apply -auto-approve -adopt")).toContain("Apply complete! 1 of 2 hosts changed.");
+      expect(await readLogs()).toEqual(["started", "started init stopped started"]);
+      await run("plan -detailed-exitcode");
+      await configured.must("echo two >/etc/lab-web/config");
+      await run("apply -auto-approve");
+      expect(await readLogs()).toEqual(["started stopped started", "started init stopped started"]);
+    });
+  });
+
+describeLab("-adopt in a sharded run", exhaustive, () => {
+  describe.skipIf(!hasPostgres)("has the results of a single process", () => {
+    const servers = useTwinServers();
+    const shared =
+      renderStep("migrate", "command", 'run = "echo migrate >>/run/lab-web/log"', "run_once = true") +
+      renderStep(
+        "member",
+        "file",
+        'path = "/etc/lab-web/config" ; content = "one\\n"',
+        "notify = [handler.pool]",
+      ) +
+      renderStep(
+        "pool",
+        "service",
+        'name = "lab-web" ; action = "reload"',
+        "run_on = local.hosts.lb",
+        "handler",
+      );
+
+    test.each([
+      ["both hosts are configured", "one", "one", ["started", "started", "started"]],
+      [
+        "the second host differs",
+        "one",
+        "zero",
+        ["started", "started init stopped started", "started reloaded"],
+      ],
+      [
+        "the host of the run_once step differs",
+        "zero",
+        "one",
+        ["started init migrate stopped started", "started init", "started reloaded"],
+      ],
+    ])("when %s", async (_, first, second, logs) => {
+      const { write, apply, run, inspect, forBoth } = await createTwins(servers);
+      await forBoth(({ hosts: { web1, web2, lb } }) =>
+        Promise.all([web1.must(start(first)), web2.must(start(second)), lb.must(start("one"))]),
+      );
+      write(renderCircuit("web", steps + shared));
+      await apply("-adopt");
+      expect(await inspect(readLog)).toEqual(logs);
+      await run("plan -detailed-exitcode");
+    });
+  });
+});

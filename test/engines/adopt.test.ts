@@ -1,0 +1,224 @@
+/** Tests `-adopt` with every engine on local hosts. Each command and handler appends to a log, which is the oracle. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { conn3x } from "../e2e/conn3x.ts";
+import { findEngines } from "./engine.ts";
+
+const block = (type: string, name: string, kind: string, settings: string, more = ""): string =>
+  `${type} "${name}" {\n${kind} {\n${settings}\n}\n${more}\n}\n`;
+
+const path = (name: string): string => `"\${path.cwd}/\${host.name}/${name}"`;
+const log = (name: string, host = "-${host.name}"): string =>
+  `run = "echo ${name}${host} >>\${path.cwd}/log"`;
+const notify = (name = "restart"): string => `notify = [handler.${name}]`;
+
+const file = (name: string, more = "", content = '"x"'): string =>
+  block("step", name, "file", `path = ${path(name)}\ncontent = ${content}`, more);
+const command = (name: string, settings = "", more = ""): string =>
+  block("step", name, "command", `${log(name)}\n${settings}`, more);
+const handler = (name = "restart"): string => block("handler", name, "command", log(name));
+
+const circuit = (hosts: string, body: string, name = "web"): string => `circuit "${name}" {
+  hosts = { for name in split(" ", "${hosts}") : name => name }
+  ssh {
+    transport = "local"
+  }
+  ${body}
+}
+`;
+
+const maintenance = `maintenance "pool" {
+${block("before", "drain", "command", log("drain"))}${block("after", "enable", "command", log("enable"))}}\n`;
+
+const engines = [{ name: "embedded", program: "embedded" }, ...findEngines()];
+
+describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, program }) => {
+  const exhaustive = { tags: ["exhaustive"] };
+  const options = name === "embedded" ? {} : exhaustive;
+
+  /** Creates a configuration, and the files that the hosts already have, with the content `x`. */
+  function setUp(configuration: string, existing: string) {
+    const directory = mkdtempSync(join(tmpdir(), "conn3x-adopt-"));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const write = (name: string, text: string): void => {
+      mkdirSync(dirname(join(directory, name)), { recursive: true });
+      writeFileSync(join(directory, name), text);
+    };
+    const run = async (commandLine: string, status = 0): Promise<string> => {
+      const result = await conn3x(directory, ...commandLine.split(" "), `-engine=${program}`);
+      expect(result.status, result.output).toBe(status);
+      if (process.env.SHOW) console.log(commandLine, "\n", result.output);
+      return result.output.replace(/\s+/g, " ");
+    };
+    /** Returns the sorted names of the commands and handlers that the apply has run. */
+    const apply = async (args = "-auto-approve -adopt", status = 0): Promise<string> => {
+      write("log", "");
+      await run(`apply ${args}`, status);
+      return readFileSync(join(directory, "log"), "utf8").trim().split("\n").sort().join(" ");
+    };
+    write("main.circuit.hcl", configuration);
+    for (const name of existing.split(" ")) write(name, "x");
+    return { write, run, apply };
+  }
+
+  test("runs commands and handlers only on the hosts that are not configured", options, async () => {
+    const render = (content: string) =>
+      circuit(
+        "bare done edited",
+        command("first") +
+          block("step", "gone", "absent", `path = ${path("gone")}`, notify()) +
+          file("config", notify(), content) +
+          file("other", notify("reload")) +
+          command("build", "triggers = { config = step.config.revision }", notify("reload")) +
+          command("init", `creates = ${path("other")}`, notify()) +
+          command("check", 'unless = "true"', notify()) +
+          handler() +
+          handler("reload") +
+          maintenance,
+      );
+    const { write, run, apply } = setUp(render('"x"'), "done/config done/other edited/other");
+    write("edited/config", "y");
+    const plan = await run("plan -adopt -out=saved");
+    expect(plan).toMatch(/restart .{0,80} done will be recorded without running /);
+    expect(plan).toMatch(
+      /first .{0,80} bare will run for the first time; not adopted because config changes the/,
+    );
+    expect(await apply("saved")).toBe(
+      ["build", "enable", "first", "reload", "restart"].map((one) => `${one}-bare ${one}-edited`).join(" "),
+    );
+    await run("plan -detailed-exitcode");
+    write("main.circuit.hcl", render('host.name == "done" ? "z" : "x"'));
+    expect(await apply()).toBe("build-done drain-done enable-done reload-done restart-done");
+  });
+
+  test(
+    "needs a step that a bare host would lack, and runs a command whose output is used",
+    options,
+    async () => {
+      const { run, apply } = setUp(
+        circuit("a", block("step", "home", "directory", `path = ${path("")}`) + command("trivial"), "one") +
+          circuit("b", command("alone"), "two") +
+          circuit(
+            "c",
+            `${file("config") + command("token")}locals {\ntoken = step.token\n}\n` +
+              file("copy", "", "local.token.stdout"),
+            "three",
+          ),
+        "a/other c/config",
+      );
+      const plan = await run("plan -adopt");
+      expect(plan).toMatch(/trivial .{0,120} no step shows that the host is already configured/);
+      expect(plan).toMatch(/token .{0,120} not adopted because the configuration uses its output/);
+      expect(await apply()).toBe("alone-b token-c trivial-a");
+    },
+  );
+
+  test("runs a handler and a command that a failed apply has left pending", options, async () => {
+    const wait = block("step", "gate", "wait_for", `path = ${path("open")}\ntimeout = 1`);
+    const { write, apply } = setUp(
+      circuit("a", file("config", notify()) + wait + command("init") + file("other") + handler()),
+      "a/other",
+    );
+    expect(await apply("-auto-approve -adopt", 1)).toBe("");
+    write("a/open", "");
+    expect(await apply()).toBe("init-a restart-a");
+  });
+
+  test("runs a recorded handler if its step changes the host after all", options, async () => {
+    const edit = 'run = "printf y >${path.cwd}/a/config"\nunless = "grep y ${path.cwd}/a/config"';
+    const { run, apply } = setUp(
+      circuit("a", block("step", "edit", "command", edit) + file("config", notify()) + handler()),
+      "a/config",
+    );
+    expect(await run("plan")).toContain("To record them without running them, add -adopt.");
+    expect(await run("plan -adopt")).toMatch(
+      /restart .{0,80} without running, unless config turns out to change/,
+    );
+    expect(await apply()).toBe("restart-a");
+  });
+
+  test("lets the apply decide if a step depends on a read", options, async () => {
+    const { run, apply } = setUp(
+      circuit(
+        "done marked",
+        file("config") +
+          command("early") +
+          block("step", "marker", "stat", `path = ${path("marker")}`) +
+          file("extra", `when = step.marker.exists\n${notify()}`) +
+          command("init", `creates = ${path("config")}`, `when = !step.marker.exists\n${notify()}`) +
+          command("late", "", notify("reload")) +
+          handler() +
+          handler("reload"),
+      ),
+      "done/config marked/config marked/marker",
+    );
+    expect(await run("plan -adopt")).toMatch(/late .{0,99} without running, unless extra and init turn out/);
+    expect(await apply()).toBe("late-marked reload-marked restart-marked");
+    await run("plan -detailed-exitcode");
+  });
+
+  const shared = (more: string) =>
+    circuit("lb", "", "balancer") +
+    circuit(
+      "a b c",
+      `${more}\n${file("config", notify("reload"))}` +
+        command("migrate", "", "run_once = true") +
+        command("warm") +
+        block("handler", "reload", "command", log("reload", ""), 'run_on = "lb"'),
+    );
+
+  test("records a shared handler across batches and across runs with -limit", options, async () => {
+    const { run, apply } = setUp(shared("rollout {\nbatch = 1\n}"), "a/config b/config c/config");
+    expect(await apply("-auto-approve -adopt -limit=a,b")).toBe("");
+    expect(await apply("-auto-approve -adopt -limit=c")).toBe("");
+    await run("plan -detailed-exitcode");
+  });
+
+  test(
+    "runs a shared handler for a bare host, and every command after a run_once step",
+    exhaustive,
+    async () => {
+      expect(await setUp(shared(""), "a/config b/config").apply()).toBe("reload warm-c");
+      expect(await setUp(shared(""), "b/config c/config").apply()).toBe(
+        "migrate-a reload warm-a warm-b warm-c",
+      );
+    },
+  );
+
+  test("records the handlers and commands of modules", options, async () => {
+    const call = (name: string) =>
+      `module "${name}" {\nsource = "./role"\nname = "${name}"\n${notify()}\n}\n`;
+    const { write, run, apply } = setUp(
+      circuit(
+        "a b",
+        file("site", "notify = [module.one.handler.reload]") +
+          call("one") +
+          call("two") +
+          file("off", `when = false\n${notify()}`) +
+          block(
+            "step",
+            "each",
+            "file",
+            `path = ${path("${each.key}")}\ncontent = "x"`,
+            `for_each = toset(["k"])\n${notify()}`,
+          ) +
+          handler(),
+      ),
+      "a/site a/one a/two a/k b/site b/one b/k",
+    );
+    write(
+      "role/main.circuit.hcl",
+      `variable "name" {}\ncircuit "role" {\n${block("step", "config", "file", `path = ${path("${var.name}")}\ncontent = "x"`, notify("reload"))}${command("init")}${block("handler", "reload", "command", log("${var.name}"), "expose = true")}}`,
+    );
+    const { resource_changes: changes } = JSON.parse(
+      await run("plan -adopt -out=saved").then(() => run("show -json saved")),
+    );
+    expect(
+      changes.find(({ address }: { address: string }) => address.endsWith('web__restart["a"]')).conn3x,
+    ).toMatchObject({ effect: "recorded", adoption: { outcome: "recorded" } });
+    expect(await apply()).toBe("init-b init-b restart-b two-b");
+    await run("plan -detailed-exitcode");
+  });
+});
