@@ -1,5 +1,10 @@
 import { dirname } from "node:path";
-import { describeUnsupportedPlugin, findPlugin } from "./filters/apply-plugin.ts";
+import {
+  describeUnsupportedPlugin,
+  findPlugin,
+  type PluginKind,
+  toShortName,
+} from "./filters/apply-plugin.ts";
 import { JinjaError, type JinjaLocation } from "./jinja-error.ts";
 import { spend } from "./python/budget.ts";
 import { capture, Marker } from "./python/marker.ts";
@@ -37,7 +42,7 @@ interface Source {
 }
 
 /** The position of the argument that names another filter or test. */
-const indirectPlugins = new Map<string, readonly ["filter" | "test", number]>([
+const indirectPlugins = new Map<string, readonly [PluginKind, number]>([
   ["map", ["filter", 0]],
   ["select", ["test", 0]],
   ["reject", ["test", 0]],
@@ -161,7 +166,7 @@ export class TemplateScanner {
         this.scanLookup(node, location);
       if (node.kind !== "filter" && node.kind !== "test") continue;
       this.checkPlugin(node.kind, node.name, location);
-      const [kind, position = 0] = indirectPlugins.get(node.name.replace("ansible.builtin.", "")) ?? [];
+      const [kind, position = 0] = indirectPlugins.get(toShortName(node.name)) ?? [];
       const name = getLiteral(node.args[position]);
       if (kind && name) this.checkPlugin(kind, name, location);
     }
@@ -172,7 +177,7 @@ export class TemplateScanner {
     if (!isGlobal(name) && ![capturedName, "self", "super"].includes(name)) this.variables.add(name);
   }
 
-  private checkPlugin(kind: "filter" | "test", name: string, location: JinjaLocation): void {
+  private checkPlugin(kind: PluginKind, name: string, location: JinjaLocation): void {
     if (!findPlugin(kind, name)) this.report(describeUnsupportedPlugin(kind, name), location);
   }
 

@@ -1,4 +1,4 @@
-import { applyFilter, applyTest } from "../filters/apply-plugin.ts";
+import { applyPlugin, toShortName } from "../filters/apply-plugin.ts";
 import { joinStrings, reserveList, reserveString, spend, stepCost } from "../python/budget.ts";
 import { compare, contains, isEqual } from "../python/compare.ts";
 import { noKeywords } from "../python/define-builtin.ts";
@@ -30,8 +30,8 @@ export interface Scope {
   readonly file: string;
   /** Returns the value of a local variable, a variable or a global function. */
   readonly resolve: (name: string) => Value | undefined;
-  /** Is called before a method modifies a list or a dictionary. */
-  readonly prepareMutation: () => void;
+  /** Ensures that the template works on its own copies of the variables, which it may modify. */
+  readonly requireCopies: () => void;
   /** The subexpressions that MiniJinja has evaluated because they call macros. */
   readonly known?: ReadonlyMap<Expression, Value> | undefined;
 }
@@ -81,8 +81,9 @@ function evaluateNode(node: Expression, scope: Scope): Value {
     case "test": {
       const operand = run(node.operand);
       const { args, keywords } = evaluateArguments(node, scope);
-      const apply = node.kind === "filter" ? applyFilter : applyTest;
-      return charge(apply(node.name, [operand, ...args], keywords));
+      // These filters detect shared lists and dictionaries, which must not depend on how the caller stores variables.
+      if (/^to_(nice_)?yaml$/.test(toShortName(node.name))) scope.requireCopies();
+      return charge(applyPlugin(node.kind, node.name, [operand, ...args], keywords));
     }
     case "spread":
       return run(node.operand);
@@ -174,7 +175,7 @@ function evaluateCall(node: CallExpression, scope: Scope): Value {
       for (const value of [...args, ...keywords.values()]) use(value);
     if (!(callee instanceof PythonObject)) return failType("a function", callee);
     if (callee.typeName === "Macro") failUnsupported("Calling a macro in this way", "Call it by its name.");
-    if (callee instanceof MutatingMethod) scope.prepareMutation();
+    if (callee instanceof MutatingMethod) scope.requireCopies();
     for (const value of args) if (typeof value === "string") spend(value.length / 16);
     return callee.call ? callee.call(args, keywords) : failType("a function", callee);
   });

@@ -66,7 +66,7 @@ export class ExpressionCompiler {
           const local = read(names.indexOf(name));
           return local === undefined ? run.resolve(name, seesVariables) : local;
         },
-        prepareMutation: () => run.prepareMutation(),
+        requireCopies: () => run.requireCopies(),
         known:
           split.length > 0
             ? new Map(split.map((node, i) => [node, read(names.length + i) ?? null]))

@@ -1,5 +1,6 @@
 /** @module The lookups whose results depend only on the variables and on files in the search path. */
 import { dirname } from "node:path";
+import { toShortName } from "../filters/apply-plugin.ts";
 import type { JinjaLocation } from "../jinja-error.ts";
 import { joinStrings } from "../python/budget.ts";
 import { bindArguments, findBuiltin } from "../python/define-builtin.ts";
@@ -149,8 +150,7 @@ export const lookups: Readonly<Record<string, Lookup>> = {
 };
 
 /** Returns a supported lookup by its short or fully qualified name. */
-export const findLookup = (name: string): Lookup | undefined =>
-  findBuiltin(lookups, name.replace(/^ansible\.(builtin|legacy)\./, ""));
+export const findLookup = (name: string): Lookup | undefined => findBuiltin(lookups, toShortName(name));
 
 /** Returns the reason for the error about an unsupported lookup. */
 export function describeUnsupportedLookup(name: string): string {

@@ -24,7 +24,7 @@ export interface Run {
   readonly handles: HandleTable;
   /** Returns a variable or a global function. */
   resolve(name: string, seesVariables: boolean): Value | undefined;
-  prepareMutation(): void;
+  requireCopies(): void;
   /** Loads a template from the search path, and returns its name in MiniJinja, or `undefined` if it does not exist. */
   load(name: string, variant: Omit<Variant, "origin">): string | undefined;
   /** The operand of the last `and` or `or` that MiniJinja evaluated. */

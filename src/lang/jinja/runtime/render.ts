@@ -99,6 +99,7 @@ class TemplateRun implements Run {
 
   /** Returns the output of the template. */
   execute(template: CachedTemplate): Value[] {
+    this.copiesVariables = template.needsCopies ?? false;
     for (;;) {
       try {
         return template.isPlain ? this.evaluatePlain(template) : this.runCompiled(getCompiled(template));
@@ -106,6 +107,7 @@ class TemplateRun implements Run {
         const error = toMarker(thrown);
         if (error instanceof Marker) error.location ??= this.location;
         if (error !== restart) throw error;
+        template.needsCopies = this.copiesVariables;
         this.variables.clear();
         this.handles = new HandleTable(pool.texts);
       }
@@ -121,7 +123,7 @@ class TemplateRun implements Run {
     );
   }
 
-  prepareMutation(): void {
+  requireCopies(): void {
     if (this.copiesVariables) return;
     this.copiesVariables = true;
     throw restart;
@@ -161,7 +163,7 @@ class TemplateRun implements Run {
     const scope: Scope = {
       file: variant.origin.file,
       resolve: (name) => this.resolve(name, true),
-      prepareMutation: () => this.prepareMutation(),
+      requireCopies: () => this.requireCopies(),
     };
     return body.map((node) =>
       node.kind === "output" ? evaluate(node.expression, scope) : node.kind === "text" ? node.text : null,

@@ -12,6 +12,8 @@ export interface CachedTemplate extends ParsedTemplate {
   /** Whether the template has only text and expressions. Such a template does not need MiniJinja. */
   readonly isPlain: boolean;
   compiled?: MiniJinjaTemplate;
+  /** Whether an earlier run needed copies of the variables. Later runs then start with copies. */
+  needsCopies?: boolean;
 }
 
 /** The size at which the cache is emptied, in characters of source. Each template counts 200 more. */
