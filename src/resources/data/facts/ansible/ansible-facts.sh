@@ -11,6 +11,10 @@
     echo "account $(getent passwd "$(id -u)")"
   fi
   c3x_tag_file dbus_id /var/lib/dbus/machine-id
+  # Ansible uses the newest Python that it finds.
+  for a in 3.14 3.13 3.12 3.11 3.10 3.9 3; do
+    command -v "python$a" >/dev/null && echo "python $("python$a" -V)" && break
+  done
   echo "home $HOME"
   c3x_tag_file process /proc/1/comm
   c3x_tag_file fips /proc/sys/crypto/fips_enabled

@@ -31,6 +31,7 @@ export function parseAnsibleFacts(getLines: FactLines, osRelease: ReadonlyMap<st
     ...parseNames(nodename, getLines("reverse")[0]),
     ...parseProcessors(getLines, machine),
     ...parseAccount(text("account")),
+    ...parsePython(text("python")),
     system: validName(system),
     kernel: validName(kernel),
     kernel_version: validText(kernelVersion.join(" ")),
@@ -105,6 +106,13 @@ function parseAccount(line: string): OptionalFacts {
     user_dir: validText(directory),
     user_shell: validText(shell),
   };
+}
+
+function parsePython(line: string): OptionalFacts {
+  const [, version] = /^Python (\d{1,3}\.\d{1,3}\.\d{1,3})$/.exec(line) ?? [];
+  if (version === undefined) return {};
+  const [major, minor, micro] = version.split(".").map(Number);
+  return { python_version: version, python: { version: omitMissing({ major, minor, micro }) } };
 }
 
 /** Ansible reports the name of process 1, unless that name is as general as `init` or `sh`. */
