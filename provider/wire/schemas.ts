@@ -4,10 +4,8 @@
 
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { sshSettingsName, sshSettingsSchema } from "../../src/core/index.ts";
-import {
-  type ProviderFunctionParameter,
-  providerFunctions,
-} from "../../src/host/inventory/provider-functions.ts";
+import type { ProviderFunctionParameter } from "../../src/host/inventory/provider-function.ts";
+import { providerFunctions } from "../../src/host/inventory/provider-functions.ts";
 import { jsonText, typeToJson } from "../../src/values/json/json.ts";
 import { memoize } from "../../src/values/memoize.ts";
 import type { AttributeSchema, BlockSchema } from "../../src/values/schema/schema.ts";

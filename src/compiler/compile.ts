@@ -1,6 +1,6 @@
 /**
- * @module Compiles parsed configuration files into a {@link Configuration}. This step is pure: it does not access
- * hosts, the state or the network.
+ * @module Compiles parsed configuration files into a {@link Configuration}. This step reads Jinja templates, but does
+ * not access hosts, the state or the network.
  */
 
 import type { DiagnosticCallback } from "../diagnostics/diagnostic.ts";
@@ -53,6 +53,7 @@ import { specialiseCall } from "./per-host/specialise-module.ts";
 import type { ProcedureSummary } from "./procedure-model.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
 import { findGaps } from "./source/syntax-error-ranges.ts";
+import { prepareJinjaSteps } from "./templates/prepare-jinja-steps.ts";
 
 export interface CompileOptions {
   /** The directory as the user specified it. */
@@ -113,7 +114,11 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     incomplete || hasErrors(parsed.diagnostics) ? suppressFollowUpErrors(parsed, gaps, add) : add;
   parsed.merged.diagnostics.forEach(report);
   const context = { kinds: options.kinds, modules, report, procedure: options.procedure?.block };
-  const resolved = resolveCircuitHosts(parsed.merged.sources, context);
+  const prepared = prepareJinjaSteps(parsed.merged.sources, {
+    ...context,
+    isModule: options.isModule === true,
+  });
+  const resolved = resolveCircuitHosts(prepared, context);
   const found = declareAll(resolved.sources, context);
   const { skipped } = found;
   if (incomplete) skipped.blocks.add("anything");

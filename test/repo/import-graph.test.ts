@@ -28,11 +28,11 @@ const layers = parseTable({
   "host/shell": "values",
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
-  "host/inventory": "values diagnostics platform/files lang/decryption host/ssh host/login",
+  "host/inventory": "values diagnostics platform/files lang/decryption lang/jinja host/ssh host/login",
   revision: "values values/schema diagnostics",
   resources: "values values/schema diagnostics lang/regexp host/shell host/login revision",
   compiler:
-    "values values/schema diagnostics platform/files lang/hcl lang/eval lang/decryption host/login resources",
+    "values values/schema diagnostics platform/files lang/hcl lang/eval lang/decryption lang/jinja host/login host/inventory resources",
   core: `values values/schema diagnostics platform/files platform/http lang/regexp lang/decryption host/shell host/ssh host/login revision
     resources platform/process`,
   plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login

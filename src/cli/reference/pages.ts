@@ -3,7 +3,8 @@
  * runtime.
  */
 
-import { type ProviderFunction, providerFunctions } from "../../host/inventory/provider-functions.ts";
+import type { ProviderFunction } from "../../host/inventory/provider-function.ts";
+import { providerFunctions } from "../../host/inventory/provider-functions.ts";
 import { sshBlock } from "../../host/login/index.ts";
 import { ephemeralResourceTypes } from "../../lang/decryption/index.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";

@@ -3,7 +3,6 @@
  * provider only if `required_providers` lists its source address.
  */
 
-import { mentionsDecryptionFunction } from "../../lang/decryption/index.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import type { Configuration } from "../model.ts";
 import { overrideSources } from "../outputs/generated-file-header.ts";
@@ -50,7 +49,7 @@ export const getGeneratedProviderSource = (
 
 const needsProvider = (configuration: Configuration): boolean =>
   listCircuitFiles(configuration).length > 0 ||
-  configuration.files.some(({ text }) => mentionsDecryptionFunction(text)) ||
+  configuration.files.some(({ text }) => text.includes("provider::conn3x::")) ||
   configuration.sources.some(({ body }) =>
     body.items.some((item) => item.kind === "block" && usesConn3xProvider(item)),
   );

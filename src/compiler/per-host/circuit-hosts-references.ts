@@ -28,7 +28,7 @@ export function resolveCircuitHosts(
 ): { readonly sources: readonly ParsedFile[]; readonly references: readonly CircuitHostsReference[] } {
   const names = files.flatMap(({ body }) =>
     body.items.flatMap((item) =>
-      item.kind === "block" && (item.type === "circuit" || item === procedure)
+      item.kind === "block" && (item.type === "circuit" || item.header === procedure?.header)
         ? (item.labels[0]?.value ?? [])
         : [],
     ),
@@ -42,7 +42,7 @@ export function resolveCircuitHosts(
   };
   const sources = files.map((source) => {
     const items = source.body.items.map((item) =>
-      item.kind === "block" && (item.type !== "procedure" || item === procedure)
+      item.kind === "block" && (item.type !== "procedure" || item.header === procedure?.header)
         ? rewriteCircuitHosts(item, accept)
         : item,
     );

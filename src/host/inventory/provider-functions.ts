@@ -1,53 +1,23 @@
 /**
  * @module Defines the provider functions (`provider::conn3x::NAME`), which read hosts from existing Ansible inventories
- * and `ssh_config` files, or decrypt files. Both the embedded engine and the plugin server use these definitions.
+ * and `ssh_config` files, decrypt files, or render Jinja
+ * templates. Both the embedded engine and the plugin server use these definitions.
  */
 
 import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { DecryptionError, decryptionFunctions } from "../../lang/decryption/index.ts";
-import { at, type Path } from "../../values/path.ts";
+import { JinjaError } from "../../lang/jinja/index.ts";
+import { at } from "../../values/path.ts";
 import { fromPlain, isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
-import { dynamicType, stringType, type Type } from "../../values/type.ts";
+import { dynamicType, stringType } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 import { listConfiguredHosts, SshConfigError } from "../ssh/index.ts";
 import { type InventoryConversionOptions, readAnsibleHosts } from "./ansible/hosts.ts";
 import { InventoryError } from "./inventory-error.ts";
-
-export interface ProviderFunctionParameter {
-  readonly name: string;
-  readonly type: Type;
-  /**
-   * The paths within the argument, such as `vault_password`, whose values are never included in error messages. An
-   * error can be shown safely even if these values are sensitive.
-   */
-  readonly neverQuoted?: readonly Path[];
-  /** The description of the parameter, in Markdown. */
-  readonly description: string;
-}
-
-export interface ProviderFunction {
-  readonly name: string;
-  /** The description of the function, in Markdown. Its first sentence is used as the summary. */
-  readonly description: string;
-  /** An HCL example for the reference documentation. */
-  readonly example: string;
-  readonly params: readonly ProviderFunctionParameter[];
-  /** An optional final parameter. */
-  readonly variadic?: ProviderFunctionParameter;
-  /**
-   * Evaluates the provider function.
-   *
-   * @param args the arguments, which are known, not null and already converted to the parameter types
-   * @param directory the base directory for relative paths
-   * @throws InventoryError if an inventory is invalid, SshConfigError if an `ssh_config` file is unusable, or
-   *   DecryptionError if a file cannot be decrypted
-   */
-  readonly call: (args: readonly Plain[], directory: string) => Plain;
-  /** Like `call`, but needs no key and returns unknown values for the secrets. Only functions that decrypt have it. */
-  readonly preview?: ProviderFunction["call"];
-}
+import { jinjaFunctions } from "./jinja-functions.ts";
+import type { ProviderFunction } from "./provider-function.ts";
 
 const expandHome = (path: string): string => path.replace(/^~(?=\/|$)/, homedir());
 
@@ -107,6 +77,7 @@ export const providerFunctions: readonly ProviderFunction[] = [
   ansibleInventory,
   sshConfigHosts,
   ...decryptionFunctions,
+  ...jinjaFunctions,
 ];
 
 /**
@@ -123,6 +94,7 @@ export function callProviderFunction(
   try {
     return fromPlain((decrypts ? call : preview)(args.map(toPlain), directory), dynamicType);
   } catch (error) {
+    if (error instanceof JinjaError) return { error: error.message.replace(/\.$/, "") };
     if (
       error instanceof InventoryError ||
       error instanceof SshConfigError ||

@@ -32,6 +32,8 @@ export interface TemplateScan {
   readonly files: readonly string[];
   /** The uses of unsupported filters, tests and lookups. Each is an error only if it is evaluated. */
   readonly unsupported: readonly JinjaError[];
+  /** All expressions and their descendants. */
+  readonly expressions: readonly Expression[];
 }
 
 /** The file that is being scanned. */
@@ -58,6 +60,7 @@ export class TemplateScanner {
   private readonly variables = new Set<string>();
   private readonly files = new Set<string>();
   private readonly unsupported = new Map<string, JinjaError>();
+  private readonly expressions: Expression[] = [];
   private readonly active = new Set<string>();
   private isComplete = true;
   private readonly searchPath: SearchPath;
@@ -72,6 +75,7 @@ export class TemplateScanner {
       variables: [...variables],
       isComplete,
       files: [...files],
+      expressions: this.expressions,
       unsupported: [...unsupported.values()],
     };
   }
@@ -160,6 +164,7 @@ export class TemplateScanner {
   /** Scans one expression. */
   scanExpression(root: Expression, bound: ReadonlySet<string>, source: Source): void {
     for (const node of flattenExpression(root)) {
+      this.expressions.push(node);
       const location = { file: source.file, line: node.line };
       if (node.kind === "name" && !bound.has(node.name)) this.addVariable(node.name);
       if (node.kind === "call" && node.callee.kind === "name" && lookupFunctions.includes(node.callee.name))

@@ -5,7 +5,8 @@
 
 import { providerSource } from "../../../compiler/index.ts";
 import { describeImportIdentity, providerSchema } from "../../../core/index.ts";
-import { type ProviderFunction, providerFunctions } from "../../../host/inventory/provider-functions.ts";
+import type { ProviderFunction } from "../../../host/inventory/provider-function.ts";
+import { providerFunctions } from "../../../host/inventory/provider-functions.ts";
 import { ephemeralResourceTypes } from "../../../lang/decryption/index.ts";
 import type { Kind } from "../../../resources/framework/kind.ts";
 import { dataSources, kinds } from "../../../resources/index.ts";

@@ -1,17 +1,15 @@
 /** @module Builds the table of built-in and provider functions that a configuration can call. */
 
 import { resolve } from "node:path";
-import {
-  callProviderFunction,
-  type ProviderFunction,
-  providerFunctions,
-} from "../../../host/inventory/provider-functions.ts";
+import type { ProviderFunction } from "../../../host/inventory/provider-function.ts";
+import { callProviderFunction, providerFunctions } from "../../../host/inventory/provider-functions.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
 import { createFunctionTable } from "../../../lang/eval/functions/function-table.ts";
 import { isCheckoutUntrusted } from "../../../platform/files/file-access-boundary.ts";
 import { jsonText, toJson } from "../../../values/json/json.ts";
 import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
+import { wrapTemplateFunction } from "./wrap-template-function.ts";
 
 /** The clock readings for the `plantimestamp()` and `timestamp()` functions. */
 export interface TimeFunctionClock {
@@ -38,7 +36,9 @@ export const createFunctions = (
   createFunctionTable({
     baseDirectory: resolve(directory),
     provided: providerFunctions.map((one) =>
-      wrapProviderFunction(one, resolve(directory), decrypts && !isCheckoutUntrusted()),
+      one.checkTemplate !== undefined
+        ? wrapTemplateFunction(one, resolve(directory))
+        : wrapProviderFunction(one, resolve(directory), decrypts && !isCheckoutUntrusted()),
     ),
     ...clock,
   });

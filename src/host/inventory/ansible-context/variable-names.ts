@@ -12,7 +12,7 @@ export const supportedFacts = toSet(`
   hostname nodename fqdn domain interfaces default_ipv4 default_ipv6 all_ipv4_addresses all_ipv6_addresses dns
   processor_count processor_cores processor_threads_per_core processor_vcpus processor_nproc memtotal_mb swaptotal_mb
   virtualization_type virtualization_role pkg_mgr service_mgr selinux apparmor fips lsb env local
-  user_id user_uid user_gid user_dir user_shell`);
+  user_id user_uid user_gid user_dir user_shell python python_version`);
 
 /** Matches the other facts of the modules `setup`, `package_facts`, `service_facts`, `mount_facts` and `getent`. */
 const unsupportedFactPattern = new RegExp(
@@ -21,7 +21,7 @@ const unsupportedFactPattern = new RegExp(
       (?:bios|board|chassis|distribution|getent|product|real|effective|ssh_host_key|system|user|userspace|virtualization)_\\w+
       cmdline proc_cmdline date_time device_links devices fibre_channel_wwn flags form_factor gather_subset hostnqn
       is_chroot iscsi_iqn loadavg locally_reachable_ips lvm memfree_mb memory_mb module_setup mounts mount_points
-      processor python python_version selinux_python_present swapfree_mb systemd uptime_seconds packages services`),
+      processor selinux_python_present swapfree_mb systemd uptime_seconds packages services`),
   ].join("|")})$`,
 );
 
@@ -63,3 +63,26 @@ export function getFactName(variable: string): string | undefined {
 /** Checks whether Ansible may define a variable only while a play runs, so that an inventory cannot know its value. */
 export const isRunTimeVariable = (name: string): boolean =>
   name.startsWith("ansible_") || controllerVariables.has(name);
+
+/** The fact that holds the facts of each network interface. Ansible has one fact for each interface instead. */
+export const interfacesFact = "network_interfaces";
+
+/** The attribute of a host object that each supported connection variable reads. */
+export const loginVariables: ReadonlyMap<string, string> = new Map([
+  ["ansible_host", "address"],
+  ["ansible_ssh_host", "address"],
+  ["ansible_port", "port"],
+  ["ansible_ssh_port", "port"],
+  ["ansible_user", "user"],
+  ["ansible_ssh_user", "user"],
+  ["ansible_connection", "transport"],
+]);
+
+/** The variables that preserve details of an inventory that HCL cannot represent. Templates cannot read them. */
+export const hiddenVariables = {
+  keyOrder: "conn3x_key_order",
+  groupOrder: "conn3x_group_order",
+  emptyGroups: "conn3x_empty_groups",
+  jinjaValues: "conn3x_jinja_vars",
+  unevaluatedNames: "conn3x_unevaluated_names",
+} as const;

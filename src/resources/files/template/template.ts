@@ -1,5 +1,6 @@
 /**
- * @module The `template` step, which compiles to a `file` whose content is `templatefile(source, vars)`. Each engine
+ * @module The `template` step, which compiles to a `file` whose content is `templatefile(source, vars)`, or a
+ * call of `provider::conn3x::jinja` for a Jinja template. Each engine
  * therefore renders the template with its own functions and tracks sensitive and unknown values through it. A step can
  * also switch between `template` and `file` without changing the host.
  *
@@ -8,7 +9,7 @@
  * - A trailing newline is removed or added (ansible/ansible#4633, #69270).
  * - Two lines are joined after an `endif` (#22531, #16344).
  */
-import { bool, dynamic, type KindReference, string } from "../../framework/index.ts";
+import { bool, dynamic, type KindReference, oneOf, string, stringList } from "../../framework/index.ts";
 import { fileKind } from "../file/file.ts";
 
 const { path, content, content_base64, secret_content, secret_encoding, source, ...shared } =
@@ -18,7 +19,8 @@ export const templateStep: KindReference = {
   role: "step",
   name: "template",
   type: fileKind.type,
-  compiledAs: "with `content = templatefile(source, vars)`",
+  compiledAs:
+    "with `content = templatefile(source, vars)`, or `provider::conn3x::jinja` for a Jinja template",
   example: `step "motd" {
   template {
     path   = "/etc/motd"
@@ -35,12 +37,46 @@ export const templateStep: KindReference = {
       source: string({
         required: true,
         description:
-          "The path of the template on the controller. The template uses the same syntax as `templatefile`. A relative path is resolved from the working directory.",
+          "The path of the template on the controller. A file whose name ends in `.j2` is a Jinja template, as in Ansible. Other files use the syntax of `templatefile`. A relative path is resolved from the working directory.",
       }),
       vars: dynamic({
         optional: true,
         description:
-          "An object with the variables for the template. The template cannot access any other variables. To use facts about the host, pass `host.facts`.",
+          "An object with the variables for the template. A Jinja template can also read `host.vars`, Ansible's special variables and the facts. Other templates cannot access any further variables, so pass `host.facts` to use facts.",
+      }),
+      syntax: oneOf(["jinja", "hcl"], {
+        optional: true,
+        description:
+          "The language of the template. The value must be a literal. Defaults to `jinja` if the expression in `source` ends in `.j2`, and to `hcl` otherwise.",
+      }),
+      hosts: dynamic({
+        optional: true,
+        description:
+          "The hosts that a Jinja template sees in `groups` and `hostvars`, such as the result of `ansible_inventory` or `circuit.NAME.hosts`. Defaults to the hosts of the circuit.",
+      }),
+      search_path: stringList({
+        optional: true,
+        description:
+          "The directories in which a Jinja template can include, import and read other files. Defaults to the directory of the template.",
+      }),
+      optional_vars: stringList({
+        optional: true,
+        description: "The names in `vars` that a Jinja template treats as not set if their value is null.",
+      }),
+      uses: stringList({
+        optional: true,
+        description:
+          "The names of further variables and facts that a Jinja template reads indirectly, such as through a computed key of `hostvars`. An error tells you when to add a name. The value must be a literal.",
+      }),
+      trim_blocks: bool({
+        optional: true,
+        description:
+          "Whether a Jinja template drops the first newline after a block tag. Defaults to `true`.",
+      }),
+      lstrip_blocks: bool({
+        optional: true,
+        description:
+          "Whether a Jinja template drops the indentation before a block tag. Defaults to `false`.",
       }),
       secret: bool({
         optional: true,
