@@ -1,4 +1,5 @@
 /** @module Converts values between types according to OpenTofu's rules. */
+
 import { BigFloat } from "./big-float.ts";
 import { isEntries } from "./compact-entries.ts";
 import { objectOfType, withoutOptional } from "./concrete-type.ts";
@@ -8,6 +9,7 @@ import type { Path, PathStep } from "./path.ts";
 import { hoistMarks, isSetOfUnknownSize } from "./set.ts";
 import { dynamicType, listOf, mapOf, objectOf, setOf, type Type, tupleOf, typeEquals } from "./type.ts";
 import { describeMismatch } from "./type-mismatch.ts";
+import { describeUnevaluated, isUnevaluated } from "./unevaluated-value.ts";
 import { isConvertible, unify } from "./unify.ts";
 import {
   boolValue,
@@ -60,6 +62,9 @@ function convertCompatible(value: Value, type: Type): ConversionResult {
   if (value.type === type || typeEquals(value.type, type)) return { value };
   if (value.data === null || value.data instanceof Unknown)
     return { value: convertNullOrUnknown(value, type) };
+  // Converting to an object with optional attributes would silently give their defaults.
+  if (isUnevaluated(value))
+    return { error: `an inventory variable is not evaluated (${describeUnevaluated(value)})`, path: [] };
   if (type.kind === "list" && isSetOfUnknownSize(value)) {
     const target = resultType(value.type, type);
     return { value: withMarks(unknownValue(target, { notNull: true }), value.marks ?? []) };

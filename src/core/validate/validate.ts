@@ -23,6 +23,7 @@ import {
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { findEncryptedValueError } from "./encrypted-values.ts";
+import { findUnevaluatedError } from "./unevaluated-values.ts";
 import { findValueError, isOmitted } from "./validate-values.ts";
 
 const loginEntry = at("ssh", "login");
@@ -109,7 +110,10 @@ export function validateBlock(schema: BlockSchema, block: Value, path: Path): re
     const value = fields.get(name)!;
     if (isOmitted(attribute, value)) continue;
     const location = [...path, { attribute: name }];
-    const error = findEncryptedValueError(value, location) ?? findValueError(attribute, value, location);
+    const error =
+      findEncryptedValueError(value, location) ??
+      findUnevaluatedError(value, location) ??
+      findValueError(attribute, value, location);
     if (error !== undefined) valueErrors.push(error);
   }
   if (valueErrors.length > 0) return valueErrors;

@@ -7,8 +7,10 @@ import { isEntries } from "../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { isElements } from "../../values/nested-values.ts";
 import { numberType, stringType, type Type } from "../../values/type.ts";
+import { isUnevaluated } from "../../values/unevaluated-value.ts";
 import { Unknown, unknownValue, type Value } from "../../values/value.ts";
 import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
+import { reportUnevaluated } from "./unevaluated-operands.ts";
 
 /**
  * Returns an attribute of an object or an element of a map. Reports an error and returns an unknown value if it does
@@ -55,6 +57,7 @@ function getObjectAttribute(
   evaluator: Evaluator,
 ): Value {
   if (!Object.hasOwn(attributes, name)) {
+    if (isUnevaluated(value)) return reportUnevaluated(value, range, evaluator);
     const hint = didYouMean(name, Object.keys(attributes));
     const detail = `This object does not have an attribute named ${JSON.stringify(name)}.${hint}`;
     return reportFailure(evaluator, range, "unsupported-attribute", "Unsupported attribute", detail);
@@ -100,7 +103,8 @@ export function getElement(collection: Value, key: Value, range: SourceRange, ev
   }
   if (key.data === null) return invalid("Can't use a null value as an indexing key.");
   const found = findElement(collection, key, evaluator.secret || hasMarks(collection) || hasMarks(key));
-  if (typeof found === "string") return invalid(found);
+  if (typeof found === "string")
+    return isUnevaluated(collection) ? reportUnevaluated(collection, range, evaluator) : invalid(found);
   return withMarksOf(found, found, collection, key);
 }
 

@@ -1,21 +1,24 @@
 /** @module Evaluates conditional expressions: `condition ? then : otherwise`. */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { friendlyTypeName } from "../../values/format-type.ts";
 import { boolType, type Type, typeEquals } from "../../values/type.ts";
+import { findUnevaluated } from "../../values/unevaluated-value.ts";
 import { unify } from "../../values/unify.ts";
 import { isUnknown, Unknown, type Value, type ValuePayload } from "../../values/value.ts";
 import type { ConditionalExpressionNode } from "../hcl/syntax-tree.ts";
 import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 import type { EvaluationResult } from "./function-definition.ts";
+import { evaluateOperand, reportUnevaluated } from "./unevaluated-operands.ts";
 
 export function evaluateConditional(expression: ConditionalExpressionNode, evaluator: Evaluator): Value {
   return selectBranch(
     evaluator,
     expression,
-    { range: expression.condition, value: evaluator.evaluate(expression.condition) },
+    { range: expression.condition, value: evaluateOperand(expression.condition, evaluator) },
     evaluator.tryEvaluate(expression.then),
     evaluator.tryEvaluate(expression.otherwise),
   );
@@ -35,6 +38,8 @@ export function selectBranch(
 ): Value {
   const type = commonType(then.value, otherwise.value);
   if (type === undefined) {
+    const unevaluated = findUnevaluated(then.value) ?? findUnevaluated(otherwise.value);
+    if (unevaluated !== undefined) return reportUnevaluated(unevaluated, range, evaluator);
     const difference = describeDifference(then.value.type, otherwise.value.type);
     return reportFailure(
       evaluator,

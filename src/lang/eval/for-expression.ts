@@ -19,9 +19,10 @@ import {
 import type { Expression, ForExpression } from "../hcl/syntax-tree.ts";
 import { dynamicUnknown, type Evaluator, maximumItems, reportFailure, withMarksOf } from "./evaluator.ts";
 import { createInnerScope } from "./scope.ts";
+import { evaluateOperand } from "./unevaluated-operands.ts";
 
 export function evaluateFor(expression: ForExpression, evaluator: Evaluator): Value {
-  const collection = evaluator.evaluate(expression.collection);
+  const collection = evaluateOperand(expression.collection, evaluator);
   const items = getLoopItems(collection, expression.collection, evaluator);
   if (items === undefined)
     return isUnknown(collection) ? withMarksOf(dynamicUnknown, collection) : dynamicUnknown;
@@ -141,7 +142,7 @@ function isIncluded(
   marks: Set<ValueMark>,
 ): boolean | undefined {
   if (condition === undefined) return true;
-  const value = evaluator.evaluate(condition);
+  const value = evaluateOperand(condition, evaluator);
   for (const mark of value.marks ?? []) marks.add(mark);
   if (value.data === null) {
     reportFailure(
@@ -168,7 +169,7 @@ function isIncluded(
 }
 
 function evaluateKey(expression: Expression, evaluator: Evaluator): Value | undefined {
-  const key = evaluator.evaluate(expression);
+  const key = evaluateOperand(expression, evaluator);
   const invalid = (detail: string): undefined => {
     reportFailure(evaluator, expression, "invalid-object-key", "Invalid object key", detail);
   };

@@ -5,23 +5,27 @@
 
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
+import { isUnevaluatedVariableError } from "../../diagnostics/unevaluated-variable.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { unmark, unmarkDeep, withMarks } from "../../values/marks.ts";
 import { isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import { formatPath, isWithinPath } from "../../values/path.ts";
 import { markedStrings, registerSecrets } from "../../values/secrets/secret-registry.ts";
 import type { Type } from "../../values/type.ts";
+import { findUnevaluated, unevaluatedKey } from "../../values/unevaluated-value.ts";
 import { isNull, isUnknown, unknownValue, type Value, type ValueMark } from "../../values/value.ts";
 import type { Expression, FunctionCall } from "../hcl/syntax-tree.ts";
 import { describeRangeError, dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
 import {
   type EagerFunction,
+  type EvaluationResult,
   type FunctionError,
   type FunctionParameter,
   functionError,
   isFunctionError,
   type LazyFunction,
 } from "./function-definition.ts";
+import { evaluateOperand, findUnevaluatedArgument, reportUnevaluated } from "./unevaluated-operands.ts";
 
 /** An evaluated argument and its source range. */
 interface EvaluatedArgument {
@@ -60,7 +64,8 @@ function isCertainFallback({ name, args, expandFinal }: FunctionCall, { scope }:
   if (access.kind !== "attributeAccess" || access.object.kind !== "variable" || fallback.kind !== "keyword")
     return false;
   const type = scope.functions.has(name) ? scope.lookupBound?.(access.object.name)?.type : undefined;
-  return type?.kind === "string" || (type?.kind === "object" && !Object.hasOwn(type.attributes, access.name));
+  if (type?.kind !== "object") return type?.kind === "string";
+  return !Object.hasOwn(type.attributes, access.name) && !Object.hasOwn(type.attributes, unevaluatedKey);
 }
 
 function reportUnknownFunction(call: FunctionCall, evaluator: Evaluator): Value {
@@ -74,7 +79,7 @@ function reportUnknownFunction(call: FunctionCall, evaluator: Evaluator): Value 
 
 function callLazily(definition: LazyFunction, call: FunctionCall, evaluator: Evaluator): Value {
   const fixedArgs = call.expandFinal ? call.args.slice(0, -1) : call.args;
-  const args = fixedArgs.map((expression) => () => evaluator.tryEvaluate(expression));
+  const args = fixedArgs.map((expression) => () => evaluateLazyArgument(expression, evaluator));
   if (call.expandFinal) {
     const expanded = expandFinal(call.args.at(-1)!, evaluator);
     if ("unknown" in expanded) return withMarks(dynamicUnknown, expanded.unknown.marks ?? []);
@@ -84,6 +89,15 @@ function callLazily(definition: LazyFunction, call: FunctionCall, evaluator: Eva
   }
   const result = definition.callLazily(args);
   return isFunctionError(result) ? reportFunctionError(result, [], call.name, call, evaluator) : result;
+}
+
+/** Evaluates an argument of `try` or `can`. They must not treat an unevaluated inventory variable as a missing one. */
+function evaluateLazyArgument(expression: Expression, evaluator: Evaluator): EvaluationResult {
+  const result = evaluator.tryEvaluate(expression);
+  const uncatchable = result.diagnostics.find(isUnevaluatedVariableError);
+  if (uncatchable === undefined) return result;
+  evaluator.report(uncatchable);
+  return { value: dynamicUnknown, diagnostics: [] };
 }
 
 type ExpandedArguments = { readonly args: readonly EvaluatedArgument[] } | { readonly unknown: Value };
@@ -107,7 +121,7 @@ function evaluateArguments(call: FunctionCall, evaluator: Evaluator): ExpandedAr
  * argument.
  */
 function expandFinal(expression: Expression, evaluator: Evaluator): ExpandedArguments {
-  const value = evaluator.evaluate(expression);
+  const value = evaluateOperand(expression, evaluator);
   const { type, data } = value;
   const invalid = (problem: string): ExpandedArguments => {
     const detail = `The expanding argument (indicated by ...) must ${problem}.`;
@@ -177,6 +191,13 @@ function convertArguments(
   const converted = args.map(({ value, range }, i) => {
     const parameter = getParameter(definition, i);
     const conversion = convert(value, parameter.type);
+    const unevaluated = isConversionError(conversion)
+      ? findUnevaluated(value)
+      : findUnevaluatedArgument(definition.name, i, value);
+    if (unevaluated !== undefined) {
+      allValid = false;
+      return reportUnevaluated(unevaluated, range, evaluator);
+    }
     const error = isConversionError(conversion)
       ? withPath(conversion.error, formatPath(conversion.path))
       : isNull(conversion.value) && !parameter.allowNull
@@ -210,7 +231,7 @@ function callAndPropagateMarks(
   const marks = new Set<ValueMark>();
   let mayQuoteMarked = evaluator.secret;
   const plain = values.map((value, i) => {
-    const { allowMarked, neverQuoted = [] } = getParameter(definition, i);
+    const { allowMarked, neverQuoted = [], absorbsMarks } = getParameter(definition, i);
     if (allowMarked === true) return value;
     if (allowMarked === "inside") {
       for (const mark of value.marks ?? []) marks.add(mark);
@@ -218,8 +239,9 @@ function callAndPropagateMarks(
       return unmark(value);
     }
     const { value: unmarked, paths } = unmarkDeep(value);
-    for (const found of paths) for (const mark of found.marks) marks.add(mark);
-    mayQuoteMarked ||= paths.some(({ path }) => !neverQuoted.some((part) => isWithinPath(path, part)));
+    const quotable = paths.filter(({ path }) => !neverQuoted.some((part) => isWithinPath(path, part)));
+    for (const found of absorbsMarks ? quotable : paths) for (const mark of found.marks) marks.add(mark);
+    mayQuoteMarked ||= quotable.length > 0;
     return unmarked;
   });
   const result = callIfKnown(definition, plain);

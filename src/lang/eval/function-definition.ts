@@ -31,6 +31,8 @@ export interface FunctionParameter {
    * these parts are sensitive, errors can be shown without redaction.
    */
   readonly neverQuoted?: readonly Path[];
+  /** Whether the result does not inherit the marks of the `neverQuoted` parts, because the function marks it itself. */
+  readonly absorbsMarks?: boolean;
 }
 
 /** An error that a function returns instead of a result. The message has no trailing full stop. */

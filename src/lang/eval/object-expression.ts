@@ -6,6 +6,7 @@ import { stringType } from "../../values/type.ts";
 import { isUnknown, objectValue, stringValue, type Value, type ValueMark } from "../../values/value.ts";
 import type { Expression, ObjectExpression } from "../hcl/syntax-tree.ts";
 import { dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
+import { evaluateOperand } from "./unevaluated-operands.ts";
 
 /**
  * Evaluates an object constructor. The whole object is unknown if any key is unknown. If a key occurs more than once,
@@ -42,7 +43,7 @@ function evaluateKey(expression: Expression, evaluator: Evaluator): Value | unde
     );
     return undefined;
   }
-  const key = evaluator.evaluate(expression);
+  const key = evaluateOperand(expression, evaluator);
   if (key.data === null) {
     reportFailure(
       evaluator,

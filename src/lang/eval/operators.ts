@@ -1,20 +1,23 @@
 /** @module Evaluates the arithmetic, comparison and logical operators. */
+
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { boolType, numberType, type Type } from "../../values/type.ts";
+import { isUnevaluated } from "../../values/unevaluated-value.ts";
 import { boolValue, isUnknown, numberValue, unknownValue, type Value } from "../../values/value.ts";
 import type { BinaryExpression, BinaryOperator, Expression, UnaryExpression } from "../hcl/syntax-tree.ts";
 import { equalValues } from "./equality.ts";
 import { type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 import type { EvaluationResult } from "./function-definition.ts";
+import { evaluateOperand, reportUnevaluated } from "./unevaluated-operands.ts";
 
 export function evaluateUnary(expression: UnaryExpression, evaluator: Evaluator): Value {
   const type = expression.operator === "!" ? boolType : numberType;
   const operand = convertOperand(
     expression.operand,
-    evaluator.evaluate(expression.operand),
+    evaluateOperand(expression.operand, evaluator),
     type,
     "unary",
     evaluator,
@@ -33,14 +36,14 @@ export function evaluateBinary(expression: BinaryExpression, evaluator: Evaluato
   const result = operator in arithmetic ? numberType : boolType;
   const left = convertOperand(
     expression.left,
-    evaluator.evaluate(expression.left),
+    evaluateOperand(expression.left, evaluator),
     numberType,
     "left",
     evaluator,
   );
   const right = convertOperand(
     expression.right,
-    evaluator.evaluate(expression.right),
+    evaluateOperand(expression.right, evaluator),
     numberType,
     "right",
     evaluator,
@@ -99,8 +102,8 @@ function reportAll({ diagnostics }: EvaluationResult, evaluator: Evaluator): voi
 }
 
 function evaluateEquality(expression: BinaryExpression, evaluator: Evaluator): Value {
-  const left = evaluator.evaluate(expression.left);
-  const right = evaluator.evaluate(expression.right);
+  const left = evaluateOperand(expression.left, evaluator);
+  const right = evaluateOperand(expression.right, evaluator);
   const { equal, marks } = equalValues(left, right);
   if (equal === undefined) return withMarks(unknownValue(boolType, { notNull: true }), marks);
   return withMarks(boolValue(expression.operator === "==" ? equal : !equal), marks);
@@ -117,7 +120,8 @@ function convertOperand(
   const conversion = convert(value, type);
   if (!isConversionError(conversion)) return conversion.value;
   const detail = `Unsuitable value for ${side} operand: ${conversion.error}.`;
-  reportFailure(evaluator, expression, "invalid-operand", "Invalid operand", detail);
+  if (isUnevaluated(value)) reportUnevaluated(value, expression, evaluator);
+  else reportFailure(evaluator, expression, "invalid-operand", "Invalid operand", detail);
   return undefined;
 }
 

@@ -2,6 +2,7 @@
  * @module Evaluates the splat expressions `source[*].name` and `source.*.name`, which access the same attribute or
  * index on each element.
  */
+
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { isElements } from "../../values/nested-values.ts";
 import { listOf, type Type, tupleOf, typeEquals } from "../../values/type.ts";
@@ -9,6 +10,7 @@ import { isUnknown, tupleValue, unknownValue, type Value } from "../../values/va
 import type { SplatAccessStep, SplatExpression } from "../hcl/syntax-tree.ts";
 import { getAttribute, getElement } from "./attribute-and-index-access.ts";
 import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
+import { evaluateOperand } from "./unevaluated-operands.ts";
 
 /**
  * Evaluates a splat expression. A list or set yields a list. A value that is not a list, tuple or set is treated as a
@@ -16,7 +18,7 @@ import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./ev
  */
 export function evaluateSplat(expression: SplatExpression, evaluator: Evaluator): Value {
   const apply = compileSteps(expression.steps, evaluator);
-  return applySplat(evaluator.evaluate(expression.source), apply, expression, evaluator);
+  return applySplat(evaluateOperand(expression.source, evaluator), apply, expression, evaluator);
 }
 
 type SplatElementMapper = (value: Value, evaluator: Evaluator) => Value;
@@ -29,7 +31,7 @@ function compileSteps(steps: readonly SplatAccessStep[], evaluator: Evaluator): 
     if (step.kind === "attribute")
       return (value, elementEvaluator) => getAttribute(value, step.name, step, elementEvaluator);
     if (step.kind === "index") {
-      const key = evaluator.evaluate(step.key);
+      const key = evaluateOperand(step.key, evaluator);
       return (value, elementEvaluator) => getElement(value, key, step.key, elementEvaluator);
     }
     const inner = compileSteps(step.steps, evaluator);

@@ -11,6 +11,7 @@ import { selectBranch } from "./conditional.ts";
 import { type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 import { bindLoopVariables, getLoopItems } from "./for-expression.ts";
 import type { EvaluationResult } from "./function-definition.ts";
+import { evaluateOperand } from "./unevaluated-operands.ts";
 
 /**
  * Evaluates a template to a string. If the template is a single interpolation, its value is returned without
@@ -41,7 +42,7 @@ function join(parts: readonly TemplatePart[], evaluator: Evaluator): Value {
 
 /** Evaluates an interpolation or directive without converting the result to a string. */
 function evaluatePart(part: Exclude<TemplatePart, { kind: "literal" }>, evaluator: Evaluator): Value {
-  if (part.kind === "interpolation") return evaluator.evaluate(part.expression);
+  if (part.kind === "interpolation") return evaluateOperand(part.expression, evaluator);
   return part.kind === "if" ? evaluateIf(part, evaluator) : evaluateForDirective(part, evaluator);
 }
 
@@ -74,7 +75,7 @@ function evaluateIf(part: TemplateIf, evaluator: Evaluator): Value {
   return selectBranch(
     evaluator,
     part,
-    { range: part.condition, value: evaluator.evaluate(part.condition) },
+    { range: part.condition, value: evaluateOperand(part.condition, evaluator) },
     branch(part.then),
     branch(part.otherwise),
   );
@@ -86,7 +87,7 @@ function toTemplateExpression(parts: readonly TemplatePart[], { file, start, end
 }
 
 function evaluateForDirective(part: TemplateFor, evaluator: Evaluator): Value {
-  const collection = evaluator.evaluate(part.collection);
+  const collection = evaluateOperand(part.collection, evaluator);
   const items = getLoopItems(collection, part.collection, evaluator);
   if (items === undefined) return withMarksOf(unknownValue(stringType), collection);
   const text = new TemplateStringBuilder();

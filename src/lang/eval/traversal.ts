@@ -2,6 +2,7 @@
  * @module Evaluates traversals, which are names followed by attribute and index accesses, such as
  * `var.network[0].name`.
  */
+
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import type { PathStep } from "../../values/path.ts";
@@ -9,6 +10,7 @@ import type { Value } from "../../values/value.ts";
 import type { AttributeAccess, Expression, IndexAccess, VariableExpression } from "../hcl/syntax-tree.ts";
 import { getAttribute, getElement } from "./attribute-and-index-access.ts";
 import { type Evaluator, reportFailure } from "./evaluator.ts";
+import { evaluateOperand } from "./unevaluated-operands.ts";
 
 type AttributeOrIndexAccess = AttributeAccess | IndexAccess;
 
@@ -30,7 +32,7 @@ export function evaluateTraversal(
     base = base.kind === "index" ? base.collection : base.object;
   }
   const steps = accesses.map((access): TraversalAccessStep => {
-    return { access, key: access.kind === "index" ? evaluator.evaluate(access.key) : undefined };
+    return { access, key: access.kind === "index" ? evaluateOperand(access.key, evaluator) : undefined };
   });
   const start =
     base.kind === "variable"

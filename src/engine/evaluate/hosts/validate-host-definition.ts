@@ -7,6 +7,7 @@ import type { NamedExpression } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
+import { unevaluatedVariableError } from "../../../diagnostics/unevaluated-variable.ts";
 import {
   checkHost,
   type HostProblemReporter,
@@ -33,6 +34,7 @@ import {
   hideValues,
   showValues,
 } from "../../../values/schema/schema.ts";
+import { describeUnevaluated, isUnevaluated } from "../../../values/unevaluated-value.ts";
 import { isMarked, isNull, type Value } from "../../../values/value.ts";
 import { createHostRanges, type HostSourceRanges } from "./host-source-ranges.ts";
 
@@ -108,6 +110,15 @@ class HostValidator {
   read(name: string, given: Value): void {
     if (!isHostName(name)) this.problems.push(invalidHostNameError(name, { range: this.#ranges.name(name) }));
     const host = unmark(given);
+    // An inventory returns an unevaluated connection variable as the address.
+    const address = isEntries(host.data) ? host.data.get("address") : undefined;
+    if (address !== undefined && isUnevaluated(address)) {
+      this.problems.push(
+        unevaluatedVariableError(describeUnevaluated(address), this.#location(name, "address")),
+      );
+      this.#markUnusable(name, "address");
+      return;
+    }
     const found: Diagnostic[] = [];
     const report: HostProblemReporter = (problem, setting) => {
       const { range } = problem;

@@ -12,6 +12,7 @@ import {
 } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
+import { unevaluatedVariableError } from "../../../diagnostics/unevaluated-variable.ts";
 import { conflictingLoginFormsError, sshSettingsName } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
@@ -28,6 +29,7 @@ import {
   schemaType,
 } from "../../../values/schema/schema.ts";
 import { boolType } from "../../../values/type.ts";
+import { describeUnevaluated, findUnevaluated } from "../../../values/unevaluated-value.ts";
 import { isUnknown, nullValue, objectValue, unknownValue, type Value } from "../../../values/value.ts";
 import { ephemeralValueError } from "../variables/ephemeral-values.ts";
 import {
@@ -247,13 +249,16 @@ function convertAttribute(
   const converted = convert(value, schema.type);
   if (isConversionError(converted)) {
     const location = converted.path.length === 0 ? "" : ` at ${formatPath(converted.path)}`;
+    const unevaluated = findUnevaluated(value);
     report(
-      errorDiagnostic(
-        "incorrect-value-type",
-        `Incorrect value type for "${name}"`,
-        `Inappropriate value for "${name}"${location}: ${converted.error}.`,
-        { range },
-      ),
+      unevaluated
+        ? unevaluatedVariableError(describeUnevaluated(unevaluated), { range })
+        : errorDiagnostic(
+            "incorrect-value-type",
+            `Incorrect value type for "${name}"`,
+            `Inappropriate value for "${name}"${location}: ${converted.error}.`,
+            { range },
+          ),
     );
     return unknownValue(schema.type);
   }

@@ -7,6 +7,7 @@ import type { VariableBlock } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
+import { unevaluatedVariableError } from "../../../diagnostics/unevaluated-variable.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
@@ -16,6 +17,7 @@ import { containsAnyMark, containsMark, withMarks } from "../../../values/marks.
 import { formatPath } from "../../../values/path.ts";
 import { markedStrings, registerSecrets } from "../../../values/secrets/secret-registry.ts";
 import { boolType, stringType } from "../../../values/type.ts";
+import { describeUnevaluated, findUnevaluated } from "../../../values/unevaluated-value.ts";
 import { isNull, unknownValue, type Value } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../diagnostic-collector.ts";
 import { ephemeralValueError } from "./ephemeral-values.ts";
@@ -217,6 +219,13 @@ function convertInput(
   const converted = convert(constraint.withDefaults(value), constraint.type);
   if (!isConversionError(converted)) return converted.value;
   const { path, error } = converted;
+  const unevaluated = findUnevaluated(value);
+  if (unevaluated !== undefined) {
+    problems.report(
+      unevaluatedVariableError(describeUnevaluated(unevaluated), { range: rangeOf?.(path) ?? range }),
+    );
+    return undefined;
+  }
   const location = path.length === 0 ? "" : ` at ${formatPath(path)}`;
   const isSecret = sensitive || ephemeral || containsAnyMark(value);
   problems.report(

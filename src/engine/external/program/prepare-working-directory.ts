@@ -1,6 +1,7 @@
 /**
  * @module Prepares the working directory for OpenTofu or Terraform by generating the `.tf` files and running `init`.
  */
+
 import { join } from "node:path";
 import {
   type Configuration,
@@ -16,6 +17,7 @@ import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { validateHosts } from "../../validate.ts";
 import { mergeJournal } from "../state/external-state.ts";
 import type { EngineCommandRunner } from "./engine-command-runner.ts";
+import { findUnevaluatedUses } from "./unevaluated-uses.ts";
 
 const provider = { schema: providerSchema };
 
@@ -38,6 +40,8 @@ export async function writeCompiledFiles(
   const diagnostics: Diagnostic[] = [];
   if (inputs !== undefined)
     diagnostics.push(...validateHosts({ configuration, variables: inputs, provider }));
+  if (inputs !== undefined && !hasErrors(diagnostics))
+    diagnostics.push(...findUnevaluatedUses(configuration, inputs));
   if (hasErrors(diagnostics)) return diagnostics;
   for (const { directory, outputs } of emitTree(configuration, emitHcl)) {
     diagnostics.push(...(await writeOutputs(join(configuration.directory, directory), outputs)).diagnostics);
