@@ -2,9 +2,11 @@
  * @module Implements the provider-level RPCs, which return schemas, configure or stop the provider, and call provider
  * functions.
  */
+
 import { ephemeralResourceSchemas } from "../../src/core/index.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { callProviderFunction, providerFunctions } from "../../src/host/inventory/provider-functions.ts";
+import { containsAnyMark, unmarkDeep } from "../../src/values/marks.ts";
 import type { ResourceSchema } from "../../src/values/schema/schema.ts";
 import { dynamicType } from "../../src/values/type.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
@@ -113,7 +115,7 @@ export const callFunction = rpc(Provider.method.callFunction, {
     const result = callProviderFunction(called, values, process.cwd(), provider.isValidating?.() !== true);
     return "error" in result
       ? { error: { text: result.error } }
-      : { result: toWireValue(result, dynamicType) };
+      : { result: toWireValue(containsAnyMark(result) ? unmarkDeep(result).value : result, dynamicType) };
   },
   failed: (problems) => ({ error: { text: errorText(problems) } }),
 });

@@ -5,7 +5,10 @@
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { capturedInventories } from "../../src/host/inventory/testing/captured-inventories.ts";
+import {
+  capturedInventories,
+  withoutReservedVariables,
+} from "../../src/host/inventory/testing/captured-inventories.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
@@ -34,6 +37,8 @@ function writeSite({ host, directory, write }: Site): void {
   put("conf.d/db", `Host db1\n  HostName ${host.address}\n  Port ${host.port}\n`);
   write(`output "captured" {
   value = [for one in [${sources.join(", ")}] : provider::conn3x::ansible_inventory(one[0], { playbook_dir = one[1], vault_password = "fixture" })]
+
+  sensitive = true
 }
 
 locals {
@@ -74,13 +79,17 @@ test.each(engines)("%s reads inventories and ssh_config", { timeout: 180_000 }, 
 
   const applied = await conn3x("apply", "-auto-approve");
   expect(applied.status, applied.stderr).toBe(0);
-  expect(readFileSync(site.path("web1"), "utf8")).toBe('[["web"],{"key_mode":"0400","role":"canary"}]');
+  expect(readFileSync(site.path("web1"), "utf8")).toBe(
+    '[["web"],{"conn3x_jinja_vars":{"key_mode":256},"key_mode":"0400","role":"canary"}]',
+  );
   expect(statSync(site.path("web1")).mode & 0o7777).toBe(0o400);
   expect(readFileSync(site.path("db1"), "utf8")).toBe("[[],{}]");
   const state = readFileSync(join(site.directory, "terraform.tfstate"), "utf8");
   expect(state).not.toContain("PRIVATE KEY");
   expect(JSON.parse(state).resources[0].instances).toHaveLength(2);
-  expect(JSON.parse(state).outputs.captured.value).toEqual(captured.map(({ hosts }) => hosts));
+  expect(withoutReservedVariables(JSON.parse(state).outputs.captured.value)).toEqual(
+    captured.map(({ hosts }) => hosts),
+  );
 
   if (engine === "embedded") {
     expect(await conn3x("fmt", "-check")).toMatchObject({ status: 0 });

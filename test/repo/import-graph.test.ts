@@ -24,7 +24,7 @@ const layers = parseTable({
   "lang/hcl": "values diagnostics",
   "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
   "lang/jinja": "diagnostics platform/files lang/regexp",
-  "lang/decryption": "values diagnostics platform/files platform/process lang/regexp values/schema",
+  "lang/decryption": "values diagnostics platform/files platform/process lang/regexp lang/hcl values/schema",
   "host/shell": "values",
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
   "host/login": "values values/schema diagnostics host/shell host/ssh",

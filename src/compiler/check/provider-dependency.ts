@@ -4,7 +4,7 @@
  * resources and the functions that decrypt secrets are exempt, because a second provider configuration serves them.
  */
 
-import { isDecryptionFunction } from "../../lang/decryption/index.ts";
+import { isDecryptionFunction, isVaultedInventoryCall } from "../../lang/decryption/index.ts";
 import type { LoopVariableNames } from "../../lang/hcl/subexpressions.ts";
 import type { AttributeAccess, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { EphemeralResource } from "../ephemeral-model.ts";
@@ -48,7 +48,11 @@ export function isStaticExpression(
 export const dependsOnProvider = (expression: Expression, locals: LocalValues): boolean =>
   someSubexpression(expression, locals, (node, bound) => {
     if (node.kind === "call")
-      return node.name.startsWith("provider::conn3x::") && !isDecryptionFunction(node.name);
+      return (
+        node.name.startsWith("provider::conn3x::") &&
+        !isDecryptionFunction(node.name) &&
+        !isVaultedInventoryCall(node)
+      );
     if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return false;
     const root = node.object.name;
     return (

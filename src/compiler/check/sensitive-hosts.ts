@@ -5,7 +5,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { sensitiveHostsError } from "../../host/login/index.ts";
-import { isDecryptionFunction } from "../../lang/decryption/index.ts";
+import { isDecryptionFunction, isVaultedInventoryCall } from "../../lang/decryption/index.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { memoiseLocalAnalysis } from "../hosts/local-value-analysis.ts";
@@ -53,6 +53,7 @@ function isSensitive(expression: Expression, names: SensitivityContext): boolean
       return isPartSensitive(expression.collection);
     case "call":
       if (expression.name === "sensitive" || isDecryptionFunction(expression.name)) return true;
+      if (isVaultedInventoryCall(expression)) return false;
       return expression.name !== "nonsensitive" && expression.args.some(isPartSensitive);
     default:
       return false;

@@ -9,7 +9,7 @@
  *
  * The comparison is always false. Its result inherits the sensitivity of the settings and passes it on to the value.
  *
- * The same pass wraps the calls that decrypt files in `sensitive`.
+ * The same pass wraps the calls that decrypt files in `sensitive`, and rewrites those that read a vaulted inventory.
  */
 
 import { printExpression } from "../../lang/hcl/print/print.ts";
@@ -24,6 +24,7 @@ import { kinds } from "../../resources/index.ts";
 import { rewriteExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import { wrapDecryptionCall } from "./decryption-calls.ts";
+import { rewriteInventoryCall } from "./inventory-calls.ts";
 
 /** The resource type of each `for` variable that holds instances. Other `for` variables map to undefined. */
 type LoopVariableTypes = ReadonlyMap<string, string | undefined>;
@@ -70,7 +71,8 @@ function rewrite(expression: Expression, outer: LoopVariableTypes, listener?: Re
     if (node.kind === "for") return rewriteFor(node, types, listener);
     const rewritten =
       node.kind === "call"
-        ? wrapDecryptionCall(node, (argument) => rewrite(argument, types))
+        ? (wrapDecryptionCall(node, (argument) => rewrite(argument, types)) ??
+          rewriteInventoryCall(node, (argument) => rewrite(argument, types)))
         : node.kind === "splat"
           ? rewriteSplat(node, types)
           : rewriteAccess(node, types);

@@ -3,7 +3,11 @@
  * protocol does not let a provider function mark its result, so the compiler wraps each call in `sensitive`.
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isDecryptionFunction, mentionsDecryptionFunction } from "../../lang/decryption/index.ts";
+import {
+  isDecryptionFunction,
+  isVaultedInventoryCall,
+  mentionsDecryptionFunction,
+} from "../../lang/decryption/index.ts";
 import type { Expression, FunctionCall, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
@@ -56,7 +60,7 @@ function listUnmarkedCalls({ items }: HclBody): readonly FunctionCall[] {
     visitExpression(item.expression, (node) => {
       if (node.kind !== "call" || marked.has(node)) return;
       if (node.name === "sensitive") visitExpression(node, (inner) => void marked.add(inner));
-      else if (isDecryptionFunction(node.name)) found.push(node);
+      else if (isDecryptionFunction(node.name) || isVaultedInventoryCall(node)) found.push(node);
     });
     return found;
   });

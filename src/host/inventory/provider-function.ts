@@ -1,5 +1,6 @@
 /** @module Defines the interface of a provider function (`provider::conn3x::NAME`). */
 
+import type { Value } from "../../values/value.ts";
 import type { Path } from "../../values/path.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import type { Type } from "../../values/type.ts";
@@ -12,6 +13,10 @@ export interface ProviderFunctionParameter {
    * error can be shown safely even if these values are sensitive.
    */
   readonly neverQuoted?: readonly Path[];
+  /** Whether the result does not inherit the marks of the `neverQuoted` parts in the embedded engine. */
+  readonly absorbsMarks?: boolean;
+  /** Whether the embedded engine calls the function even if a part of the argument is unknown. */
+  readonly allowUnknown?: "inside";
   /** The description of the parameter, in Markdown. */
   readonly description: string;
 }
@@ -33,9 +38,11 @@ export interface ProviderFunction {
    * @throws InventoryError if an inventory is invalid, SshConfigError if an `ssh_config` file is unusable,
    *   DecryptionError if a file cannot be decrypted, or JinjaError if a template fails
    */
-  readonly call: (args: readonly Plain[], directory: string) => Plain;
+  readonly call?: (args: readonly Plain[], directory: string) => Plain;
   /** Like `call`, but needs no key and returns unknown values for the secrets. Only functions that decrypt have it. */
   readonly preview?: ProviderFunction["call"];
+  /** Replaces `call` and `preview` for a function that marks parts of its result as sensitive. */
+  readonly callWithMarks?: (args: readonly Plain[], directory: string, decrypts: boolean) => Value;
   /**
    * Checks the syntax of the template that the first argument names or contains. Only functions that render templates
    * have it.

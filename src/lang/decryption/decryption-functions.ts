@@ -114,4 +114,4 @@ export const isDecryptionFunction = (name: string): boolean => qualifiedNames.in
 
 /** Checks whether source code may call a function that decrypts. A comment can cause a false positive. */
 export const mentionsDecryptionFunction = (source: string): boolean =>
-  /\bconn3x\s*::\s*(?:sops|age|ansible_vault)(?:_base64)?\b/.test(source);
+  /\bconn3x\s*::\s*(?:sops|age|ansible_vault|ansible_inventory)(?:_base64)?\b/.test(source);

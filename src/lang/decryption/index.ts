@@ -15,4 +15,5 @@ export {
   previewSopsContent,
 } from "./encrypted-files.ts";
 export { ephemeralResourceTypes } from "./ephemeral/ephemeral-resource-types.ts";
+export { inventoryLayoutDepth, isVaultedInventoryCall } from "./inventory-call.ts";
 export { isSopsText } from "./sops/sops-file.ts";

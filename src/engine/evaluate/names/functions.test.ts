@@ -11,7 +11,10 @@ const hidden = "the reason is not shown";
 test.each([
   ['"hosts", { vault_password = sensitive("hunter2") }', undecrypted],
   ['"hosts", tomap({ vault_password = sensitive("hunter2") })', undecrypted],
-  ['"hosts", { vault_password = sensitive("fixture") }', "group_vars/all:1: url contains a Jinja template"],
+  [
+    '"hosts", { vault_password = sensitive("fixture") }',
+    "group_vars/all:1: ansible_port must be a whole number",
+  ],
   ['sensitive("hunter2"), { vault_password = sensitive("fixture") }', hidden],
   ['"hosts", { playbook_dir = sensitive("hunter2") }', hidden],
   ['"hosts", sensitive({ hunter2 = 1 })', hidden],
@@ -19,7 +22,7 @@ test.each([
   const project = memoryProject([]);
   project.write("a", "hosts");
   project.write(readFileSync(join(inventoriesFolder, "vaulted-value.yml"), "utf8"), "host_vars/a");
-  project.write("url: '{{ x }}'", "group_vars/all");
+  project.write("ansible_port: '{{ token }}'", "group_vars/all");
   project.write(`locals {\ninventory = provider::conn3x::ansible_inventory(${args})\n}\n`);
   const { problems } = await project.apply("one");
   expect(problems).toEqual([expect.stringContaining(expected)]);

@@ -8,8 +8,10 @@ import { createFunctionTable } from "../../../lang/eval/functions/function-table
 import { isCheckoutUntrusted } from "../../../platform/files/file-access-boundary.ts";
 import { jsonText, toJson } from "../../../values/json/json.ts";
 import { withMark } from "../../../values/marks.ts";
+import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { wrapTemplateFunction } from "./wrap-template-function.ts";
+import { valueKey } from "../../../values/value-lookup-key.ts";
 
 /** The clock readings for the `plantimestamp()` and `timestamp()` functions. */
 export interface TimeFunctionClock {
@@ -58,7 +60,9 @@ function wrapProviderFunction(
     name: `provider::conn3x::${providerFunction.name}`,
     returnType: dynamicType,
     call(args) {
-      const key = jsonText(args.map((arg) => toJson(arg, dynamicType)));
+      const key = args.every(isWhollyKnown)
+        ? jsonText(args.map((arg) => toJson(arg, dynamicType)))
+        : args.map(valueKey).join();
       const result = results.get(key) ?? callProviderFunction(providerFunction, args, directory, decrypts);
       results.set(key, result);
       return providerFunction.preview === undefined || "error" in result

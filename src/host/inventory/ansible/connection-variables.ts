@@ -34,15 +34,6 @@ const pluginSetting =
     return Object.hasOwn(known, name) ? known[name]! : `must be one of ${Object.keys(known).join(", ")}`;
   };
 
-/**
- * Rejects an Ansible variable that holds a secret, such as a password. A provider function cannot mark part of its
- * result as sensitive, so the secret would be exposed.
- */
-const secretSetting =
-  (setting: string): ConnectionVariableConverter =>
-  () =>
-    `is a secret, and reading it from the inventory would expose it in plans. Set ${setting} in the circuit's ssh block instead`;
-
 const ignoreOption: ConnectionVariableConverter = () => ({});
 const hostKeyChecking = booleanSetting("host_key_checking", "strict", "off");
 
@@ -110,13 +101,13 @@ export const connectionVariables = indexByName([
       doas: { become_method: "doas" },
     }),
   ],
-  ["ansible_password ansible_ssh_pass ansible_ssh_password", secretSetting("password")],
+  ["ansible_password ansible_ssh_pass ansible_ssh_password", stringSetting("password")],
   [
     "ansible_become_password ansible_become_pass ansible_sudo_pass ansible_su_pass ansible_doas_pass",
-    secretSetting("become_password"),
+    stringSetting("become_password"),
   ],
-  ["ansible_private_key ansible_ssh_private_key", secretSetting("private_key")],
-  ["ansible_private_key_passphrase ansible_ssh_private_key_passphrase", secretSetting("passphrase")],
+  ["ansible_private_key ansible_ssh_private_key", stringSetting("private_key")],
+  ["ansible_private_key_passphrase ansible_ssh_private_key_passphrase", stringSetting("passphrase")],
 ]);
 
 /** Builds a lookup table from `[names, converter]` pairs, where `names` is a space-separated list of aliases. */

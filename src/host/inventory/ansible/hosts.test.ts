@@ -2,7 +2,12 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { capturedInventories, inventoriesFolder } from "../testing/captured-inventories.ts";
+import { type PlainObject, toPlain } from "../../../values/plain-data.ts";
+import {
+  capturedInventories,
+  inventoriesFolder,
+  withoutReservedVariables,
+} from "../testing/captured-inventories.ts";
 import { type InventoryConversionOptions, readAnsibleHosts } from "./hosts.ts";
 
 const root = mkdtempSync(join(tmpdir(), "conn3x-inventory-"));
@@ -15,13 +20,14 @@ function read(files: Readonly<Record<string, string>>, options?: InventoryConver
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), text);
   }
-  return readAnsibleHosts(Object.keys(files)[0]!, directory, options);
+  return toPlain(readAnsibleHosts(Object.keys(files)[0]!, directory, options)) as PlainObject;
 }
 
 test.each(capturedInventories())(
   "reads $name in the same way as ansible-inventory",
   ({ path, playbookDirectory, hosts }) => {
-    expect(readAnsibleHosts(path, root, { playbookDirectory, vaultPassword: "fixture\n" })).toEqual(hosts);
+    const found = readAnsibleHosts(path, root, { playbookDirectory, vaultPassword: "fixture\n" });
+    expect(withoutReservedVariables(toPlain(found))).toEqual(hosts);
   },
 );
 
@@ -41,7 +47,7 @@ test.each(["0400", "02750", "027", "000", "1.10", "8.0", "22:22"])(
       { hosts: `a x=${text}` },
       { hosts: `a\n[all:vars]\nx=${text}` },
     ];
-    for (const files of inventories) expect(read(files).a).toHaveProperty("vars", { x: text });
+    for (const files of inventories) expect(read(files).a).toHaveProperty("vars.x", text);
   },
 );
 
@@ -102,10 +108,6 @@ test.each<[Record<string, string>, string]>([
   [{ hosts: "a ansible_connection=winrm" }, "ansible_connection must be one of"],
   [{ hosts: "a ansible_port=hunter2" }, "ansible_port must be a whole number"],
   [{ hosts: "a ansible_ssh_extra_args='-o SetEnv=hunter2'" }, "contains the unsupported option SetEnv"],
-  [
-    { hosts: "a", "group_vars/all.yml": "x: 1\ny: [{ z: '{{ hunter2 }}' }]" },
-    "group_vars/all.yml:2: y contains a Jinja template",
-  ],
   [{ hosts: "a", "host_vars/a": "x=hunter2" }, "host_vars/a: expected a mapping"],
   [{ hosts: "a", "host_vars/a": "x: 1\ny: hunter2: z" }, "host_vars/a:2: invalid YAML"],
   [{ hosts: "a", "host_vars/a": "x: &x [*x]" }, "aliases are recursive"],

@@ -1,17 +1,25 @@
 /** @module Converts an Ansible inventory to the map of hosts that a `circuit` block accepts in its `hosts` argument. */
 
-import type { Plain, PlainObject } from "../../../values/plain-data.ts";
-import { isHostName } from "../../login/index.ts";
+import { type Plain, toPlain } from "../../../values/plain-data.ts";
+import { Unknown, type Value } from "../../../values/value.ts";
+import { isHostName, secretSettings } from "../../login/index.ts";
 import { matchesPatterns } from "../../ssh/index.ts";
+import { getFactName, isAnsibleFact } from "../ansible-context/variable-names.ts";
 import { InventoryError, inventoryErrorAt } from "../inventory-error.ts";
 import { connectionVariables } from "./connection-variables.ts";
-import type { HostOrGroup, InventoryVariablesByName } from "./inventory.ts";
+import { HostScope } from "./host-scope.ts";
+import { toMarkedValue } from "./host-value.ts";
 import { type InventoryFileOptions, InventoryFiles } from "./inventory-files.ts";
+import { containsEncrypted, containsSecret, Secret } from "./inventory-value.ts";
+import { createJinjaHints } from "./jinja-hints.ts";
+import { type EvaluatedValue, UnevaluatedTemplate, VariableEvaluator } from "./variable-evaluator.ts";
 import { vaultedProblem } from "./vault.ts";
 
 export interface InventoryConversionOptions extends InventoryFileOptions {
-  /** The wildcard patterns for the names of variables to skip. */
+  /** The wildcard patterns for the names of variables to skip. Templates can still read these variables. */
   readonly ignore?: readonly string[];
+  /** The wildcard patterns for the names of variables that a play overrides. Templates that read them stay unevaluated. */
+  readonly defer?: readonly string[];
 }
 
 /**
@@ -20,14 +28,19 @@ export interface InventoryConversionOptions extends InventoryFileOptions {
  */
 type VariableConversionErrors = Set<string>;
 
+type Values = Map<string, EvaluatedValue>;
+
 const maxListedProblems = 20;
+
+const unknown = new Unknown();
 
 /**
  * Reads the hosts of an Ansible inventory.
  *
  * @param path an inventory file, or a directory of inventory files
  * @param directory the base directory for relative paths
- * @returns an object that maps each host name to its `address`, `groups`, `vars` and SSH settings
+ * @returns an object that maps each host name to its `address`, `groups`, `vars` and SSH settings. Login secrets and
+ *   values that are derived from vaulted data are sensitive.
  * @throws InventoryError if the inventory is invalid or empty. Otherwise, a wrong path could result in a plan that
  *   destroys everything.
  */
@@ -35,9 +48,13 @@ export function readAnsibleHosts(
   path: string,
   directory: string,
   options: InventoryConversionOptions = {},
-): PlainObject {
+): Value {
   const files = new InventoryFiles(path, directory, options);
-  const { inventory } = files;
+  const { inventory, playbookDirectory } = files;
+  const { isPreview = false, skipVaulted, defer = [] } = options;
+  // An encrypted file may override anything, unless the user has chosen to skip such files.
+  const isSkippedUnknown = isPreview && !skipVaulted;
+  if (files.hasSkippedSource && isSkippedUnknown) return toMarkedValue(unknown);
   if (inventory.hosts.size === 0) throw inventoryErrorAt(path, "the inventory has no hosts");
   for (const { name, location } of [...inventory.hosts.values(), ...inventory.groups.values()])
     if (!isHostName(name))
@@ -45,81 +62,90 @@ export function readAnsibleHosts(
         location,
         'host and group names may contain only letters, digits, ".", "_" and "-". To use an IPv6 address, set it in ansible_host',
       );
+  const groups = inventory.listHostsByGroup();
+  const scopes = new Map(
+    [...inventory.hosts].map(([name, host]) => [name, new HostScope(host, files, groups, directory)]),
+  );
+  // Facts override inventory variables.
+  const isDeferred = (name: string): boolean =>
+    matchesPatterns(defer, name) || isAnsibleFact(getFactName(name) ?? "");
+  const evaluator = new VariableEvaluator(scopes, { playbookDirectory, isPreview, isDeferred });
+  const listHints = createJinjaHints(groups);
   const problems: VariableConversionErrors = new Set();
-  const hosts = [...inventory.hosts.values()].map((host) => {
-    const groups = inventory.listGroups(host);
-    const variables = filterUsableVariables(mergeVariables(files, host, groups), options, problems);
-    const others = [...variables].filter(([name]) => !connectionVariables.has(name));
-    const value = {
-      address: host.name,
-      ...convertLoginSettings(variables, problems),
-      groups: groups
-        .map(({ name }) => name)
-        .filter((name) => name !== "all")
-        .sort(),
-      vars: Object.fromEntries(others.map(([name, variable]) => [name, variable.value])),
-    };
-    return [host.name, value] as const;
-  });
+  const convertHost = (host: HostScope): Values => {
+    if (host.hasSkippedFile && isSkippedUnknown)
+      return new Map(
+        Object.entries({ address: unknown, zone: unknown, groups: host.groupNames, vars: unknown }),
+      );
+    const values = evaluateVariables(host, evaluator, options, problems);
+    const settings = convertLoginSettings(host, values, options, problems);
+    const vars = new Map([...values].filter(([name]) => !connectionVariables.has(name)));
+    for (const [name, hint] of listHints(host, vars)) vars.set(name, hint);
+    return settings.set("groups", host.groupNames).set("vars", vars);
+  };
+  const hosts = new Map([...scopes].map(([name, host]) => [name, convertHost(host)]));
   if (problems.size > 0) throw unconvertibleVariablesError(problems);
-  return Object.fromEntries(hosts);
+  return toMarkedValue(hosts);
+}
+
+function evaluateVariables(
+  host: HostScope,
+  evaluator: VariableEvaluator,
+  { ignore = [], skipVaulted, isPreview }: InventoryConversionOptions,
+  problems: VariableConversionErrors,
+): Values {
+  const values: Values = new Map();
+  for (const [name, { value, location }] of host.variables) {
+    if (matchesPatterns(ignore, name)) continue;
+    if (isPreview || !containsEncrypted(value)) values.set(name, evaluator.evaluate(value, host));
+    else if (!skipVaulted) problems.add(`${location}: ${name} ${vaultedProblem}`);
+  }
+  return values;
 }
 
 /**
- * Merges the variables of a host in Ansible's order of increasing precedence: inventory groups, `group_vars`, the
- * inventory host and `host_vars`. Values are replaced, not deep-merged.
+ * Converts the connection variables. If one of them is unknown or unevaluated, it replaces the address. The host then
+ * cannot be used with a default in place of that setting, and does not affect circuits with other hosts.
  */
-function mergeVariables(
-  files: InventoryFiles,
-  host: HostOrGroup,
-  groups: readonly HostOrGroup[],
-): InventoryVariablesByName {
-  return new Map([
-    ...groups
-      .flatMap(({ variables }) => [...variables])
-      .filter(([name]) => name !== "ansible_group_priority"),
-    // The first group is always "all". It is loaded separately so that every other group overrides it, even if its
-    // variables come from the playbook directory.
-    ...files.variables("group_vars", groups.slice(0, 1)),
-    ...files.variables("group_vars", groups.slice(1)),
-    ...host.variables,
-    ...files.variables("host_vars", [host]),
-  ]);
-}
-
-function filterUsableVariables(
-  variables: InventoryVariablesByName,
-  { ignore = [], skipVaulted }: InventoryConversionOptions,
-  problems: VariableConversionErrors,
-): InventoryVariablesByName {
-  const usableVariables: InventoryVariablesByName = new Map();
-  for (const [name, variable] of variables) {
-    const { unresolved, location } = variable;
-    if (matchesPatterns(ignore, name)) continue;
-    if (unresolved === undefined) usableVariables.set(name, variable);
-    else if (unresolved === "jinja")
-      problems.add(
-        `${location}: ${name} contains a Jinja template, which Conn3x does not evaluate. Compute the value in HCL instead`,
-      );
-    else if (!skipVaulted) problems.add(`${location}: ${name} ${vaultedProblem}`);
-  }
-  return usableVariables;
-}
-
 function convertLoginSettings(
-  variables: InventoryVariablesByName,
+  host: HostScope,
+  values: Values,
+  { vaultPassword, isPreview }: InventoryConversionOptions,
   problems: VariableConversionErrors,
-): PlainObject {
-  const settings: Record<string, Plain> = {};
+): Values {
+  const settings: Values = new Map([["address", host.name]]);
+  let unusable: UnevaluatedTemplate | Unknown | undefined;
   for (const [name, translate] of connectionVariables) {
-    const variable = variables.get(name);
-    if (variable === undefined || variable.value === null) continue;
-    const translated = translate(variable.value, variable.location);
-    if (typeof translated === "string") problems.add(`${variable.location}: ${name} ${translated}`);
-    else Object.assign(settings, translated);
+    const marked = values.get(name) ?? null;
+    const value = withoutSecret(marked);
+    if (value === null) continue;
+    if (value instanceof UnevaluatedTemplate || value instanceof Unknown) {
+      unusable ??= value;
+      continue;
+    }
+    const { location } = host.variables.get(name)!;
+    const translated = translate(toPlain(toMarkedValue(value)), location);
+    if (typeof translated === "string") problems.add(`${location}: ${name} ${translated}`);
+    else
+      for (const [setting, plain] of Object.entries(translated)) {
+        const isLoginSecret = secretSettings.includes(setting);
+        if (isLoginSecret && vaultPassword === undefined && !isPreview)
+          problems.add(`${location}: ${name} ${loginSecretProblem(setting)}`);
+        const scalar = plain as Exclude<Plain, object>;
+        settings.set(setting, isLoginSecret || containsSecret(marked) ? new Secret(scalar) : scalar);
+      }
   }
-  return settings;
+  if (unusable === undefined) return settings;
+  const isVaulted = unusable instanceof UnevaluatedTemplate && unusable.template.origin.isVaulted;
+  return settings.set("address", isVaulted ? new Secret(unusable) : unusable);
 }
+
+const withoutSecret = (value: EvaluatedValue): EvaluatedValue =>
+  value instanceof Secret ? withoutSecret(value.value) : value;
+
+/** Only a call with `vault_password` is compiled so that a part of its result can be sensitive. */
+const loginSecretProblem = (setting: string): string =>
+  `is a secret, which is read only if the vault_password option is set. If nothing is encrypted, set that option to "". Alternatively, set ${setting} in the circuit's ssh block`;
 
 function unconvertibleVariablesError(problems: VariableConversionErrors): InventoryError {
   const lines = [...problems].slice(0, maxListedProblems);

@@ -1,6 +1,7 @@
 /** @module Parses inventories in the format of Ansible's `ini` plug-in. */
 import { inventoryErrorAt } from "../inventory-error.ts";
-import { hasJinja, type Inventory, type InventoryVariable } from "./inventory.ts";
+import type { Inventory, InventoryVariable } from "./inventory.ts";
+import { type InventoryValue, mapChildren, parseString, Secret } from "./inventory-value.ts";
 import { parsePythonLiteral } from "./python-literal.ts";
 
 /**
@@ -8,7 +9,7 @@ import { parsePythonLiteral } from "./python-literal.ts";
  *
  * @throws InventoryError if the file is invalid
  */
-export function addIniInventory(inventory: Inventory, text: string, file: string): void {
+export function addIniInventory(inventory: Inventory, text: string, file: string, isVaulted: boolean): void {
   const declared = new Set(inventory.groups.keys());
   let group = inventory.group("ungrouped", file);
   let section = "hosts";
@@ -24,7 +25,7 @@ export function addIniInventory(inventory: Inventory, text: string, file: string
     } else if (/^\[.*\]$/.test(line)) {
       throw inventoryErrorAt(location, "a section header must be [GROUP], [GROUP:vars] or [GROUP:children]");
     } else if (section === "vars") {
-      group.variables.set(...parseAssignment(line.replace(/\s*=\s*/, "="), location));
+      group.variables.set(...parseAssignment(line.replace(/\s*=\s*/, "="), location, isVaulted));
     } else if (section === "children") {
       inventory.addChild(group, inventory.group(line.replace(/\s*#.*/, ""), location), location);
     } else {
@@ -32,7 +33,7 @@ export function addIniInventory(inventory: Inventory, text: string, file: string
       inventory.addHosts(
         pattern,
         group,
-        new Map(words.map((word) => parseAssignment(word, location))),
+        new Map(words.map((word) => parseAssignment(word, location, isVaulted))),
         location,
       );
     }
@@ -45,14 +46,14 @@ export function addIniInventory(inventory: Inventory, text: string, file: string
     );
 }
 
-function parseAssignment(text: string, location: string): [string, InventoryVariable] {
+function parseAssignment(text: string, location: string, isVaulted: boolean): [string, InventoryVariable] {
   const at = text.indexOf("=");
   if (at < 1) throw inventoryErrorAt(location, "a variable must be written as NAME=VALUE");
-  const value = text.slice(at + 1);
-  return [
-    text.slice(0, at),
-    { value: parsePythonLiteral(value), location, unresolved: hasJinja(value) ? "jinja" : undefined },
-  ];
+  const origin = { variable: text.slice(0, at), location, isVaulted };
+  const findTemplates = (literal: InventoryValue): InventoryValue =>
+    typeof literal === "string" ? parseString(literal, origin) : mapChildren(literal, findTemplates);
+  const value = findTemplates(parsePythonLiteral(text.slice(at + 1)));
+  return [origin.variable, { value: isVaulted ? new Secret(value) : value, location }];
 }
 
 /**

@@ -5,7 +5,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
 import { systemReason } from "../../../diagnostics/system-error.ts";
-import { isVaulted } from "../../../lang/decryption/index.ts";
+import { isVaulted as isVaultText } from "../../../lang/decryption/index.ts";
 import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { inventoryErrorAt } from "../inventory-error.ts";
@@ -41,6 +41,10 @@ export interface InventoryFileOptions extends VaultOptions {
  */
 export class InventoryFiles {
   readonly inventory = new Inventory();
+  /** Whether a file that defines hosts is encrypted, and was skipped. */
+  hasSkippedSource = false;
+  /** The absolute path of the playbook directory. */
+  readonly playbookDirectory: string;
   readonly #directory: string;
   readonly #vault: VaultOptions;
   /**
@@ -49,15 +53,18 @@ export class InventoryFiles {
   readonly #bases: readonly string[];
   /** A cache of parsed variable files, keyed by path without the extension. */
   readonly #variables = new Map<string, InventoryVariablesByName>();
+  /** The keys of `#variables` for which an encrypted file was skipped. */
+  readonly #skipped = new Set<string>();
 
   /** Reads the inventory at `path`. Relative paths are resolved against `directory`. */
   constructor(path: string, directory: string, { playbookDirectory = ".", ...vault }: InventoryFileOptions) {
     this.#directory = directory;
     this.#vault = vault;
+    this.playbookDirectory = resolve(directory, playbookDirectory);
     if (!this.#stat(playbookDirectory)?.isDirectory())
       throw inventoryErrorAt(playbookDirectory, "playbook_dir must be a directory");
     const base = this.#stat(path)?.isDirectory() ? path : dirname(path);
-    const isSame = resolve(directory, base) === resolve(directory, playbookDirectory);
+    const isSame = resolve(directory, base) === this.playbookDirectory;
     this.#bases = isSame ? [base] : [base, playbookDirectory];
     for (const file of this.#files(path, (name) => !ignored.test(name))) this.#addSource(file);
   }
@@ -70,29 +77,41 @@ export class InventoryFiles {
     folder: "group_vars" | "host_vars",
     members: readonly HostOrGroup[],
   ): readonly [string, InventoryVariable][] {
-    const stems = this.#bases.flatMap((base) => members.map(({ name }) => join(base, folder, name)));
-    return stems.flatMap((stem) => {
+    return this.#stems(folder, members).flatMap((stem) => {
       const variables = this.#variables.get(stem) ?? this.#readVariables(stem);
       this.#variables.set(stem, variables);
       return [...variables];
     });
   }
 
+  /** Checks whether {@link variables} has skipped an encrypted file for one of the groups or hosts. */
+  hasSkippedVariables(folder: "group_vars" | "host_vars", members: readonly HostOrGroup[]): boolean {
+    return this.#skipped.size > 0 && this.#stems(folder, members).some((stem) => this.#skipped.has(stem));
+  }
+
+  #stems(folder: string, members: readonly HostOrGroup[]): readonly string[] {
+    return this.#bases.flatMap((base) => members.map(({ name }) => join(base, folder, name)));
+  }
+
   #addSource(file: string): void {
-    const text = this.#text(file);
+    const { text, isVaulted } = this.#read(file);
+    if (text === undefined) {
+      this.hasSkippedSource = true;
+      return;
+    }
     const extension = extname(file);
     if (text.startsWith("#!"))
       throw inventoryErrorAt(`${file}:1`, `inventory scripts are not supported. ${exportAdvice}`);
     if (extension === ".toml")
       throw inventoryErrorAt(file, `TOML inventories are not supported. ${exportAdvice}`);
     const yaml = yamlExtensions.includes(extension)
-      ? new YamlFile(text, file, this.#vault.vaultPassword)
+      ? new YamlFile(text, file, this.#vault.vaultPassword, isVaulted)
       : undefined;
     // The format of a file without an extension is detected from its content.
     if (extension !== "" && yaml?.syntaxError) throw yaml.syntaxError;
     if (yaml !== undefined && !yaml.syntaxError && (extension !== "" || yaml.isMapping(yaml.root)))
       addYamlInventory(this.inventory, yaml);
-    else addIniInventory(this.inventory, text, file);
+    else addIniInventory(this.inventory, text, file, isVaulted);
   }
 
   #readVariables(stem: string): InventoryVariablesByName {
@@ -103,7 +122,9 @@ export class InventoryFiles {
     const files = this.#files(path, (name) => !/^\.|~$/.test(name) && yamlExtensions.includes(extname(name)));
     return new Map(
       files.flatMap((file) => {
-        const yaml = new YamlFile(this.#text(file), file, this.#vault.vaultPassword);
+        const { text, isVaulted } = this.#read(file);
+        if (text === undefined) this.#skipped.add(stem);
+        const yaml = new YamlFile(text ?? "", file, this.#vault.vaultPassword, isVaulted);
         if (yaml.syntaxError) throw yaml.syntaxError;
         return [...yaml.variables(yaml.root)];
       }),
@@ -123,12 +144,14 @@ export class InventoryFiles {
       .flatMap((name) => this.#files(join(path, name), accepts));
   }
 
-  #text(file: string): string {
+  /** Reads and decrypts a file. The text is missing if the file is skipped. */
+  #read(file: string): { readonly text?: string; readonly isVaulted: boolean } {
     const text = new TextDecoder().decode(this.#access(file, readRegularSync));
-    if (!isVaulted(text)) return text;
-    const { vaultPassword, skipVaulted } = this.#vault;
-    if (vaultPassword !== undefined) return decryptInventoryData(text, vaultPassword, file);
-    if (skipVaulted) return "";
+    if (!isVaultText(text)) return { text, isVaulted: false };
+    const { vaultPassword, skipVaulted, isPreview } = this.#vault;
+    if (vaultPassword !== undefined)
+      return { text: decryptInventoryData(text, vaultPassword, file), isVaulted: true };
+    if (skipVaulted || isPreview) return { isVaulted: true };
     throw inventoryErrorAt(`${file}:1`, `the file ${vaultedProblem}`);
   }
 

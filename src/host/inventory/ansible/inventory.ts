@@ -1,17 +1,12 @@
 /** @module Models the hosts and groups of an Ansible inventory. The parsers add each file to a shared `Inventory`. */
-import type { Plain } from "../../../values/plain-data.ts";
 import { inventoryErrorAt } from "../inventory-error.ts";
 import { expandHostPattern } from "./host-pattern.ts";
+import { type InventoryValue, Secret, SpelledNumber } from "./inventory-value.ts";
 
 export interface InventoryVariable {
-  readonly value: Plain;
+  readonly value: InventoryValue;
   /** The location of the definition, as `FILE:LINE`. */
   readonly location: string;
-  /**
-   * Set if the value is a Jinja template or is vault-encrypted, and could not be evaluated. This is an error only if no
-   * higher-precedence variable overrides it.
-   */
-  readonly unresolved?: "jinja" | "vault" | undefined;
 }
 
 export type InventoryVariablesByName = Map<string, InventoryVariable>;
@@ -24,9 +19,10 @@ export interface HostOrGroup {
   readonly variables: InventoryVariablesByName;
   /** The groups that directly contain this host or group. */
   readonly parents: Set<HostOrGroup>;
+  /** The hosts and the groups that a group directly contains, in the order in which they were added. */
+  readonly hosts: Set<HostOrGroup>;
+  readonly children: Set<HostOrGroup>;
 }
-
-export const hasJinja = (text: string): boolean => /\{\{|\{%/.test(text);
 
 export class Inventory {
   readonly hosts = new Map<string, HostOrGroup>();
@@ -49,6 +45,7 @@ export class Inventory {
     if (child === parent || child === this.#all || ancestors(parent).has(child))
       throw inventoryErrorAt(location, `the group "${child.name}" would contain itself`);
     child.parents.add(parent);
+    parent.children.add(child);
   }
 
   /** Adds hosts to a group. `pattern` is a host name with optional ranges and a port, such as `web[01:20]:2222`. */
@@ -59,8 +56,9 @@ export class Inventory {
       const host = known ?? declare(this.hosts, name, location);
       // As in Ansible, a port in `host:port` is ignored unless this is the first time that the host is listed.
       if (known === undefined && port !== undefined)
-        host.variables.set("ansible_port", { value: port, location });
+        host.variables.set("ansible_port", { value: BigInt(port), location });
       if (group !== this.#ungrouped) host.parents.add(group);
+      group.hosts.add(host);
       for (const [key, variable] of variables) host.variables.set(key, variable);
     }
   }
@@ -77,6 +75,29 @@ export class Inventory {
     );
   }
 
+  /**
+   * Returns the value of Ansible's `groups` variable. Each group lists its own hosts first, and then those of its
+   * descendants, level by level. Call it only after all files have been read.
+   */
+  listHostsByGroup(): ReadonlyMap<string, readonly string[]> {
+    const groups = [...this.groups.values()];
+    const isUngrouped = (host: HostOrGroup) => [...host.parents].every((parent) => parent === this.#all);
+    const ungrouped = [...this.#ungrouped.hosts, ...this.hosts.values()].filter(isUngrouped);
+    const topLevel = [
+      this.#ungrouped,
+      ...this.#all.children,
+      ...groups.filter(({ parents }) => parents.size === 0),
+    ];
+    const listHosts = (group: HostOrGroup): readonly string[] => {
+      const descendants = new Set([group]);
+      for (const one of descendants)
+        for (const child of one === this.#all ? topLevel : one.children) descendants.add(child);
+      const hosts = [...descendants].flatMap((one) => (one === this.#ungrouped ? ungrouped : [...one.hosts]));
+      return [...new Set(hosts)].map(({ name }) => name);
+    };
+    return new Map(groups.map((group) => [group.name, listHosts(group)]));
+  }
+
   /** Returns how deeply a group is nested below the `all` group. If it has several parents, the deepest one counts. */
   #depth(group: HostOrGroup): number {
     const depth =
@@ -86,11 +107,21 @@ export class Inventory {
   }
 }
 
-const priority = ({ variables }: HostOrGroup): number =>
-  Number(variables.get("ansible_group_priority")?.value ?? 1);
+function priority({ variables }: HostOrGroup): number {
+  const value = variables.get("ansible_group_priority")?.value ?? 1;
+  const plain = value instanceof Secret ? value.value : value;
+  return Number(plain instanceof SpelledNumber ? plain.value : String(plain));
+}
 
 function declare(members: Map<string, HostOrGroup>, name: string, location: string): HostOrGroup {
-  const member: HostOrGroup = { name, location, variables: new Map(), parents: new Set() };
+  const member: HostOrGroup = {
+    name,
+    location,
+    variables: new Map(),
+    parents: new Set(),
+    hosts: new Set(),
+    children: new Set(),
+  };
   members.set(name, member);
   return member;
 }

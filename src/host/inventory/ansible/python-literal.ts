@@ -4,11 +4,13 @@
  */
 
 import { hasRedundantZeros } from "../../../values/lexical-rules.ts";
-import type { Plain } from "../../../values/plain-data.ts";
+import { type InventoryScalar, SpelledNumber, type ValueTree } from "./inventory-value.ts";
+
+type Literal = ValueTree<never>;
 
 class InvalidLiteralError extends Error {}
 
-const constants: ReadonlyMap<string, Plain> = new Map([
+const constants: ReadonlyMap<string, Literal> = new Map([
   ["True", true],
   ["False", false],
   ["None", null],
@@ -26,9 +28,9 @@ const escapes: Readonly<Record<string, string>> = {
  * Parses a Python literal, or returns the text unchanged if it is not one.
  *
  * For example, `8080` is a number, `True` is a boolean and `['a', 1]` is a list, while `true`, `0644` and `1.2.3` are
- * strings. Unlike in Ansible, `1.10` and `000` also remain strings, so that their digits are preserved.
+ * strings. The numbers `1.10` and `000` keep their spelling.
  */
-export function parsePythonLiteral(text: string): Plain {
+export function parsePythonLiteral(text: string): Literal {
   const tokens = (text.match(/'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|#.*|[\w.+-]+|\S/g) ?? []).filter(
     (token) => !token.startsWith("#"),
   );
@@ -45,10 +47,10 @@ export function parsePythonLiteral(text: string): Plain {
 }
 
 /** Parses one literal from `stack`, which holds the remaining tokens in reverse order. */
-function parseLiteral(stack: string[]): Plain {
+function parseLiteral(stack: string[]): Literal {
   const token = stack.pop() ?? "";
   if (token === "[") return parseSequence(stack, "]", parseLiteral).items;
-  if (token === "{") return Object.fromEntries(parseSequence(stack, "}", parseEntry).items);
+  if (token === "{") return new Map(parseSequence(stack, "}", parseEntry).items);
   if (token !== "(") return parseScalar(token);
   const { items, hasComma } = parseSequence(stack, ")", parseLiteral);
   return items.length === 1 && !hasComma ? items[0]! : items;
@@ -67,18 +69,19 @@ function parseSequence<T>(stack: string[], end: string, item: (stack: string[]) 
   return { items, hasComma };
 }
 
-function parseEntry(stack: string[]): [string, Plain] {
+function parseEntry(stack: string[]): [InventoryScalar, Literal] {
   const key = parseLiteral(stack);
-  if (stack.pop() !== ":") throw new InvalidLiteralError();
-  return [String(key), parseLiteral(stack)];
+  if (stack.pop() !== ":" || Array.isArray(key) || key instanceof Map) throw new InvalidLiteralError();
+  return [key as InventoryScalar, parseLiteral(stack)];
 }
 
-function parseScalar(token: string): Plain {
+function parseScalar(token: string): Literal {
   const constant = constants.get(token);
   if (constant !== undefined) return constant;
   if (/^['"]./.test(token))
     return token.slice(1, -1).replace(/\\(x[\da-fA-F]{2}|u[\da-fA-F]{4}|.)/g, decodeEscape);
-  if (/^0+$|\./.test(token) && hasRedundantZeros(token)) return token;
+  if (/^0+$|\./.test(token) && hasRedundantZeros(token))
+    return new SpelledNumber(token, token.includes(".") ? Number(token) : 0n);
   if (/^[-+]?(0+|[1-9](_?\d)*|0x(_?[\da-f])+|0o(_?[0-7])+|0b(_?[01])+)$/i.test(token))
     return parseInteger(token);
   if (/^[-+]?((\d+\.\d*|\.\d+)(e[-+]?\d+)?|\d+e[-+]?\d+)$/i.test(token) && Number.isFinite(Number(token)))
@@ -90,7 +93,5 @@ const decodeEscape = (whole: string, code: string): string =>
   code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (escapes[code] ?? whole);
 
 /** Parses an integer of any size, with an optional sign, underscores and a `0x`, `0o` or `0b` prefix. */
-export function parseInteger(text: string): number | bigint {
-  const value = BigInt(text.replace(/[-+_]/g, "")) * (text.startsWith("-") ? -1n : 1n);
-  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
-}
+export const parseInteger = (text: string): bigint =>
+  BigInt(text.replace(/[-+_]/g, "")) * (text.startsWith("-") ? -1n : 1n);

@@ -6,6 +6,8 @@ export interface VaultOptions {
   readonly vaultPassword?: string | undefined;
   /** Whether to skip encrypted files and values if no password is set, instead of reporting an error. */
   readonly skipVaulted?: boolean;
+  /** Whether the call has a password that is unknown or must not be used. Encrypted data is then unknown. */
+  readonly isPreview?: boolean;
 }
 
 export const vaultedProblem =

@@ -2,14 +2,21 @@
  * @module Reads a YAML or JSON file as Ansible does, with PyYAML's scalar rules (`yes` is true, `y` is a string), merge
  * keys, `!vault` and `!unsafe`. These rules differ from those of `yamldecode`, which follows OpenTofu.
  *
- * Unlike in Ansible, `0644`, `1.10` and `22:22` remain strings. As numbers, they would reach a host as "420", "1.1" and
- * "1342".
+ * `0644`, `1.10` and `22:22` keep their spelling. As HCL numbers, they would reach a host as "420", "1.1" and "1342".
  */
 import type { Document, LineCounter, Scalar } from "yaml";
 import { hasRedundantZeros } from "../../../values/lexical-rules.ts";
-import type { Plain } from "../../../values/plain-data.ts";
 import { type InventoryError, inventoryErrorAt } from "../inventory-error.ts";
-import { hasJinja, type InventoryVariable, type InventoryVariablesByName } from "./inventory.ts";
+import type { InventoryVariablesByName } from "./inventory.ts";
+import {
+  encrypted,
+  formatKey,
+  type InventoryScalar,
+  type InventoryValue,
+  parseString,
+  Secret,
+  SpelledNumber,
+} from "./inventory-value.ts";
 import { parseInteger } from "./python-literal.ts";
 import { decryptInventoryData } from "./vault.ts";
 
@@ -25,6 +32,8 @@ export interface UnconvertedYamlNode {
   /** The location of the entry's key, as `FILE:LINE`. */
   readonly location: string;
   readonly depth: number;
+  /** The key of a mapping's entry, with its type. */
+  readonly key?: InventoryScalar;
 }
 
 /** A parsed YAML or JSON file of an inventory. All methods throw `InventoryError` for invalid content. */
@@ -32,7 +41,9 @@ export class YamlFile {
   readonly root: UnconvertedYamlNode;
   readonly #lines: LineCounter = new (yaml().LineCounter)();
   readonly #document: Document;
+  readonly #file: string;
   readonly #vaultPassword: string | undefined;
+  readonly #isVaulted: boolean;
   /**
    * Maps each YAML alias to its anchor node. The map is built once, because the `yaml` library would search the whole
    * document for every alias.
@@ -40,13 +51,16 @@ export class YamlFile {
   readonly #targets = new Map<unknown, unknown>();
   #nodes = 0;
 
-  constructor(text: string, file: string, vaultPassword: string | undefined) {
+  /** @param isVaulted whether `text` is the decrypted content of the file */
+  constructor(text: string, file: string, vaultPassword: string | undefined, isVaulted: boolean) {
     this.#document = yaml().parseDocument(text, {
       schema: "failsafe",
       lineCounter: this.#lines,
       uniqueKeys: false,
     });
+    this.#file = file;
     this.#vaultPassword = vaultPassword;
+    this.#isVaulted = isVaulted;
     this.root = { node: this.#document.contents, location: file, depth: 0 };
     const anchors = new Map<string, unknown>();
     yaml().visit(this.#document, {
@@ -78,10 +92,11 @@ export class YamlFile {
   entries(entry: UnconvertedYamlNode): ReadonlyMap<string, UnconvertedYamlNode> {
     const node = this.#resolve(entry);
     if (!yaml().isMap(node)) {
-      if (this.variable(entry).value === null) return new Map();
+      if (this.scalar(entry) === null) return new Map();
       throw inventoryErrorAt(entry.location, "expected a mapping (NAME: VALUE)");
     }
-    const entries = new Map<string, UnconvertedYamlNode>();
+    const merged: (readonly [string, UnconvertedYamlNode])[] = [];
+    const own: typeof merged = [];
     for (const { key, value } of node.items) {
       if (!yaml().isScalar(key))
         throw inventoryErrorAt(
@@ -89,50 +104,54 @@ export class YamlFile {
           "a mapping key must be a string. If a value starts with a Jinja expression, put it in quotes",
         );
       const inner = { node: value, location: this.#location(key.range?.[0] ?? 0), depth: entry.depth + 1 };
-      if (key.value !== "<<") entries.set(String(scalarValue(key)), inner);
+      if (key.value !== "<<") own.push([formatKey(scalarValue(key)), { ...inner, key: scalarValue(key) }]);
       else
-        for (const [name, merged] of (this.#items(inner) ?? [inner]).flatMap((one) => [...this.entries(one)]))
-          if (!entries.has(name)) entries.set(name, merged);
+        for (const source of (this.#items(inner) ?? [inner]).toReversed())
+          for (const one of this.entries(source)) merged.push(one);
     }
-    return entries;
+    // As in PyYAML, the merged keys come first, and a later entry replaces the value of an earlier one.
+    return new Map([...merged, ...own]);
   }
 
   variables(entry: UnconvertedYamlNode): InventoryVariablesByName {
-    return new Map([...this.entries(entry)].map(([name, inner]) => [name, this.variable(inner)]));
+    return new Map(
+      [...this.entries(entry)].map(([name, inner]) => {
+        const value = this.#value(inner, name, false);
+        return [name, { value: this.#isVaulted ? new Secret(value) : value, location: inner.location }];
+      }),
+    );
   }
 
-  variable(entry: UnconvertedYamlNode): InventoryVariable {
-    const reasons = new Set<InventoryVariable["unresolved"]>();
-    const value = this.#value(entry, reasons, false);
-    return { value, location: entry.location, unresolved: reasons.has("vault") ? "vault" : [...reasons][0] };
+  /** Returns the value of a scalar, or undefined for a mapping or a sequence. */
+  scalar(entry: UnconvertedYamlNode): InventoryScalar | undefined {
+    const node = this.#resolve(entry);
+    if (!yaml().isNode(node)) return null;
+    return yaml().isScalar(node) ? scalarValue(node) : undefined;
   }
 
   /**
    * Converts a node to a value. `inUnsafe` is true below a node with the tag `!unsafe`, where Jinja syntax is plain
-   * text.
+   * text. As in Ansible, a `!vault` value is not a template either.
    */
-  #value(
-    entry: UnconvertedYamlNode,
-    unresolved: Set<InventoryVariable["unresolved"]>,
-    inUnsafe: boolean,
-  ): Plain {
+  #value(entry: UnconvertedYamlNode, variable: string, inUnsafe: boolean): InventoryValue {
     const node = this.#resolve(entry);
     if (!yaml().isNode(node)) return null;
     const isUnsafe = inUnsafe || node.tag === "!unsafe";
     if (!yaml().isScalar(node)) {
-      const convert = (inner: UnconvertedYamlNode): Plain => this.#value(inner, unresolved, isUnsafe);
+      const convert = (inner: UnconvertedYamlNode) => this.#value(inner, variable, isUnsafe);
       return (
         this.#items(entry)?.map(convert) ??
-        Object.fromEntries([...this.entries(entry)].map(([name, inner]) => [name, convert(inner)]))
+        new Map([...this.entries(entry).values()].map((inner) => [inner.key ?? null, convert(inner)]))
       );
     }
-    const text = String(node.value);
-    if (node.tag === "!vault") {
-      if (this.#vaultPassword !== undefined)
-        return decryptInventoryData(text, this.#vaultPassword, entry.location);
-      unresolved.add("vault");
-    } else if (!isUnsafe && hasJinja(text)) unresolved.add("jinja");
-    return scalarValue(node);
+    if (node.tag === "!vault")
+      return this.#vaultPassword === undefined
+        ? encrypted
+        : new Secret(decryptInventoryData(String(node.value), this.#vaultPassword, entry.location));
+    const value = scalarValue(node);
+    if (isUnsafe || typeof value !== "string") return value;
+    const location = this.#location(node.range?.[0] ?? 0);
+    return parseString(value, { variable, location, isVaulted: this.#isVaulted });
   }
 
   #items(entry: UnconvertedYamlNode): readonly UnconvertedYamlNode[] | undefined {
@@ -156,7 +175,7 @@ export class YamlFile {
   }
 
   #location(offset: number): string {
-    return `${this.root.location}:${this.#lines.linePos(offset).line}`;
+    return `${this.#file}:${this.#lines.linePos(offset).line}`;
   }
 }
 
@@ -164,19 +183,28 @@ export class YamlFile {
  * Converts a YAML scalar to a string, number, boolean or null, using PyYAML's rules (yaml.org/type). Dates and
  * infinities remain strings, because HCL cannot store them.
  */
-function scalarValue({ value, type, tag }: Scalar): Plain {
+function scalarValue({ value, type, tag }: Scalar): InventoryScalar {
   const text = String(value ?? "");
   if (tag === undefined || tag === "!unsafe" ? type !== "PLAIN" : !/:(int|float|bool|null)$/.test(tag))
     return text;
   if (/^(~|null|Null|NULL|)$/.test(text)) return null;
   if (/^(yes|Yes|YES|true|True|TRUE|on|On|ON)$/.test(text)) return true;
   if (/^(no|No|NO|false|False|FALSE|off|Off|OFF)$/.test(text)) return false;
-  if (tag === undefined && (hasRedundantZeros(text) || text.includes(":"))) return text;
+  const number = parseNumber(text);
+  if (number === undefined) return text;
+  return tag === undefined && (hasRedundantZeros(text) || text.includes(":"))
+    ? new SpelledNumber(text, number)
+    : number;
+}
+
+function parseNumber(text: string): bigint | number | undefined {
   if (/^[-+]?0[0-7_]+$/.test(text)) return parseInteger(text.replace("0", "0o0"));
   if (/^[-+]?(0|[1-9][\d_]*|0x[\da-fA-F][\da-fA-F_]*|0b[01][01_]*)$/.test(text)) return parseInteger(text);
   const digits = text.replaceAll("_", "");
   if (/^([-+]?\d[\d_]*\.[\d_]*|\.\d[\d_]*)([eE][-+]\d{1,2})?$/.test(text)) return Number(digits);
-  if (/^[1-9][\d_]*(:[0-5]?\d)+(\.\d*)?$/.test(text))
-    return digits.split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
-  return text;
+  if (!/^[1-9][\d_]*(:[0-5]?\d)+(\.\d*)?$/.test(text)) return undefined;
+  const parts = digits.split(":");
+  return text.includes(".")
+    ? parts.reduce((sum, part) => sum * 60 + Number(part), 0)
+    : parts.reduce((sum, part) => sum * 60n + BigInt(part), 0n);
 }

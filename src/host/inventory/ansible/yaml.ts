@@ -48,6 +48,6 @@ function addGroup(
  * entry.
  */
 function members(file: YamlFile, section: UnconvertedYamlNode): ReadonlyMap<string, UnconvertedYamlNode> {
-  const only = file.isMapping(section) ? undefined : file.variable(section).value;
+  const only = file.isMapping(section) ? undefined : file.scalar(section);
   return typeof only === "string" ? new Map([[only, { ...section, node: null }]]) : file.entries(section);
 }

@@ -64,3 +64,7 @@ function parseHostList(list: string, differences: Record<string, object> = {}): 
     }),
   );
 }
+
+/** Removes the variables that Conn3x adds for Jinja, such as `conn3x_key_order`, from hosts. */
+export const withoutReservedVariables = (hosts: unknown): unknown =>
+  JSON.parse(JSON.stringify(hosts, (key, value) => (key.startsWith("conn3x_") ? undefined : value)));

@@ -1,0 +1,177 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { unmarkDeep } from "../../../values/marks.ts";
+import { children, getPath, isWhollyKnown } from "../../../values/nested-values.ts";
+import { formatPath } from "../../../values/path.ts";
+import { type PlainObject, toPlain } from "../../../values/plain-data.ts";
+import { describeUnevaluated, findUnevaluated } from "../../../values/unevaluated-value.ts";
+import type { Value } from "../../../values/value.ts";
+import { jinjaInventory, readRecordedValues } from "../testing/jinja-inventory.ts";
+import { type InventoryConversionOptions, readAnsibleHosts } from "./hosts.ts";
+
+const root = mkdtempSync(join(tmpdir(), "conn3x-inventory-"));
+afterAll(() => rmSync(root, { recursive: true }));
+
+function read(hosts: string, variables: string, options?: InventoryConversionOptions): Value {
+  const directory = join(root, String(readdirSync(root).length));
+  mkdirSync(join(directory, "group_vars"), { recursive: true });
+  writeFileSync(join(directory, "hosts"), hosts);
+  writeFileSync(join(directory, "group_vars/all"), variables);
+  return readAnsibleHosts("hosts", directory, options);
+}
+
+const readFixture = (options: InventoryConversionOptions): Value =>
+  readAnsibleHosts("hosts.ini", join(jinjaInventory, ".."), options);
+const get = (value: Value, path: string): Value =>
+  getPath(
+    value,
+    path.split(".").map((attribute) => ({ attribute })),
+  )!;
+const getError = (value: Value, path: string): string =>
+  describeUnevaluated(findUnevaluated(get(value, path))!);
+
+describe("with the vault password", () => {
+  const hosts = readFixture({ vaultPassword: "fixture" });
+  // Ansible can evaluate the first two in a play without facts and roles, but another play may give another value.
+  const unevaluated =
+    "with_default peer_fact from_fact uses_fact partly loop_a loop_b invalid vault_braces".split(" ");
+
+  test.each(Object.entries(readRecordedValues()))(
+    "evaluates the variables of %s like Ansible",
+    (host, recorded) => {
+      const { vars, address, user, port, become_password } = (toPlain(hosts) as PlainObject)[
+        host
+      ] as PlainObject;
+      const login = host.startsWith("lone")
+        ? {}
+        : { ansible_host: address, ansible_user: user, ansible_port: port };
+      const found = Object.entries({
+        ...(vars as PlainObject),
+        ...login,
+        ansible_become_pass: become_password,
+      });
+      const expected = Object.entries(recorded).map(([name, json]) => [name, JSON.parse(json)] as const);
+      const spelled = { mode: "0400", version: "1.10", ...(host === "db1" && { ini_version: "1.10" }) };
+      const isCompared = ([name]: readonly [string, unknown]) =>
+        !unevaluated.includes(name) && !name.startsWith("conn3x_");
+      expect(Object.fromEntries(found.filter(isCompared))).toEqual({
+        ...Object.fromEntries(expected.filter(isCompared)),
+        ...spelled,
+      });
+      for (const name of unevaluated)
+        expect(
+          findUnevaluated(get(getPath(hosts, [{ attribute: host }])!, `vars.${name}`)),
+          name,
+        ).toBeDefined();
+    },
+  );
+
+  test("marks only the values that are derived from vaulted data", () => {
+    const paths = unmarkDeep(get(hosts, "web1")).paths.map(({ path }) =>
+      formatPath(path).replace(/^vars\./, ""),
+    );
+    const expected = `become_password vault_db_password vault_token vault_map vault_braces overridden uses_overridden inline
+      uses_inline db_password db.password dsn peer_password users[0].token conn3x_jinja_vars.vault_map`;
+    expect(paths.sort()).toEqual(expected.split(/\s+/).sort());
+  });
+
+  test("has no vaulted text outside the sensitive values", () => {
+    const listPublic = (value: Value): unknown =>
+      value.marks ? null : typeof value.data === "string" ? value.data : [...children(value)].map(listPublic);
+    expect(JSON.stringify(listPublic(hosts))).not.toContain("hunter2");
+    expect(getError(hosts, "web1.vars.vault_braces")).not.toContain("hunter2");
+  });
+
+  test.each([
+    [
+      "with_default",
+      /^group_vars\/all\/main.yml:51: "with_default" needs "role_setting", which the inventory does not/,
+    ],
+    [
+      "uses_fact",
+      /:53: "uses_fact" uses "from_fact" \(group_vars\/all\/main.yml:52\), which needs "ansible_facts"/,
+    ],
+    ["partly", /:57: "partly" needs "role_setting"/],
+    ["loop_a", /"loop_a" refers to itself in a recursive loop/],
+    ["invalid", /:61: "invalid" cannot be evaluated/],
+  ])("reports the location and the cause for %s", (name, message) => {
+    expect(getError(hosts, `web1.vars.${name}`)).toMatch(message);
+  });
+
+  test("lists the names that an unevaluated variable needs", () => {
+    expect(toPlain(get(hosts, "web1.vars.conn3x_unevaluated_names"))).toMatchObject({
+      uses_fact: ["from_fact", "db_password", "ansible_facts"],
+      partly: ["role_setting"],
+    });
+  });
+});
+
+describe("without decryption", () => {
+  test("returns only the names and groups of hosts that have an encrypted file", () => {
+    const host = get(readFixture({ isPreview: true }), "db1");
+    expect(["address", "vars", "groups"].map((name) => isWhollyKnown(get(host, name)))).toEqual([
+      false,
+      false,
+      true,
+    ]);
+  });
+
+  test("with skip_vaulted, leaves only the values unknown that need a missing name", () => {
+    const vars = get(readFixture({ isPreview: true, skipVaulted: true }), "web1.vars");
+    const unknown = ["url", "db.host", "db.password", "uses_inline"].filter(
+      (name) => !isWhollyKnown(get(vars, name)),
+    );
+    expect(unknown).toEqual(["db.password", "uses_inline"]);
+  });
+});
+
+test("replaces the address of only the host whose connection variable is unevaluated", () => {
+  const hosts = read("a login=me\nb", "ansible_user: '{{ login }}'");
+  expect(toPlain(get(hosts, "a"))).toMatchObject({ address: "a", user: "me" });
+  expect(getError(hosts, "b.address")).toContain('group_vars/all:1: "ansible_user" needs "login"');
+});
+
+test("does not evaluate a template that reads a deferred variable or a fact", () => {
+  const variables = "x: 1\ny: '{{ x }}'\nansible_fqdn: a\nz: '{{ ansible_fqdn }}'";
+  const hosts = read("a", variables, { defer: ["x"] });
+  for (const name of ["y", "z"])
+    expect(getError(hosts, `a.vars.${name}`)).toContain("is set during the play");
+});
+
+test("does not reveal a secret in the error of a template that uses it", () => {
+  const variables = "x: '{{ {}[vault_db_password] }}'\ny: \"{{ lookup('vars', vault_db_password) }}\"";
+  const playbookDirectory = join(root, "secret");
+  mkdirSync(join(playbookDirectory, "host_vars"), { recursive: true });
+  writeFileSync(join(playbookDirectory, "host_vars/db1"), variables);
+  const hosts = readFixture({ vaultPassword: "fixture", playbookDirectory });
+  for (const name of ["x", "y"]) expect(getError(hosts, `db1.vars.${name}`)).not.toContain("hunter2");
+});
+
+test("adds no reserved variables if HCL loses nothing", () => {
+  expect(toPlain(get(read("a\nb", "x: { a: 1, b: '{{ 1.5 }}' }"), "a.vars"))).toEqual({
+    x: { a: 1, b: 1.5 },
+  });
+});
+
+test("lists a sorted dictionary in conn3x_key_order only if its keys also occur in another order", () => {
+  const hosts = read("a", "x: [{ b: 1, a: 1 }, { a: 1, b: 1 }, { c: 1, d: 1 }]");
+  expect(toPlain(get(hosts, "a.vars.conn3x_key_order"))).toEqual([
+    ["b", "a"],
+    ["a", "b"],
+  ]);
+});
+
+test("ends a long chain of variables with an error", () => {
+  const chain = Array.from({ length: 2000 }, (_, index) => `v${index}: '{{ v${index + 1} }}'\n`);
+  expect(getError(read("a", `${chain.join("")}v2000: 1`), "a.vars.v0")).toContain("chain of more than");
+});
+
+test("shares a result between hosts unless they differ in a variable that it reads", () => {
+  const variables = `own: "{{ inventory_hostname }}"\nall: "{{ groups.all | map('extract', hostvars, 'own') | list }}"\nx: 1\ny: "{{ [x] }}"`;
+  const hosts = read("h[1:2000]\nother x=2", variables);
+  expect(get(hosts, "h2000.vars.all")).toBe(get(hosts, "other.vars.all"));
+  expect(get(hosts, "h2000.vars.y")).toBe(get(hosts, "h1.vars.y"));
+  expect(toPlain(get(hosts, "other.vars.y"))).toEqual([2]);
+});
