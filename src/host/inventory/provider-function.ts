@@ -1,9 +1,9 @@
 /** @module Defines the interface of a provider function (`provider::conn3x::NAME`). */
 
-import type { Value } from "../../values/value.ts";
 import type { Path } from "../../values/path.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import type { Type } from "../../values/type.ts";
+import type { Value } from "../../values/value.ts";
 
 export interface ProviderFunctionParameter {
   readonly name: string;

@@ -8,7 +8,7 @@ import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { DecryptionError, decryptionFunctions } from "../../lang/decryption/index.ts";
 import { JinjaError } from "../../lang/jinja/index.ts";
-import { fromPlain, type Plain, toPlain } from "../../values/plain-data.ts";
+import { fromPlain, toPlain } from "../../values/plain-data.ts";
 import { dynamicType, stringType } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 import { listConfiguredHosts, SshConfigError } from "../ssh/index.ts";

@@ -10,8 +10,8 @@ import { jsonText, toJson } from "../../../values/json/json.ts";
 import { withMark } from "../../../values/marks.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { dynamicType } from "../../../values/type.ts";
-import { wrapTemplateFunction } from "./wrap-template-function.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
+import { wrapTemplateFunction } from "./wrap-template-function.ts";
 
 /** The clock readings for the `plantimestamp()` and `timestamp()` functions. */
 export interface TimeFunctionClock {

@@ -7,9 +7,9 @@ import { matchesPatterns } from "../../ssh/index.ts";
 import { getFactName, isAnsibleFact } from "../ansible-context/variable-names.ts";
 import { InventoryError, inventoryErrorAt } from "../inventory-error.ts";
 import { connectionVariables } from "./connection-variables.ts";
-import { HostScope } from "./host-scope.ts";
 import { toMarkedValue } from "./host-value.ts";
 import { type InventoryFileOptions, InventoryFiles } from "./inventory-files.ts";
+import { InventoryHost } from "./inventory-host.ts";
 import { containsEncrypted, containsSecret, Secret } from "./inventory-value.ts";
 import { createJinjaHints } from "./jinja-hints.ts";
 import { type EvaluatedValue, UnevaluatedTemplate, VariableEvaluator } from "./variable-evaluator.ts";
@@ -64,7 +64,7 @@ export function readAnsibleHosts(
       );
   const groups = inventory.listHostsByGroup();
   const scopes = new Map(
-    [...inventory.hosts].map(([name, host]) => [name, new HostScope(host, files, groups, directory)]),
+    [...inventory.hosts].map(([name, host]) => [name, new InventoryHost(host, files, groups, directory)]),
   );
   // Facts override inventory variables.
   const isDeferred = (name: string): boolean =>
@@ -72,7 +72,7 @@ export function readAnsibleHosts(
   const evaluator = new VariableEvaluator(scopes, { playbookDirectory, isPreview, isDeferred });
   const listHints = createJinjaHints(groups);
   const problems: VariableConversionErrors = new Set();
-  const convertHost = (host: HostScope): Values => {
+  const convertHost = (host: InventoryHost): Values => {
     if (host.hasSkippedFile && isSkippedUnknown)
       return new Map(
         Object.entries({ address: unknown, zone: unknown, groups: host.groupNames, vars: unknown }),
@@ -89,7 +89,7 @@ export function readAnsibleHosts(
 }
 
 function evaluateVariables(
-  host: HostScope,
+  host: InventoryHost,
   evaluator: VariableEvaluator,
   { ignore = [], skipVaulted, isPreview }: InventoryConversionOptions,
   problems: VariableConversionErrors,
@@ -108,7 +108,7 @@ function evaluateVariables(
  * cannot be used with a default in place of that setting, and does not affect circuits with other hosts.
  */
 function convertLoginSettings(
-  host: HostScope,
+  host: InventoryHost,
   values: Values,
   { vaultPassword, isPreview }: InventoryConversionOptions,
   problems: VariableConversionErrors,

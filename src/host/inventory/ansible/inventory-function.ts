@@ -1,5 +1,5 @@
 /** @module Defines the provider function `ansible_inventory`. */
-import type { ProviderFunction } from "../provider-function.ts";
+
 import { homedir } from "node:os";
 import { didYouMean } from "../../../diagnostics/suggestions.ts";
 import { isCheckoutUntrusted } from "../../../platform/files/file-access-boundary.ts";
@@ -8,6 +8,7 @@ import { isPlainObject, type PlainObject } from "../../../values/plain-data.ts";
 import { dynamicType, stringType } from "../../../values/type.ts";
 import { isUnknown, Unknown, unknownValue } from "../../../values/value.ts";
 import { InventoryError } from "../inventory-error.ts";
+import type { ProviderFunction } from "../provider-function.ts";
 import { toLayout } from "./host-value.ts";
 import { type InventoryConversionOptions, readAnsibleHosts } from "./hosts.ts";
 

@@ -7,7 +7,7 @@ import { JinjaError, type JinjaScalar, scanString, toPythonString } from "../../
 import { memoize } from "../../../values/memoize.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { HostScope } from "./host-scope.ts";
+import type { InventoryHost } from "./inventory-host.ts";
 import {
   containsSecret,
   createSearch,
@@ -29,7 +29,7 @@ const isSorted = (names: readonly string[]): boolean =>
 /** Creates the function that returns the reserved variables of a host. */
 export function createJinjaHints(
   groups: ReadonlyMap<string, readonly string[]>,
-): (host: HostScope, variables: Variables) => Variables {
+): (host: InventoryHost, variables: Variables) => Variables {
   const emptyGroups = [...groups.keys()].filter(
     (name) => name !== "ungrouped" && groups.get(name)!.length === 0,
   );
@@ -94,7 +94,7 @@ const needsLiteral = (value: unknown): boolean =>
   Number.isInteger(value) || hasOtherKeys(value) || (value instanceof Secret && containsUnsorted(value));
 const differsInJinja = createSearch((value) => value instanceof SpelledNumber || needsLiteral(value));
 
-function listJinjaValues(host: HostScope, variables: Variables): Variables {
+function listJinjaValues(host: InventoryHost, variables: Variables): Variables {
   const values = new Map<string, EvaluatedValue>();
   for (const [variable, value] of variables) {
     if (!differsInJinja(value)) continue;
@@ -137,7 +137,7 @@ function formatLiteral(value: EvaluatedValue): string {
 }
 
 /** Lists the names that each variable with an unevaluated template may read, directly or through other such variables. */
-function listNeededNames(host: HostScope, variables: Variables): Variables {
+function listNeededNames(host: InventoryHost, variables: Variables): Variables {
   const listOwn = (name: string): readonly string[] =>
     listTemplates(variables.get(name) ?? null).flatMap((template) => {
       const { variables: names, isComplete } = scanTemplate(template);

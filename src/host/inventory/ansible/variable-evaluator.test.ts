@@ -8,6 +8,7 @@ import { formatPath } from "../../../values/path.ts";
 import { type PlainObject, toPlain } from "../../../values/plain-data.ts";
 import { describeUnevaluated, findUnevaluated } from "../../../values/unevaluated-value.ts";
 import type { Value } from "../../../values/value.ts";
+import { jinjaFunctions } from "../jinja-functions.ts";
 import { jinjaInventory, readRecordedValues } from "../testing/jinja-inventory.ts";
 import { type InventoryConversionOptions, readAnsibleHosts } from "./hosts.ts";
 
@@ -65,6 +66,22 @@ describe("with the vault password", () => {
           findUnevaluated(get(getPath(hosts, [{ attribute: host }])!, `vars.${name}`)),
           name,
         ).toBeDefined();
+    },
+  );
+
+  test.each(Object.entries(readRecordedValues()))(
+    "lets Jinja see the types and orders of %s that Ansible has",
+    (name, recorded) => {
+      const all = toPlain(hosts) as PlainObject;
+      const options = { hosts: all, host: { ...(all[name] as PlainObject), name } };
+      const evaluate = jinjaFunctions.find((one) => one.name === "jinja_value")!.call!;
+      // `peer_fact` needs the facts of a host, and login secrets are not variables.
+      const { peer_fact: _, ansible_become_pass: __, ...expected } = recorded;
+      const found = Object.keys(expected).map((key) => [
+        key,
+        evaluate([`{{ ${key} | to_json }}`, {}, options], root),
+      ]);
+      expect(Object.fromEntries(found)).toEqual(expected);
     },
   );
 

@@ -14,7 +14,7 @@ import {
   scanString,
 } from "../../../lang/jinja/index.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { HostScope } from "./host-scope.ts";
+import type { InventoryHost } from "./inventory-host.ts";
 import {
   containsSecret,
   createSearch,
@@ -88,22 +88,22 @@ const needsEvaluation = createSearch((value) => value instanceof InventoryTempla
 
 /** Evaluates the variables of all hosts of one inventory. */
 export class VariableEvaluator {
-  readonly #hosts: ReadonlyMap<string, HostScope>;
+  readonly #hosts: ReadonlyMap<string, InventoryHost>;
   readonly #options: EvaluatorOptions;
   readonly #templateResults = new Map<object, SharedResults<Outcome<JinjaData | Failure>>>();
   readonly #valueResults = new Map<object, SharedResults<Outcome<EvaluatedValue>>>();
   readonly #constants = new WeakMap<object, JinjaValue>();
   /** The templates that have exceeded a limit. They are not tried on further hosts, which could take hours. */
   readonly #tooExpensive = new Map<InventoryTemplate, Failure>();
-  readonly #running: { readonly template: InventoryTemplate; readonly host: HostScope }[] = [];
+  readonly #running: { readonly template: InventoryTemplate; readonly host: InventoryHost }[] = [];
 
-  constructor(hosts: ReadonlyMap<string, HostScope>, options: EvaluatorOptions) {
+  constructor(hosts: ReadonlyMap<string, InventoryHost>, options: EvaluatorOptions) {
     this.#hosts = hosts;
     this.#options = options;
   }
 
   /** Replaces the templates in a value. Hosts for which the result is the same receive the same object. */
-  evaluate(value: InventoryValue, host: HostScope, trace?: Trace): EvaluatedValue {
+  evaluate(value: InventoryValue, host: InventoryHost, trace?: Trace): EvaluatedValue {
     if (value === encrypted) return unknownSecret;
     if (!needsEvaluation(value)) return value as EvaluatedValue;
     const { result } = share(this.#valueResults, value as object, host, trace, (own) =>
@@ -114,7 +114,7 @@ export class VariableEvaluator {
     return result;
   }
 
-  #evaluateLeaf(template: InventoryTemplate, host: HostScope, trace: Trace): EvaluatedValue {
+  #evaluateLeaf(template: InventoryTemplate, host: InventoryHost, trace: Trace): EvaluatedValue {
     const result = this.#render(template, host, trace);
     if (!(result instanceof Failure)) return trace.isSecret ? new Secret(result) : result;
     if (result.reason === undefined) return unknownSecret;
@@ -123,7 +123,7 @@ export class VariableEvaluator {
     return new UnevaluatedTemplate(template, `"${template.origin.variable}" ${subject}${result.reason}`);
   }
 
-  #render(template: InventoryTemplate, host: HostScope, trace: Trace): JinjaData | Failure {
+  #render(template: InventoryTemplate, host: InventoryHost, trace: Trace): JinjaData | Failure {
     const run = (own: Trace): JinjaData | Failure => {
       const result = this.#tooExpensive.get(template) ?? this.#run(template, host, own);
       if (result instanceof Failure) result.source ??= template;
@@ -133,7 +133,7 @@ export class VariableEvaluator {
     return share(this.#templateResults, template, host, trace, run, isReusable).result;
   }
 
-  #run(template: InventoryTemplate, host: HostScope, trace: Trace): JinjaData | Failure {
+  #run(template: InventoryTemplate, host: InventoryHost, trace: Trace): JinjaData | Failure {
     if (this.#running.some((one) => one.template === template && one.host === host))
       return new Failure("refers to itself in a recursive loop", true);
     if (this.#running.length >= maxDepth)
@@ -178,7 +178,7 @@ export class VariableEvaluator {
    * @param trace receives the reads
    * @param outer the trace of the running template, which receives the sensitivity
    */
-  #read(name: string, host: HostScope, trace: Trace, outer: Trace): JinjaValue {
+  #read(name: string, host: InventoryHost, trace: Trace, outer: Trace): JinjaValue {
     trace.reads.set(name, host.getDefinition(name));
     if (name === "hostvars") return this.#createHostvars(outer);
     const value = host.get(name);
@@ -210,7 +210,7 @@ export class VariableEvaluator {
     );
   }
 
-  #toJinja(value: InventoryValue, host: HostScope, trace: Trace, outer: Trace): JinjaValue {
+  #toJinja(value: InventoryValue, host: InventoryHost, trace: Trace, outer: Trace): JinjaValue {
     if (value === encrypted)
       throw new Failure(this.#options.isPreview ? undefined : "needs a value that skip_vaulted skips");
     if (typeof value !== "object" || value === null) return value;
@@ -257,7 +257,7 @@ const createTrace = (): Trace => ({ reads: new Map(), isSecret: false });
 function share<T>(
   cache: Map<object, SharedResults<Outcome<T>>>,
   key: object,
-  host: HostScope,
+  host: InventoryHost,
   trace: Trace | undefined,
   compute: (trace: Trace) => T,
   isReusable: (result: T) => boolean = () => true,

@@ -6,7 +6,7 @@ import type { InventoryFiles } from "./inventory-files.ts";
 import { type InventoryValue, splitLocation } from "./inventory-value.ts";
 
 /** The variables of one host. */
-export class HostScope {
+export class InventoryHost {
   readonly name: string;
   /** The sorted names of the host's groups, without `all`. */
   readonly groupNames: readonly string[];
