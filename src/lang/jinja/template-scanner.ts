@@ -197,7 +197,10 @@ export class TemplateScanner {
     else if (!findLookup(name)) this.report(describeUnsupportedLookup(name), location);
     const kind = name?.split(".").at(-1);
     for (const term of terms) {
-      if (kind === "vars" && term === undefined) this.isComplete = false;
+      if (term !== undefined && isTemplate(term)) {
+        this.scanSource(term, location, defaultSyntax, true);
+        this.isComplete = false;
+      } else if (kind === "vars" && term === undefined) this.isComplete = false;
       else if (kind === "vars") this.addVariable(term!);
       else if (kind === "file") this.find(term, (known) => this.searchPath.findForLookup(known, "files"));
       else if (kind === "template") {

@@ -3,7 +3,7 @@ import { reserveList, spend, stepCost } from "../python/budget.ts";
 import { contains, isEqual, sortBy } from "../python/compare.ts";
 import { dictMethods } from "../python/container-methods.ts";
 import { type BuiltinTable, bindArguments, defineBuiltin } from "../python/define-builtin.ts";
-import { capture, fail, Marker } from "../python/marker.ts";
+import { fail, Marker } from "../python/marker.ts";
 import { getOwnAttribute } from "../python/members.ts";
 import {
   asMapping,
@@ -42,9 +42,12 @@ function merge(base: Mapping, overlay: Mapping, isRecursive: boolean, listMerge:
   const mergeLists =
     listMerges.get(listMerge) ?? fail(`"list_merge" must be one of ${[...listMerges.keys()].join(", ")}.`);
   // Ansible does not merge equal dictionaries, so their lists are not doubled.
-  const result: Dict = new Map(capture(() => isEqual(base, overlay)) === true ? [] : listEntries(base));
+  const result: Dict = new Map(
+    isEqual(base, overlay) ? [] : listEntries(base).map(([key, value]) => [key, use(value)]),
+  );
   for (const [key, added] of listEntries(overlay)) {
     const old = getEntry(result, key);
+    use(added);
     const merged =
       isRecursive && isMapping(old) && isMapping(added)
         ? merge(old, added, true, listMerge)

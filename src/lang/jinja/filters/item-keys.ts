@@ -32,12 +32,8 @@ export function createAttributeGetter(attribute: Value, fallback: Value = null):
 }
 
 /** Returns a function that computes the key by which an item is sorted or compared. */
-export function createKeyGetter(
-  attribute: Value,
-  caseSensitive: Value,
-  fallback: Value = null,
-): (item: Value) => Value {
-  const getAttribute = createAttributeGetter(attribute, fallback);
+export function createKeyGetter(attribute: Value, caseSensitive: Value): (item: Value) => Value {
+  const getAttribute = createAttributeGetter(attribute);
   return (item) => {
     const key = use(getAttribute(item));
     if (typeof key !== "string" || isTruthy(caseSensitive)) return key;

@@ -113,17 +113,16 @@ export const listFilters: BuiltinTable = {
   ),
   groupby: defineBuiltin(
     "value attribute default? case_sensitive?",
-    (value, attribute, fallback = null, caseSensitive = false) => {
-      const getKey = createKeyGetter(attribute, caseSensitive, fallback);
+    // In Ansible, a missing attribute is an error even with a default.
+    (value, attribute, _fallback, caseSensitive = false) => {
+      const getKey = createKeyGetter(attribute, caseSensitive);
       const groups: Value[][] = [];
       for (const item of sortBy(iterate(value), getKey)) {
         const group = groups.at(-1);
         if (group && isEqual(getKey(group[0]!), getKey(item))) group.push(item);
         else groups.push([item]);
       }
-      return groups.map((group) =>
-        GroupTuple.from([createAttributeGetter(attribute, fallback)(group[0]!), group]),
-      );
+      return groups.map((group) => GroupTuple.from([createAttributeGetter(attribute)(group[0]!), group]));
     },
   ),
   join: defineBuiltin("value d? attribute?", (value, separator = "", attribute = null) =>

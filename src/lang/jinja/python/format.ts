@@ -147,7 +147,7 @@ function formatValue(value: Value, specification: string): string {
 
 /**
  * Returns the result of `template.format(*args, **keywords)`.
- * @param getMember resolves the parts `.name` and `[key]` of a field
+ * @param getMember resolves the part `[key]` of a field
  */
 export function formatBraces(
   template: string,
@@ -159,14 +159,13 @@ export function formatBraces(
   const expand = (text: string): string =>
     text.replace(/\{\{|\}\}|\{((?:[^{}]|\{[^{}]*\})*)\}|[{}]/g, (all, field: string | undefined) => {
       if (field === undefined && all.length === 2) return all.charAt(0);
-      const match = /^(\w*)((?:\.\w+|\[[^\]]+\])*)(?:!([rs]))?(?::(.*))?$/s.exec(field ?? "{");
+      const match = /^(\w*)((?:\[[^\]]+\])*)(?:!([rs]))?(?::(.*))?$/s.exec(field ?? "{");
       if (!match) return fail("The format string has an invalid field.");
       const [, name = "", path = "", conversion, specification = ""] = match;
       let value =
         name === "" ? args[position++] : /^\d+$/.test(name) ? args[Number(name)] : keywords.get(name);
-      for (const [, attribute, key = ""] of path.matchAll(/\.(\w+)|\[([^\]]+)\]/g))
-        if (value !== undefined)
-          value = getMember(value, attribute ?? (/^\d+$/.test(key) ? BigInt(key) : key));
+      for (const [, key = ""] of path.matchAll(/\[([^\]]+)\]/g))
+        if (value !== undefined) value = getMember(value, /^\d{1,18}$/.test(key) ? BigInt(key) : key);
       if (value === undefined) return fail("The format string refers to an argument that does not exist.");
       if (conversion) value = conversion === "r" ? toRepr(value) : toText(value);
       const result = formatValue(value, expand(specification));

@@ -20,7 +20,6 @@ import {
   Range,
   Tuple,
   toCharacters,
-  use,
   type Value,
 } from "./value.ts";
 
@@ -74,7 +73,8 @@ export function getItem(object: Value, key: Value): Value | undefined {
   if (object instanceof Marker) return object;
   if (object === emptyUndefined) failMissingElse();
   let item: Value | undefined;
-  if (isMapping(object)) item = isScalar(use(key)) ? getEntry(object, key) : undefined;
+  if (key instanceof Marker) throw key;
+  if (isMapping(object)) item = isScalar(key) ? getEntry(object, key) : undefined;
   else if (typeof key === "bigint" || typeof key === "boolean") {
     const items = typeof object === "string" ? toCharacters(object) : object;
     item = typeof items === "string" || Array.isArray(items) ? items.at(Number(key)) : undefined;

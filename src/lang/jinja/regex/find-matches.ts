@@ -66,7 +66,7 @@ class Matcher {
   }
 
   match(node: PatternNode, index: number, next: Continuation): boolean {
-    spend(2);
+    spend(4);
     switch (node.kind) {
       case "character":
         return index < this.text.length && node.accepts(this.text[index]!) && next(index + 1);

@@ -1,4 +1,5 @@
 import { JinjaError } from "../jinja-error.ts";
+import { spend } from "../python/budget.ts";
 import { fail, failUnsupported, isUndefined, Marker } from "../python/marker.ts";
 import { asString, createTuple, failType, isTruthy, type Value } from "../python/value.ts";
 import {
@@ -16,12 +17,13 @@ import {
   listNames,
   listTargetNames,
 } from "../syntax/traversal.ts";
-import { evaluate, type Scope } from "./evaluate.ts";
+import { evaluate, passOn, type Scope } from "./evaluate.ts";
 import { ExpressionCompiler, type MacroArguments } from "./expression-compiler.ts";
 import { Namespace } from "./globals.ts";
 import { toLocalName } from "./handle-table.ts";
 import { Loop, unpack } from "./loop.ts";
 import type { ConstantPool, ParsedTemplate, Variant } from "./program.ts";
+import { listMentionedNames, listScopeNames, listShadowedNames, listUsedNames } from "./scopes.ts";
 
 type StatementOf<Kind> = Extract<Statement, { kind: Kind }>;
 
@@ -33,18 +35,11 @@ export function compileTemplate({ body, variant }: ParsedTemplate, pool: Constan
   return new TemplateCompiler(body, variant, pool).compile();
 }
 
-const listUsedNames = (body: readonly Statement[]): string[] =>
-  listNames(flattenStatements(body).flatMap(listExpressions));
+function tag(code: string): string {
+  spend(code.length);
+  return `{% ${code} %}`;
+}
 
-/** Returns the names that statements assign in their own scope, to which the branches of an `if` belong. */
-const listScopeNames = (body: readonly Statement[]): string[] =>
-  body.flatMap((node) =>
-    node.kind === "if"
-      ? listScopeNames([...node.branches.flatMap((branch) => branch.body), ...node.otherwise])
-      : listAssignedNames(node),
-  );
-
-const tag = (code: string): string => `{% ${code} %}`;
 const assign = (name: string, code: string): string => tag(`set ${toLocalName(name)} = ${code}`);
 const assignAll = (names: readonly string[], list: string): string =>
   names.map((name, i) => assign(name, `${list}[${i}]`)).join("");
@@ -60,6 +55,8 @@ class TemplateCompiler {
   private readonly locals: readonly string[];
   /** The names of the enclosing scopes, without the top level. */
   private enclosing: readonly string[] = [];
+  /** The names that the enclosing scopes mention, with the top level. */
+  private mentioned: readonly string[] = [];
   /** Whether output is discarded, because it follows `extends` outside a block. */
   private isDiscarding = false;
 
@@ -72,15 +69,44 @@ class TemplateCompiler {
       ...listBoundNames(node),
       ...(node.kind === "import" ? node.bindings.map(({ alias }) => `${alias}.`) : []),
     ]);
-    this.locals = [...new Set([...(variant.hidesInherited ? [] : variant.inherited), ...names])].sort();
+    this.locals = [...new Set([...(variant.context === "hidden" ? [] : variant.inherited), ...names])].sort();
     this.expressions = new ExpressionCompiler(pool, variant, new Set(this.locals));
   }
 
   compile(): string {
-    const hidden = this.variant.hidesInherited
-      ? [...this.variant.inherited, ...listUsedNames(this.body)]
-      : [];
-    return hidden.map((name) => assign(name, "undefined")).join("") + this.compileBody(this.body);
+    const { context, inherited, origin } = this.variant;
+    const used = new Set(listUsedNames(this.body));
+    const hide = (name: string) => assign(name, "undefined");
+    const wrap = (name: string) => {
+      const local = toLocalName(name);
+      const copy = this.expressions.emit(origin.line, [local], (run, [slot]) =>
+        run.handles.add(passOn(run.handles.read(slot) ?? null, { run })),
+      );
+      return tag(`if ${local} is number`) + assign(name, copy) + tag("endif");
+    };
+    const prologue =
+      context === "hidden"
+        ? [...inherited, ...used].map(hide)
+        : context === "wrapped"
+          ? inherited.filter((name) => used.has(name)).map(wrap)
+          : [];
+    return prologue.join("") + this.compileScope(this.body, []);
+  }
+
+  private compileScope(body: readonly Statement[], names: readonly string[]): string {
+    const { mentioned } = this;
+    spend(mentioned.length * 4);
+    const shadows = listShadowedNames(body, [...mentioned, ...names]).map((name) => {
+      const reason = `The variable "${name}" is undefined here, because the template assigns it later.`;
+      return assign(
+        name,
+        this.expressions.emit(body[0]!.line, [], (run) => run.handles.add(new Marker("undefined", reason))),
+      );
+    });
+    this.mentioned = [...mentioned, ...names, ...listMentionedNames(body)];
+    const code = shadows.join("") + this.compileBody(body);
+    this.mentioned = mentioned;
+    return code;
   }
 
   private compileBody(body: readonly Statement[]): string {
@@ -96,7 +122,7 @@ class TemplateCompiler {
     const { enclosing, isDiscarding } = this;
     this.enclosing = [...enclosing, ...names, ...listScopeNames(body)];
     this.isDiscarding &&= !isCaptured;
-    const code = this.compileBody(body);
+    const code = this.compileScope(body, names);
     [this.enclosing, this.isDiscarding] = [enclosing, isDiscarding];
     return code;
   }
@@ -116,7 +142,7 @@ class TemplateCompiler {
       case "text":
         return this.isDiscarding ? "" : `-${this.pool.texts.push(node.text)},`;
       case "output":
-        return this.isDiscarding ? "" : print(expressions.emitValue(node.expression));
+        return this.isDiscarding ? "" : print(expressions.emitOutput(node.expression));
       case "if": {
         const { isDiscarding } = this;
         const branches = [...node.branches, { condition: undefined, body: node.otherwise }].map(
@@ -166,10 +192,10 @@ class TemplateCompiler {
         if (this.enclosing.length > 0)
           this.failUnsupported('An "extends" tag inside another statement', node.line);
         this.isDiscarding = true;
-        return tag(`extends ${this.emitTemplateName(node.template, true, false)}`);
+        return tag(`extends ${this.emitTemplateName(node)}`);
       }
       case "include": {
-        const name = this.emitTemplateName(node.template, node.withContext, node.ignoreMissing);
+        const name = this.emitTemplateName(node);
         return inScope(tag(`set t = ${name}`) + tag("if t") + tag("include t") + tag("endif"));
       }
       case "import":
@@ -267,7 +293,7 @@ class TemplateCompiler {
   private enclose(body: readonly Statement[], more: readonly string[] = []): string {
     const loadsTemplates = flattenStatements(body).some((node) => "template" in node);
     const names = new Set([...listUsedNames(body), ...more, ...(loadsTemplates ? this.locals : [])]);
-    return `${tag("if false")}{{ [${[...names].map(toLocalName).join(",")}] }}${tag("endif")}`;
+    return tag(`if false and [${[...names].map(toLocalName).join(",")}]`) + tag("endif");
   }
 
   private compileMacroBody(node: StatementOf<"macro" | "call">): string {
@@ -300,6 +326,7 @@ class TemplateCompiler {
   private compileBlock(node: StatementOf<"block">): string {
     // MiniJinja shows a block all variables around it. Jinja2 shows it only those of the top level, unless it is scoped.
     const hidden = node.isScoped ? [] : this.enclosing;
+    spend(hidden.length * this.locals.length);
     if (hidden.length > 0 && listScopeNames(this.body).some((name) => hidden.includes(name)))
       this.failUnsupported("A block inside a scope that redefines a top-level variable", node.line);
     // For the same reason, the parent's block must be rendered before this block assigns variables.
@@ -308,11 +335,13 @@ class TemplateCompiler {
       listUsedNames(node.body).includes("super") &&
       inner.some((statement) => listAssignedNames(statement).length + listBoundNames(statement).length > 0) &&
       !inner.some((statement) => statement.kind === "block");
+    const { mentioned } = this;
     const { superCall } = this.expressions;
+    this.mentioned = [];
     this.expressions.superCall = isHoisted ? "inherited" : "super()";
     const body =
       (isHoisted ? tag("set inherited = super()") : "") + this.compileInner(node.body, [capturedName], true);
-    this.expressions.superCall = superCall;
+    [this.expressions.superCall, this.mentioned] = [superCall, mentioned];
     const block = tag(`block ${toLocalName(node.name)}`) + body + tag("endblock");
     return inScope(hidden.map((name) => assign(name, "undefined")).join("") + block);
   }
@@ -325,20 +354,19 @@ class TemplateCompiler {
       );
       return assign(alias, `module.${toLocalName(name)} or ${missing}`);
     });
-    return (
-      tag(`import ${this.emitTemplateName(node.template, node.withContext, false)} as module`) +
-      bindings.join("")
-    );
+    return tag(`import ${this.emitTemplateName(node)} as module`) + bindings.join("");
   }
 
   /** Returns the code for the name under which MiniJinja has a template, or for false if a missing one is ignored. */
-  private emitTemplateName(node: Expression, withContext: boolean, ignoreMissing: boolean): string {
-    const variant = {
+  private emitTemplateName(statement: StatementOf<"extends" | "include" | "import">): string {
+    const node = statement.template;
+    const context = statement.kind === "extends" ? "shared" : statement.withContext ? "wrapped" : "hidden";
+    const variant: Omit<Variant, "origin"> = {
       syntax: this.variant.syntax,
       literalBackslashes: false,
       inherited: this.locals,
-      hidesInherited: !withContext,
-      seesVariables: withContext && this.variant.seesVariables,
+      context,
+      seesVariables: context !== "hidden" && this.variant.seesVariables,
     };
     return this.expressions.emitScoped(node.line, [node], (scope, run) => {
       const value = evaluate(node, scope);
@@ -346,7 +374,7 @@ class TemplateCompiler {
         const name = run.load(asString(candidate), variant);
         if (name !== undefined) return name;
       }
-      if (ignoreMissing) return false;
+      if (statement.kind === "include" && statement.ignoreMissing) return false;
       const subject =
         node.kind === "literal" ? `The template "${node.value}"` : "The template that this tag names";
       throw new Marker("file", `${subject} is not in the search path.`);

@@ -1,7 +1,9 @@
 import { applyPlugin, toShortName } from "../filters/apply-plugin.ts";
+import type { JinjaLocation } from "../jinja-error.ts";
 import { joinStrings, reserveList, reserveString, spend, stepCost } from "../python/budget.ts";
 import { compare, contains, isEqual } from "../python/compare.ts";
 import { noKeywords } from "../python/define-builtin.ts";
+import { isLiteral, markLiteral, wrapLiterals } from "../python/literal-containers.ts";
 import { capture, fail, failUnsupported, Marker } from "../python/marker.ts";
 import { getAttribute, getItem, getSlice, MutatingMethod } from "../python/members.ts";
 import { asFloat } from "../python/numbers.ts";
@@ -11,10 +13,12 @@ import {
   asInteger,
   asMapping,
   asString,
+  type Builtin,
   createDict,
   createTuple,
   emptyUndefined,
   failType,
+  isList,
   isTruthy,
   type Keywords,
   listEntries,
@@ -23,21 +27,34 @@ import {
   use,
   type Value,
 } from "../python/value.ts";
+import { isTemplate } from "../syntax/syntax-options.ts";
 import type { ArgumentList, CallExpression, ComparisonOperator, Expression } from "../syntax/syntax-tree.ts";
+import { flattenExpression } from "../syntax/traversal.ts";
+import type { Run } from "./program.ts";
 
 /** The surroundings of an expression. */
 export interface Scope {
   readonly file: string;
   /** Returns the value of a local variable, a variable or a global function. */
   readonly resolve: (name: string) => Value | undefined;
-  /** Ensures that the template works on its own copies of the variables, which it may modify. */
-  readonly requireCopies: () => void;
+  readonly run: Pick<Run, "copiesVariables" | "requireCopies">;
   /** The subexpressions that MiniJinja has evaluated because they call macros. */
   readonly known?: ReadonlyMap<Expression, Value> | undefined;
 }
 
-/** A function that receives markers as arguments, instead of returning the first one. */
-export class MarkerAwareFunction extends PythonObject {}
+/** `lookup` or `query`. Ansible evaluates a string literal in their arguments as a template. */
+export class LookupFunction extends PythonObject {
+  readonly renderLiteral: (source: string, origin: JinjaLocation) => Value;
+
+  constructor(call: Builtin, renderLiteral: LookupFunction["renderLiteral"]) {
+    super("function", undefined, call);
+    this.renderLiteral = renderLiteral;
+  }
+}
+
+/** Returns a value as Ansible passes it on. Copies make a difference only in a run that modifies containers. */
+export const passOn = (value: Value, { run }: Pick<Scope, "run">): Value =>
+  run.copiesVariables ? wrapLiterals(value) : value;
 
 /**
  * Evaluates an expression with the semantics of Python and Ansible.
@@ -64,25 +81,28 @@ function evaluateNode(node: Expression, scope: Scope): Value {
     case "name":
       return orUndefined(scope.resolve(node.name), node);
     case "list":
-      return node.items.map(run);
+      return markLiteral(node.items.map(run));
     case "tuple":
       return createTuple(node.items.map(run));
     case "dict":
-      return createDict(node.entries.map(({ key, value }) => [run(key), run(value)]));
+      return markLiteral(createDict(node.entries.map(({ key, value }) => [run(key), run(value)])));
     case "attribute":
       return orUndefined(getAttribute(run(node.object), node.name), node);
     case "index":
       return orUndefined(getItem(run(node.object), run(node.index)), node);
-    case "slice":
-      return charge(getSlice(run(node.object), run(node.start), run(node.stop), run(node.step)));
+    case "slice": {
+      const object = run(node.object);
+      const part = charge(getSlice(object, run(node.start), run(node.stop), run(node.step)));
+      return isLiteral(object) ? markLiteral(part) : part;
+    }
     case "call":
       return charge(evaluateCall(node, scope));
     case "filter":
     case "test": {
-      const operand = run(node.operand);
+      const operand = passOn(run(node.operand), scope);
       const { args, keywords } = evaluateArguments(node, scope);
       // These filters detect shared lists and dictionaries, which must not depend on how the caller stores variables.
-      if (/^to_(nice_)?yaml$/.test(toShortName(node.name))) scope.requireCopies();
+      if (/^to_(nice_)?yaml$/.test(toShortName(node.name))) scope.run.requireCopies();
       return charge(applyPlugin(node.kind, node.name, [operand, ...args], keywords));
     }
     case "spread":
@@ -98,8 +118,11 @@ function evaluateNode(node: Expression, scope: Scope): Value {
       const left = run(node.left);
       if (node.operator === "and") return isTruthy(left) ? run(node.right) : left;
       if (node.operator === "or") return isTruthy(left) ? left : run(node.right);
-      if (node.operator === "~") return joinStrings([left, run(node.right)].map(toText));
-      return charge(calculate(node.operator, left, run(node.right)));
+      const right = run(node.right);
+      if (node.operator === "~") return joinStrings([left, right].map(toText));
+      if ([left, right].every((operand) => !isList(operand) || isLiteral(operand)))
+        return markLiteral(charge(calculate(node.operator, left, right)));
+      return charge(calculate(node.operator, passOn(left, scope), passOn(right, scope)));
     }
     case "compare": {
       let left = run(node.left);
@@ -154,13 +177,13 @@ export function evaluateArguments(list: ArgumentList, scope: Scope): { args: Val
   const args: Value[] = [];
   const entries: [string, Value][] = [];
   for (const node of list.args) {
-    const value = evaluate(node, scope);
+    const value = passOn(evaluate(node, scope), scope);
     if (node.kind !== "spread") args.push(value);
     else if (node.operator === "*") for (const item of listItems(value)) args.push(item);
     else for (const [key, item] of listEntries(asMapping(value))) entries.push([asString(key), item]);
   }
   const all = [
-    ...list.keywords.map(({ name, value }) => [name, evaluate(value, scope)] as const),
+    ...list.keywords.map(({ name, value }) => [name, passOn(evaluate(value, scope), scope)] as const),
     ...entries,
   ];
   const keywords = all.length > 0 ? new Map(all) : noKeywords;
@@ -171,12 +194,27 @@ function evaluateCall(node: CallExpression, scope: Scope): Value {
   const callee = evaluate(node.callee, scope);
   const { args, keywords } = evaluateArguments(node, scope);
   return capture(() => {
-    if (!(callee instanceof MarkerAwareFunction))
-      for (const value of [...args, ...keywords.values()]) use(value);
-    if (!(callee instanceof PythonObject)) return failType("a function", callee);
-    if (callee.typeName === "Macro") failUnsupported("Calling a macro in this way", "Call it by its name.");
-    if (callee instanceof MutatingMethod) scope.requireCopies();
-    for (const value of args) if (typeof value === "string") spend(value.length / 16);
-    return callee.call ? callee.call(args, keywords) : failType("a function", callee);
+    if (callee instanceof LookupFunction) {
+      const literals = new Set(
+        node.args.flatMap(flattenExpression).map((part) => part.kind === "literal" && part.value),
+      );
+      const render = (term: Value): Value => {
+        spend(1);
+        if (isList(term)) return term.map(render);
+        const isEmbedded = typeof term === "string" && literals.has(term) && isTemplate(term);
+        return isEmbedded ? callee.renderLiteral(term, { file: scope.file, line: node.line }) : term;
+      };
+      return callee.call!(args.map(render), keywords);
+    }
+    for (const value of [...args, ...keywords.values()])
+      spend(typeof use(value) === "string" ? String(value).length / 16 : 1);
+    if (callee instanceof PythonObject && callee.typeName === "Macro")
+      failUnsupported("Calling a macro in this way", "Call it by its name.");
+    if (!(callee instanceof PythonObject) || !callee.call) return failType("a function", callee);
+    if (callee instanceof MutatingMethod) scope.run.requireCopies();
+    const result = callee.call(args, keywords);
+    // These methods return a new container, whose items may be literals.
+    const isNew = node.callee.kind === "attribute" && ["copy", "items", "values"].includes(node.callee.name);
+    return passOn(isNew ? markLiteral(result) : result, scope);
   });
 }

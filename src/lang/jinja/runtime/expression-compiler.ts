@@ -1,4 +1,5 @@
 import { findBuiltin } from "../python/define-builtin.ts";
+import { wrapOutput } from "../python/literal-containers.ts";
 import { methodTables } from "../python/members.ts";
 import { isTruthy, type Keywords, PythonObject, type Value } from "../python/value.ts";
 import type { CallExpression, Expression } from "../syntax/syntax-tree.ts";
@@ -57,16 +58,17 @@ export class ExpressionCompiler {
     const split = expressions.filter((node) => this.hasMacroCall(node));
     const names = listNames(expressions.filter((node) => !this.hasMacroCall(node)));
     const operands = [...names.map(toLocalName), ...split.map((node) => this.emitSplit(node)), ...extra];
+    const positions = new Map(names.map((name, i) => [name, i]));
     const { origin, seesVariables } = this.variant;
     return this.emit(line, operands, (run, slots) => {
       const read = (index: number) => run.handles.read(slots[index]);
       const scope: Scope = {
         file: origin.file,
         resolve: (name) => {
-          const local = read(names.indexOf(name));
+          const local = read(positions.get(name) ?? -1);
           return local === undefined ? run.resolve(name, seesVariables) : local;
         },
-        requireCopies: () => run.requireCopies(),
+        run,
         known:
           split.length > 0
             ? new Map(split.map((node, i) => [node, read(names.length + i) ?? null]))
@@ -79,6 +81,13 @@ export class ExpressionCompiler {
   /** Returns the code for the handle of an expression's value. */
   emitValue(node: Expression): string {
     return this.emitScoped(node.line, [node], (scope, run) => run.handles.add(evaluate(node, scope)));
+  }
+
+  /** Returns the code that outputs an expression. */
+  emitOutput(node: Expression): string {
+    return this.emitScoped(node.line, [node], (scope, run) =>
+      run.handles.add(wrapOutput(evaluate(node, scope))),
+    );
   }
 
   /** Returns the code for the truth of an expression. */

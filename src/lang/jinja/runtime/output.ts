@@ -32,7 +32,7 @@ export function concatenate(output: readonly Value[]): Value {
 export function finalize(value: Value): JinjaData {
   spend(2);
   if (isScalar(value)) return value;
-  if (value === emptyUndefined) return "";
+  if (value === emptyUndefined) fail('An inline "if" without "else" has no value here.');
   if (Array.isArray(value) && !(value instanceof Range))
     return value.filter((item) => item !== omit).map(finalize);
   if (isMapping(value)) {

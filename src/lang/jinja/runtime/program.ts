@@ -13,8 +13,8 @@ export interface Variant {
   readonly literalBackslashes: boolean;
   /** The local variables of the templates that include or import this one. */
   readonly inherited: readonly string[];
-  /** Whether the template hides the inherited variables, because it is loaded `without context`. */
-  readonly hidesInherited: boolean;
+  /** A template that is extended shares the inherited variables. An included or imported one wraps or hides them. */
+  readonly context: "shared" | "wrapped" | "hidden";
   /** Whether the template sees the caller's variables. This is false in and below a template `without context`. */
   readonly seesVariables: boolean;
 }
@@ -24,6 +24,9 @@ export interface Run {
   readonly handles: HandleTable;
   /** Returns a variable or a global function. */
   resolve(name: string, seesVariables: boolean): Value | undefined;
+  /** Whether the template works on its own copies of the variables, which it may modify. */
+  readonly copiesVariables: boolean;
+  /** Restarts the run with copies of the variables, unless it has them. */
   requireCopies(): void;
   /** Loads a template from the search path, and returns its name in MiniJinja, or `undefined` if it does not exist. */
   load(name: string, variant: Omit<Variant, "origin">): string | undefined;

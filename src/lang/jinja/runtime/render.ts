@@ -1,11 +1,12 @@
 import type { JinjaLocation } from "../jinja-error.ts";
 import { spend, stepCost, withBudget } from "../python/budget.ts";
 import { findBuiltin } from "../python/define-builtin.ts";
+import { wrapOutput } from "../python/literal-containers.ts";
 import { capture, Marker } from "../python/marker.ts";
 import { clearMarkup } from "../python/markup.ts";
 import { copyValue, type Value } from "../python/value.ts";
-import { isTemplate, readHeader, type SyntaxOptions } from "../syntax/syntax-options.ts";
-import { evaluate, MarkerAwareFunction, type Scope } from "./evaluate.ts";
+import { defaultSyntax, isTemplate, readHeader, type SyntaxOptions } from "../syntax/syntax-options.ts";
+import { evaluate, LookupFunction, type Scope } from "./evaluate.ts";
 import { globals, lookupFunctions } from "./globals.ts";
 import { HandleTable } from "./handle-table.ts";
 import { type LookupContext, runLookup } from "./lookups.ts";
@@ -61,14 +62,15 @@ const toMarker = (error: unknown): unknown =>
 /** Renders a template to a value of any type. If the template fails, the result is a marker. */
 export function render(request: RenderRequest): Value {
   const { source, form } = request;
+  spend(8 * stepCost + source.length / 16);
   if (form !== "expression" && !isTemplate(source, request.syntax)) return source;
   const { syntax, body, origin } = readHeader(source, request.syntax, request.origin);
-  const variant = {
+  const variant: Variant = {
     origin,
     syntax,
     literalBackslashes: form === "string",
     inherited: [],
-    hidesInherited: false,
+    context: "shared",
     seesVariables: true,
   };
   const template = getTemplate(body, variant, form === "expression");
@@ -86,7 +88,7 @@ class TemplateRun implements Run {
   private readonly request: RenderRequest;
   private readonly variables = new Map<string, Value | undefined>();
   /** Whether variables are copied, which only a template that modifies a list or a dictionary needs. */
-  private copiesVariables = false;
+  copiesVariables = false;
   private engine: Engine | undefined;
   /** The template that must be added to the engine before the next attempt. */
   private missing: MiniJinjaTemplate | undefined;
@@ -118,8 +120,10 @@ class TemplateRun implements Run {
     const variable = seesVariables ? this.getVariable(name) : undefined;
     if (variable !== undefined) return variable;
     if (!lookupFunctions.includes(name)) return findBuiltin(globals, name);
-    return new MarkerAwareFunction("function", undefined, (args, keywords) =>
-      runLookup(this.createLookupContext(), name !== "lookup", args, keywords),
+    return new LookupFunction(
+      (args, keywords) => runLookup(this.createLookupContext(), name !== "lookup", args, keywords),
+      (source, origin) =>
+        withBudget(() => render({ ...this.request, source, origin, form: "string", syntax: defaultSyntax })),
     );
   }
 
@@ -163,10 +167,14 @@ class TemplateRun implements Run {
     const scope: Scope = {
       file: variant.origin.file,
       resolve: (name) => this.resolve(name, true),
-      requireCopies: () => this.requireCopies(),
+      run: this,
     };
     return body.map((node) =>
-      node.kind === "output" ? evaluate(node.expression, scope) : node.kind === "text" ? node.text : null,
+      node.kind === "output"
+        ? wrapOutput(evaluate(node.expression, scope))
+        : node.kind === "text"
+          ? node.text
+          : null,
     );
   }
 

@@ -26,9 +26,10 @@ let nextName = 0;
 
 /** Returns the parsed form of a template, or of an expression without delimiters. */
 export function getTemplate(source: string, variant: Variant, isExpression = false): CachedTemplate {
-  const { origin, syntax, literalBackslashes, inherited, hidesInherited, seesVariables } = variant;
+  const { origin, syntax, literalBackslashes, inherited, context, seesVariables } = variant;
   const settings = syntax === defaultSyntax ? "" : JSON.stringify(syntax);
-  const key = `${isExpression} ${literalBackslashes} ${hidesInherited} ${seesVariables} ${inherited} ${settings} ${origin.line} ${origin.file}`;
+  const key = `${isExpression} ${literalBackslashes} ${context} ${seesVariables} ${inherited} ${settings} ${origin.line} ${origin.file}`;
+  spend(key.length / 4);
   let template = templates.get(source)?.get(key);
   if (template) return template;
   spend(source.length * 8);
