@@ -5,7 +5,7 @@
 
 import { inventoryLayoutDepth } from "../../../lang/decryption/index.ts";
 import { containsAnyMark, unmark, unmarkDeep, withMark } from "../../../values/marks.ts";
-import { memoize } from "../../../values/memoize.ts";
+import { memoize, memoizeByString } from "../../../values/memoize.ts";
 import { isElements } from "../../../values/nested-values.ts";
 import { fromPlain } from "../../../values/plain-data.ts";
 import { collectStrings, registerSecrets } from "../../../values/secrets/secret-registry.ts";
@@ -25,12 +25,15 @@ import { type EvaluatedValue, UnevaluatedTemplate } from "./variable-evaluator.t
 /** The converted values for each depth. Values that hosts share stay shared. */
 const converted = Array.from({ length: inventoryLayoutDepth + 1 }, () => new WeakMap<object, Value>());
 
+const convertString = memoizeByString(10_000, stringValue);
+
 /**
  * Converts a value, marks its secrets as sensitive, and registers them for masking.
  *
  * @param depth the number of levels whose elements can be sensitive individually. With 0, nothing inside is marked.
  */
 export function toMarkedValue(value: EvaluatedValue, depth = inventoryLayoutDepth): Value {
+  if (typeof value === "string") return convertString(value);
   if (typeof value !== "object" || value === null) return fromPlain(value, dynamicType);
   const cache = converted[depth]!;
   if (!cache.has(value)) cache.set(value, convert(value, depth));

@@ -4,7 +4,7 @@
  */
 
 import { JinjaError, type JinjaScalar, scanString, toPythonString } from "../../../lang/jinja/index.ts";
-import { memoize } from "../../../values/memoize.ts";
+import { memoize, memoizeByString } from "../../../values/memoize.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { InventoryHost } from "./inventory-host.ts";
@@ -138,24 +138,31 @@ function formatLiteral(value: EvaluatedValue): string {
 
 /** Lists the names that each variable with an unevaluated template may read, directly or through other such variables. */
 function listNeededNames(host: InventoryHost, variables: Variables): Variables {
-  const listOwn = (name: string): readonly string[] =>
-    listTemplates(variables.get(name) ?? null).flatMap((template) => {
-      const { variables: names, isComplete } = scanTemplate(template);
-      if (!isComplete) return [...names.filter(isPublic(template)), ...variables.keys()];
-      return names.filter(isPublic(template));
-    });
-  // An undefined name in a vaulted file may be a part of a password that happens to contain braces.
-  const isPublic = (template: InventoryTemplate) => (name: string) =>
-    !template.origin.isVaulted || host.has(name) || /^ansible_|^hostvars$/.test(name);
-  const needed = new Map<string, readonly string[]>();
-  for (const [variable, value] of variables) {
-    if (!containsUnevaluated(value)) continue;
-    const names = new Set(listOwn(variable));
-    for (const name of names) for (const next of listOwn(name)) names.add(next);
-    needed.set(variable, [...names]);
-  }
-  return needed;
+  const listNames = (template: InventoryTemplate): readonly string[] => {
+    const { variables: all, isComplete } = scanTemplate(template);
+    // An undefined name in a vaulted file may be a part of a password that happens to contain braces.
+    const names = template.origin.isVaulted
+      ? all.filter((name) => host.has(name) || /^ansible_|^hostvars$/.test(name))
+      : all;
+    return isComplete ? names : [...names, ...variables.keys()];
+  };
+  const direct: [string, readonly string[]][] = [];
+  for (const [variable, value] of variables)
+    if (containsUnevaluated(value)) direct.push([variable, listTemplates(value).flatMap(listNames)]);
+  return followNames(JSON.stringify(direct));
 }
+
+/** Adds the indirect names to the direct ones. These are passed as JSON, so that similar hosts share the result. */
+const followNames = memoizeByString(100, (json): Variables => {
+  const direct = new Map<string, readonly string[]>(JSON.parse(json));
+  return new Map(
+    [...direct].map(([variable, own]) => {
+      const names = new Set(own);
+      for (const name of names) for (const next of direct.get(name) ?? []) names.add(next);
+      return [variable, [...names]];
+    }),
+  );
+});
 
 const listTemplates = (value: EvaluatedValue): readonly InventoryTemplate[] =>
   containsUnevaluated(value) ? findTemplates(value as EvaluatedValue & object) : [];
@@ -170,7 +177,7 @@ const scanTemplate = memoize(({ text }: InventoryTemplate) => {
     // The scan has no search path, so it does not see the variables of a template that a lookup reads.
     return { variables, isComplete: isComplete && files.length === 0 && !/\btemplate['"]/.test(text) };
   } catch (error) {
-    if (error instanceof JinjaError) return { variables: [], isComplete: true };
+    if (error instanceof JinjaError) return { variables: [] as readonly string[], isComplete: true };
     throw error;
   }
 });

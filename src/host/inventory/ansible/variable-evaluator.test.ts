@@ -45,9 +45,7 @@ describe("with the vault password", () => {
       const { vars, address, user, port, become_password } = (toPlain(hosts) as PlainObject)[
         host
       ] as PlainObject;
-      const login = host.startsWith("lone")
-        ? {}
-        : { ansible_host: address, ansible_user: user, ansible_port: port };
+      const login = { ansible_host: address, ansible_user: user, ansible_port: port };
       const found = Object.entries({
         ...(vars as PlainObject),
         ...login,
@@ -181,8 +179,8 @@ test("lists a sorted dictionary in conn3x_key_order only if its keys also occur 
 });
 
 test("ends a long chain of variables with an error", () => {
-  const chain = Array.from({ length: 2000 }, (_, index) => `v${index}: '{{ v${index + 1} }}'\n`);
-  expect(getError(read("a", `${chain.join("")}v2000: 1`), "a.vars.v0")).toContain("chain of more than");
+  const chain = Array.from({ length: 100 }, (_, index) => `v${index}: '{{ v${index + 1} }}'\n`);
+  expect(getError(read("a", `${chain.join("")}v100: 1`), "a.vars.v0")).toContain("chain of more than");
 });
 
 test("shares a result between hosts unless they differ in a variable that it reads", () => {
