@@ -68,7 +68,7 @@ class YamlWriter {
 
   private write(text: string, needsSpace = false): void {
     const added = needsSpace && !this.isAfterSpace ? ` ${text}` : text;
-    spend(2 + added.length);
+    spend(stepCost + added.length);
     this.output += added;
     this.column += added.length;
     this.isIndenting = this.isAfterSpace = false;

@@ -8,17 +8,21 @@ const maxUnits = 80_000_000;
 const maxStringLength = 32 * 1024 * 1024;
 const maxListLength = 2_000_000;
 const maxDepth = 64;
+/** Catches operations that cost much more than they are charged. The units normally run out after a few seconds. */
+const maxCpuMicroseconds = 60_000_000;
 
 /** The cost of one interpreted operation, such as evaluating a node or visiting an item. */
 export const stepCost = 8;
 
 let remaining = Number.POSITIVE_INFINITY;
 let depth = 0;
+let charges = 0;
+let start: NodeJS.CpuUsage | undefined;
 
 /** Runs an evaluation within the budget. */
 export function withBudget<T>(evaluate: (isOutermost: boolean) => T): T {
   if (depth >= maxDepth) failLimit("Variables or templates refer to each other in a loop, or too deeply.");
-  if (depth++ === 0) remaining = maxUnits;
+  if (depth++ === 0) [remaining, charges, start] = [maxUnits, 0, undefined];
   try {
     return evaluate(depth === 1);
   } finally {
@@ -29,6 +33,10 @@ export function withBudget<T>(evaluate: (isOutermost: boolean) => T): T {
 /** Charges units of work, and fails if the budget is used up. */
 export function spend(units: number): void {
   remaining -= units;
+  if (++charges % 4096 === 0 && depth > 0) {
+    start ??= process.cpuUsage();
+    if (process.cpuUsage(start).user > maxCpuMicroseconds) remaining = -1;
+  }
   if (!(remaining >= 0))
     failLimit("The template needs too much time or memory. Reduce its loops or its data.");
 }
@@ -43,6 +51,11 @@ export function reserveString(length: number): void {
 export function reserveList(length: number): void {
   if (length > maxListLength) failLimit("A list in the template has more than two million items.");
   spend(Math.max(length, 0));
+}
+
+/** Charges for a search in a string. V8 can need quadratic time if the substring has more than 250 characters. */
+export function chargeSearch(text: string, substring: string): void {
+  spend((text.length / 16) * (substring.length > 250 ? substring.length / 16 : 1));
 }
 
 /** Joins strings within the budget. */

@@ -1,5 +1,5 @@
 /** @module Python's equality, ordering and membership. */
-import { spend, stepCost } from "./budget.ts";
+import { chargeSearch, spend, stepCost } from "./budget.ts";
 import { fail } from "./marker.ts";
 import {
   asString,
@@ -50,7 +50,7 @@ export function compare(a: Value, b: Value): number {
 export function contains(container: Value, item: Value): boolean {
   if (isMapping(container)) return !(item instanceof Tuple) && getEntry(container, item) !== undefined;
   if (typeof container !== "string") return listItems(container, 0).some((other) => isEqual(other, item));
-  spend(container.length / 16);
+  chargeSearch(container, asString(item));
   return container.includes(asString(item));
 }
 

@@ -1,5 +1,5 @@
 /** @module The methods of Python's `str`. */
-import { joinStrings, reserveList, reserveString, spend } from "./budget.ts";
+import { chargeSearch, joinStrings, reserveList, reserveString, spend } from "./budget.ts";
 import { type BuiltinTable, defineBuiltin } from "./define-builtin.ts";
 import { pad } from "./format.ts";
 import { fail, failUnsupported } from "./marker.ts";
@@ -35,6 +35,7 @@ export function splitLines(text: string, keepEnds = false): string[] {
 function split(text: string, separator: Value, limit: number): string[] {
   if (separator === "") fail("The separator is empty.");
   if (separator !== null) {
+    chargeSearch(text, asString(separator));
     const parts = text.split(asString(separator));
     reserveList(parts.length);
     if (limit < 0 || parts.length <= limit) return parts;
@@ -51,6 +52,7 @@ function split(text: string, separator: Value, limit: number): string[] {
 
 function replace(text: string, old: string, replacement: string, count: number): string {
   checkMarkup(text, replacement);
+  chargeSearch(text, old);
   const parts = old === "" ? ["", ...text, ""] : text.split(old);
   spend(parts.length);
   if (count < 0 || count >= parts.length - 1) return joinStrings(parts, replacement);
@@ -85,7 +87,8 @@ const defineSearch = (search: (part: string | undefined, needle: Value, offset: 
 
 const defineFind = (find: "indexOf" | "lastIndexOf", isRequired: boolean): Builtin =>
   defineSearch((part, needle, offset) => {
-    // Unlike `indexOf`, `lastIndexOf` can take quadratic time.
+    chargeSearch(part ?? "", asString(needle));
+    // `lastIndexOf` can take quadratic time even for a short substring.
     if (find === "lastIndexOf") spend(((part?.length ?? 0) * asString(needle).length) / 64);
     const index = part?.[find](asString(needle)) ?? -1;
     if (index >= 0) return BigInt(offset + getLength(part!.slice(0, index)));

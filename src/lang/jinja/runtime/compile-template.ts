@@ -96,13 +96,9 @@ class TemplateCompiler {
   private compileScope(body: readonly Statement[], names: readonly string[]): string {
     const { mentioned } = this;
     spend(mentioned.length * 4);
-    const shadows = listShadowedNames(body, [...mentioned, ...names]).map((name) => {
-      const reason = `The variable "${name}" is undefined here, because the template assigns it later.`;
-      return assign(
-        name,
-        this.expressions.emit(body[0]!.line, [], (run) => run.handles.add(new Marker("undefined", reason))),
-      );
-    });
+    const shadows = listShadowedNames(body, [...mentioned, ...names]).map((name) =>
+      assign(name, this.expressions.emitUnassigned(name, body[0]!.line)),
+    );
     this.mentioned = [...mentioned, ...names, ...listMentionedNames(body)];
     const code = shadows.join("") + this.compileBody(body);
     this.mentioned = mentioned;
@@ -336,12 +332,14 @@ class TemplateCompiler {
       inner.some((statement) => listAssignedNames(statement).length + listBoundNames(statement).length > 0) &&
       !inner.some((statement) => statement.kind === "block");
     const { mentioned } = this;
-    const { superCall } = this.expressions;
+    const { superCall, unit } = this.expressions;
+    this.expressions.unit = Symbol();
     this.mentioned = [];
     this.expressions.superCall = isHoisted ? "inherited" : "super()";
     const body =
       (isHoisted ? tag("set inherited = super()") : "") + this.compileInner(node.body, [capturedName], true);
-    [this.expressions.superCall, this.mentioned] = [superCall, mentioned];
+    Object.assign(this.expressions, { superCall, unit });
+    this.mentioned = mentioned;
     const block = tag(`block ${toLocalName(node.name)}`) + body + tag("endblock");
     return inScope(hidden.map((name) => assign(name, "undefined")).join("") + block);
   }

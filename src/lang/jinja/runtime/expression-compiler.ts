@@ -1,5 +1,6 @@
 import { findBuiltin } from "../python/define-builtin.ts";
 import { wrapOutput } from "../python/literal-containers.ts";
+import { Marker } from "../python/marker.ts";
 import { methodTables } from "../python/members.ts";
 import { isTruthy, type Keywords, PythonObject, type Value } from "../python/value.ts";
 import type { CallExpression, Expression } from "../syntax/syntax-tree.ts";
@@ -22,6 +23,16 @@ export class MacroArguments extends PythonObject {
   }
 }
 
+/** The value of a local variable before its assignment. Blocks and other templates do not see such a variable. */
+class Unassigned extends Marker {
+  readonly unit: symbol;
+
+  constructor(name: string, unit: symbol) {
+    super("undefined", `The variable "${name}" is undefined here, because the template assigns it later.`);
+    this.unit = unit;
+  }
+}
+
 /**
  * Translates expressions to MiniJinja. An expression becomes one callback that receives the local variables it uses.
  * Only MiniJinja can call a macro, so an expression with such a call is split into a callback for each level above it.
@@ -29,6 +40,8 @@ export class MacroArguments extends PythonObject {
 export class ExpressionCompiler {
   /** Replaces the call of `super()` in the current block. */
   superCall = "super()";
+  /** Identifies the template, or the current block in it. */
+  unit = Symbol();
   private readonly pool: ConstantPool;
   private readonly variant: Variant;
   private readonly locals: ReadonlySet<string>;
@@ -60,13 +73,15 @@ export class ExpressionCompiler {
     const operands = [...names.map(toLocalName), ...split.map((node) => this.emitSplit(node)), ...extra];
     const positions = new Map(names.map((name, i) => [name, i]));
     const { origin, seesVariables } = this.variant;
+    const { unit } = this;
     return this.emit(line, operands, (run, slots) => {
       const read = (index: number) => run.handles.read(slots[index]);
       const scope: Scope = {
         file: origin.file,
         resolve: (name) => {
           const local = read(positions.get(name) ?? -1);
-          return local === undefined ? run.resolve(name, seesVariables) : local;
+          const isHidden = local instanceof Unassigned && local.unit !== unit;
+          return local === undefined || isHidden ? run.resolve(name, seesVariables) : local;
         },
         run,
         known:
@@ -81,6 +96,12 @@ export class ExpressionCompiler {
   /** Returns the code for the handle of an expression's value. */
   emitValue(node: Expression): string {
     return this.emitScoped(node.line, [node], (scope, run) => run.handles.add(evaluate(node, scope)));
+  }
+
+  /** Returns the code for the value of a local variable that is assigned later. */
+  emitUnassigned(name: string, line: number): string {
+    const { unit } = this;
+    return this.emit(line, [], (run) => run.handles.add(new Unassigned(name, unit)));
   }
 
   /** Returns the code that outputs an expression. */

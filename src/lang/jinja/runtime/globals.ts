@@ -1,5 +1,5 @@
 /** @module The global functions that do not depend on the variables or the search path. */
-import { reserveList } from "../python/budget.ts";
+import { reserveList, spend } from "../python/budget.ts";
 import { collectEntries } from "../python/container-methods.ts";
 import { defineBuiltin } from "../python/define-builtin.ts";
 import { fail, failUnsupported, Marker } from "../python/marker.ts";
@@ -29,7 +29,7 @@ export function listRange(start: bigint, stop: bigint, step: bigint): bigint[] {
   if (step === 0n) fail("The step of a range cannot be zero.");
   const length = Math.max(Number((stop - start + step - (step > 0n ? 1n : -1n)) / step), 0);
   reserveList(length);
-  reserveList(length);
+  spend(length * 4);
   return Array.from({ length }, (_, i) => start + BigInt(i) * step);
 }
 

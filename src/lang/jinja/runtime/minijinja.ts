@@ -35,7 +35,15 @@ function loadLibrary(): NonNullable<typeof library> {
     fs: { readFileSync: () => wasm },
   };
   const module = { exports: {} as NonNullable<typeof library> };
-  compileFunction(source, ["module", "require", "__dirname"])(module, (name: string) => modules[name], "");
+  // After a panic, the package must not print a stack trace, and the garbage collector must not call into it.
+  const names = {
+    module,
+    require: (name: string) => modules[name],
+    __dirname: "",
+    console: { error() {} },
+    FinalizationRegistry: undefined,
+  };
+  compileFunction(source, Object.keys(names))(...Object.values(names));
   return module.exports;
 }
 

@@ -1,5 +1,5 @@
 import { dirname, isAbsolute, join } from "node:path";
-import { systemErrorText } from "../../../diagnostics/system-error.ts";
+import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { isInside, resolvePath } from "../../../platform/files/resolve-path.ts";
@@ -98,7 +98,7 @@ export class SearchPath {
       if (code === "ERR_ENCODING_INVALID_ENCODED_DATA")
         throw new Marker("file", "A file is not valid UTF-8.");
       if (!["ENOENT", "ENOTDIR", "EISDIR"].includes(code))
-        throw new Marker("file", `Failed to read a file: ${systemErrorText(error)}.`);
+        throw new Marker("file", `Failed to read a file: ${systemErrorSentence(error)}`);
     }
     this.files.set(path, file);
     return file;

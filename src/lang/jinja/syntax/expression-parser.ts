@@ -213,6 +213,7 @@ export class ExpressionParser {
     if (this.accept("{"))
       return { kind: "dict", entries: this.parseItems("}", () => this.parseEntry()), line };
     if (type === "operator" || type === "end") this.fail("an expression");
+    if (type === "integer" && text.length > 4300) this.fail("at most 4,300 digits");
     this.index++;
     if (type === "name") {
       const value = constants.get(text);
