@@ -89,6 +89,13 @@ const separateTarBundle = {
     onResolve({ filter: /^\.\/tar-library\.ts$/ }, () => ({ path: "./conn3x-tar.cjs", external: true })),
 };
 
+/** Keeps the translator for Ansible projects out of the CLI's main bundle. Only `migrate` loads it. */
+const separateMigrateBundle = {
+  name: "migrate-apart",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /\/migrate\/index\.ts$/ }, () => ({ path: "./conn3x-migrate.cjs", external: true })),
+};
+
 /** Embeds the bundle of the plug-in worker thread in a program as a string. */
 const withPluginThread = {
   name: "with-plugin-thread",
@@ -263,8 +270,14 @@ export async function buildCli(directory, version, plugins = []) {
         separateProtobufBundle,
         separateCertificateBundle,
         separateTarBundle,
+        separateMigrateBundle,
       ],
       outfile: join(directory, "conn3x-commands.cjs"),
+    }),
+    build({
+      ...programOptions("src/migrate/index.ts", version),
+      plugins: [separateAgeBundle, separateMiniJinjaBundle, ...commands.plugins],
+      outfile: join(directory, "conn3x-migrate.cjs"),
     }),
     build({
       stdin: { contents: `module.exports = ${await bundleAgeLibrary()};` },

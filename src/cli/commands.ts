@@ -24,6 +24,7 @@ import { scheduleCommands } from "./fleet/schedule-commands.ts";
 import { workerCommands } from "./fleet/worker-commands.ts";
 import { historyCommands } from "./history/history-commands.ts";
 import { hostCommands } from "./host-commands.ts";
+import { migrateCommands } from "./migrate/migrate-commands.ts";
 import { pluginCommands } from "./plugins/plugin-commands.ts";
 import { instanceNameParser } from "./state/instance-name.ts";
 import { shardCommands } from "./state/shard-commands.ts";
@@ -325,6 +326,7 @@ const groups: readonly CommandGroup[] = [
   { name: "runs", summary: "Follow and control the runs that workers execute" },
   { name: "schedules", summary: "Let workers check a fleet for drift at regular times" },
   { name: "circuits", summary: "List, show or copy the ready-made circuits" },
+  { name: "migrate", summary: "Translate the configuration of another tool" },
   { name: "plugin", summary: "Create and test a custom step kind" },
 ];
 
@@ -337,6 +339,7 @@ export const commandSet: CommandRegistry = {
     ...historyCommands,
     ...workerCommands,
     ...scheduleCommands,
+    ...migrateCommands,
     ...pluginCommands,
     ...otherCommands,
   ],

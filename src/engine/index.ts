@@ -8,6 +8,7 @@
 
 // Engines and their operations.
 export type { ExpressionConsole } from "./console.ts";
+export { createFunctions } from "./evaluate/names/functions.ts";
 export { embeddedEngine } from "./embedded-engine.ts";
 export type {
   HostConnectionOpener,

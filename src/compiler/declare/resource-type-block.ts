@@ -4,9 +4,10 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Block } from "../../lang/hcl/syntax-tree.ts";
+import { type Block, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { maintenanceRecordType, templateStep } from "../../resources/index.ts";
 import { factsType } from "../generated-names.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 import { kindByAnsibleModule } from "./ansible-keywords.ts";
 import type { KindRegistry, ResourceTypeDeclaration } from "./declaration.ts";
 import { convertTemplateToFile } from "./template.ts";
@@ -33,6 +34,11 @@ export function declareKind(
   kinds: KindRegistry,
   report: DiagnosticCallback,
 ): DeclaredResourceType {
+  const manual = blocks.find((block) => block.type === "manual");
+  if (manual !== undefined) {
+    reportManualTask(member, manual, role, report);
+    return { kind: undefined, settings: undefined };
+  }
   const wanted = role === "step" ? "step" : "action";
   const known = new Map<string, ResourceTypeDeclaration>();
   for (const kind of kinds.values()) {
@@ -65,6 +71,19 @@ export function declareKind(
   }
   const settings = first.type === templateStep.name ? convertTemplateToFile(first, report) : first;
   return { kind: known.get(first.type), settings };
+}
+
+/** Reports the `manual` block that `conn3x migrate ansible` writes for a task that it cannot translate. */
+function reportManualTask(member: Block, manual: Block, role: string, report: DiagnosticCallback): void {
+  const reason = findAttribute(manual.body, "reason")?.expression;
+  report(
+    errorDiagnostic(
+      "manual-task",
+      `Untranslated ${role} ${quoted(member.labels[0]?.value ?? "")}`,
+      `${(reason && literalString(reason)) ?? "This task must be translated by hand."} Replace the manual block with a block that does the task's work, or delete the ${role}.`,
+      { range: manual.header },
+    ),
+  );
 }
 
 function reportUnknownKind(

@@ -16,6 +16,15 @@ export const conjuncts = (condition: Expr): readonly Expr[] =>
       ? []
       : [condition];
 
+/** Checks whether a condition is certainly true whenever a premise is true. */
+export function implies(premise: Expr, condition: Expr): boolean {
+  const known = new Set(conjuncts(premise).map(({ source }) => source));
+  const holds = (one: Expr): boolean =>
+    known.has(one.source) ||
+    (one.shape?.kind === "or" && one.shape.operands.some((option) => implies(premise, option)));
+  return conjuncts(condition).every(holds);
+}
+
 function combine(kind: "and" | "or", given: readonly (Expr | undefined)[]): Expr {
   const neutral = kind === "and";
   const flat = given.flatMap((one) =>
@@ -55,8 +64,15 @@ export function equals(leftOperand: Operand, rightOperand: Operand): Expr {
   return { ...hcl("bool")`${left} == ${right}`, shape: { kind: "negatable", opposite } };
 }
 
+/** Checks whether an expression is a plain reference, or consists of literals and plain references. */
+export function cannotFail({ source, shape }: Expr): boolean {
+  if (shape?.kind === "list") return shape.items.every(cannotFail);
+  if (shape?.kind === "object") return [...shape.entries.values()].every(cannotFail);
+  return shape?.kind === "literal" || /^(var|local)\.[\w-]+$/.test(source);
+}
+
 /** Describes the result of an expression that returns one of several values. */
-function describeChoice(options: readonly Expr[]): Omit<Expr, "source"> {
+export function describeChoice(options: readonly Expr[]): Omit<Expr, "source"> {
   const filled = options.filter(({ source }) => !["null", "[]", "{}"].includes(source));
   const elements = new Set(filled.map(({ element }) => element ?? "any"));
   return {
@@ -68,7 +84,7 @@ function describeChoice(options: readonly Expr[]): Omit<Expr, "source"> {
 
 /**
  * Builds a choice between two values. HCL converts both results of `? :` to a common type, so values that may have
- * different types pass through JSON, which preserves them.
+ * different types are selected from a list. If evaluating them could fail, they pass through JSON instead.
  */
 export function conditional(condition: Expr, yesOperand: Operand, noOperand: Operand): Expr {
   const [yes, no] = [toExpr(yesOperand), toExpr(noOperand)];
@@ -90,7 +106,9 @@ export function conditional(condition: Expr, yesOperand: Operand, noOperand: Ope
     (result.type === "list" && isScalar(result.element));
   const { source } = keepsTypes
     ? hcl("any")`${condition} ? ${yes} : ${no}`
-    : hcl("any")`jsondecode(${condition} ? jsonencode(${yes}) : jsonencode(${no}))`;
+    : cannotFail(yes) && cannotFail(no)
+      ? hcl("any")`[${yes}, ${no}][${condition} ? 0 : 1]`
+      : hcl("any")`jsondecode(${condition} ? jsonencode(${yes}) : jsonencode(${no}))`;
   return { ...result, source, shape: { kind: "conditional", condition, yes, no } };
 }
 

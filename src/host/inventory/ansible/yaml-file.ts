@@ -183,7 +183,7 @@ export class YamlFile {
  * Converts a YAML scalar to a string, number, boolean or null, using PyYAML's rules (yaml.org/type). Dates and
  * infinities remain strings, because HCL cannot store them.
  */
-function scalarValue({ value, type, tag }: Scalar): InventoryScalar {
+export function scalarValue({ value, type, tag }: Scalar): InventoryScalar {
   const text = String(value ?? "");
   if (tag === undefined || tag === "!unsafe" ? type !== "PLAIN" : !/:(int|float|bool|null)$/.test(tag))
     return text;

@@ -24,7 +24,8 @@ export function printBodyForFormatting(body: HclBody): string {
   return text.includes("<<") ? formatPrinted(text) : text;
 }
 
-const formatPrinted = (text: string): string => finish(canonicalTokens(text) ?? scanAndLayOut(text));
+/** Formats generated source text, and indents its heredocs. */
+export const formatPrinted = (text: string): string => finish(canonicalTokens(text) ?? scanAndLayOut(text));
 
 /**
  * Prints an expression without a trailing newline. If the result ends with a heredoc, the caller must append a newline.

@@ -1,0 +1,43 @@
+import { SourceFile } from "../../diagnostics/source.ts";
+import { createFunctions } from "../../engine/index.ts";
+import { evaluate } from "../../lang/eval/evaluate.ts";
+import type { Scope } from "../../lang/eval/scope.ts";
+import { parseExpression } from "../../lang/hcl/parse/parse.ts";
+import type { HclEvaluator } from "../../migrate/index.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import { toPlain } from "../../values/plain-data.ts";
+import { dynamicType } from "../../values/type.ts";
+import { unknownValue, type Value } from "../../values/value.ts";
+
+/** Creates the function with which the translator evaluates the expressions that it generates. */
+export function createHclEvaluator(): HclEvaluator {
+  const functions = createFunctions(".", { planTime: new Date() });
+  const unknown = unknownValue(dynamicType);
+  return (source, define) => {
+    const values = new Map<string, Value>();
+    const run = (text: string) => {
+      const parsed = parseExpression(new SourceFile("", text));
+      return parsed.diagnostics.length > 0
+        ? { value: unknown, diagnostics: parsed.diagnostics }
+        : evaluate(parsed.expression, scope);
+    };
+    const scope: Scope = {
+      functions,
+      names: () => [],
+      lookup: () => unknown,
+      resolve(root, [first]) {
+        const text =
+          (root === "var" || root === "local") && first && "attribute" in first
+            ? define(root, first.attribute)
+            : undefined;
+        if (text === undefined) return undefined;
+        const value = values.get(text) ?? run(text).value;
+        values.set(text, value);
+        return { value, consumed: 1 };
+      },
+    };
+    const { value, diagnostics } = run(source);
+    if (diagnostics[0]) return { error: diagnostics[0].detail };
+    return isWhollyKnown(value) ? { value: toPlain(value) } : undefined;
+  };
+}

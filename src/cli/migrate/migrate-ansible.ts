@@ -1,0 +1,51 @@
+/** @module Implements `conn3x migrate ansible`. */
+import { join } from "node:path";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
+import { readRegularSync } from "../../platform/files/read-regular.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { SingleValueOptionSpec } from "../command-line/option.ts";
+import { createHclEvaluator } from "./hcl-evaluator.ts";
+import { validateOutput } from "./validate-output.ts";
+
+type MigrateOption = SingleValueOptionSpec<
+  "out" | "inventory" | "roles-path" | "os-family" | "plays" | "vault-password-file"
+>;
+
+export async function runMigrateAnsible({
+  terminal,
+  options,
+  args: [path = ""],
+}: CommandContext<MigrateOption>): Promise<ExitCode> {
+  const { migrateAnsible } = await import("../../migrate/index.ts");
+  const [out, passwordFile] = [options.value("out") ?? "conn3x", options.value("vault-password-file")];
+  const result = await migrateAnsible({
+    path,
+    out,
+    inventory: options.value("inventory"),
+    rolesPaths: options.value("roles-path")?.split(":") ?? [],
+    osFamily: options.value("os-family"),
+    plays: (options.value("plays") ?? "auto") as "auto",
+    vaultPassword:
+      passwordFile === undefined
+        ? undefined
+        : readRegularSync(passwordFile, { pipes: true }).toString().trim(),
+    evaluate: createHclEvaluator(),
+    validate: validateOutput,
+    width: terminal.width,
+  });
+  if ("error" in result) {
+    terminal.report([
+      errorDiagnostic("migration-failed", "Failed to migrate the Ansible project", result.error),
+    ]);
+    return 1;
+  }
+  const isComplete = result.manualTasks === 0 && result.isValid;
+  const next = isComplete
+    ? 'Review the differences, and then run "conn3x plan" in that directory.'
+    : 'Run "conn3x validate" in that directory to find the remaining work.';
+  terminal.out(
+    `${result.report}\nWrote the configuration to ${sanitizeLine(out)}. ${sanitizeLine(join(out, "MIGRATION.md"))} lists every task.\n${next}\n`,
+  );
+  return isComplete ? 0 : 2;
+}

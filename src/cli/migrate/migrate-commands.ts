@@ -1,0 +1,58 @@
+/** @module Declares the `conn3x migrate` subcommands. */
+import { type CommandDefinition, command } from "../command.ts";
+import { oneOf } from "../command-line/option.ts";
+
+export const migrateCommands: readonly CommandDefinition[] = [
+  command({
+    name: "migrate ansible",
+    summary: "Translate an Ansible playbook or role into circuits and modules",
+    description:
+      "This command writes a module for each role, a circuit for each play, and the report MIGRATION.md, which classifies every task. It runs no code from the project, does not connect to hosts, and never overwrites files. The exit code is 2 if some tasks must be translated by hand.",
+    args: [
+      { name: "PLAYBOOK_OR_ROLE", description: "A playbook, or the directory of a role", required: true },
+    ],
+    options: [
+      {
+        kind: "value",
+        name: "out",
+        value: "DIR",
+        description: "Directory to create, which must be new or empty (default conn3x)",
+      },
+      {
+        kind: "value",
+        name: "inventory",
+        value: "PATH",
+        description: "Ansible inventory from which the circuits read their hosts and variables",
+      },
+      {
+        kind: "value",
+        name: "roles-path",
+        value: "DIRS",
+        description: "Further directories that contain roles, separated by colons",
+      },
+      {
+        kind: "value",
+        name: "os-family",
+        value: "NAME",
+        check: oneOf("Debian", "RedHat", "Suse", "Archlinux", "Alpine"),
+        description: "Translate only the tasks for this value of ansible_os_family, such as Debian or RedHat",
+      },
+      {
+        kind: "value",
+        name: "plays",
+        value: "auto|circuits|procedures",
+        check: oneOf("auto", "circuits", "procedures"),
+        description: "Whether plays become circuits or procedures. By default, their tasks decide",
+      },
+      {
+        kind: "value",
+        name: "vault-password-file",
+        value: "FILE",
+        description:
+          "File that contains the password for Ansible Vault. It is needed to read the names of encrypted variables",
+      },
+    ],
+    isWithoutConfiguration: true,
+    load: async () => (await import("./migrate-ansible.ts")).runMigrateAnsible,
+  }),
+];

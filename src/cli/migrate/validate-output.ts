@@ -1,0 +1,32 @@
+import { loadConfiguration } from "../../compiler/index.ts";
+import { createProvider } from "../../core/index.ts";
+import { buildStaticPlan } from "../../engine/index.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
+import type { OutputError } from "../../migrate/index.ts";
+import { kinds } from "../../resources/index.ts";
+import { compileProcedures } from "../configuration/procedures.ts";
+
+/** Returns the errors that `conn3x validate` reports in a directory. */
+export async function validateOutput(directory: string): Promise<readonly OutputError[]> {
+  const previous = process.cwd();
+  // Relative paths in a configuration start from the working directory.
+  process.chdir(directory);
+  try {
+    const root = { configuration: await loadConfiguration(".", { kinds }), variables: [] };
+    const all = [
+      { ...root, diagnostics: root.configuration.diagnostics },
+      ...(await compileProcedures(root)),
+    ];
+    const provider = createProvider({ sessions: createSessionPool() });
+    return all
+      .flatMap((one) => [...one.diagnostics, ...buildStaticPlan({ ...one, provider }).diagnostics])
+      .filter(({ severity }) => severity === "error")
+      .map(({ summary, detail, range }) => ({
+        file: range?.file.name.replace(/^\.\//, ""),
+        line: range?.file.position(range.start).line ?? 0,
+        message: `${summary}: ${detail.replaceAll(directory, ".").replace(/\s+/g, " ")}`,
+      }));
+  } finally {
+    process.chdir(previous);
+  }
+}

@@ -1,0 +1,214 @@
+/** @module Defines the state of a translation: of the whole run, of one circuit, and of the position of one task. */
+import type { Plain } from "../values/plain-data.ts";
+import type { Expr, StaticType } from "./expression/expr.ts";
+import type { Member, Unit } from "./output/unit.ts";
+import type { InventorySummary } from "./project/inventory-summary.ts";
+import type { Play, Project } from "./project/project.ts";
+import type { Role } from "./project/role.ts";
+import type { Definition } from "./project/variable-file.ts";
+import { getEntries, listItems, type YamlEntries, type YamlNode } from "./project/yaml-node.ts";
+import type { DifferenceName } from "./report/differences.ts";
+import type { Outcomes } from "./report/outcomes.ts";
+
+/**
+ * Evaluates HCL source. The result is undefined if it depends on a host, or on a reference without a definition.
+ *
+ * @param define returns the source of `var.NAME` or `local.NAME`
+ */
+export type HclEvaluator = (
+  source: string,
+  define: (root: string, name: string) => string | undefined,
+) => { readonly value: Plain } | { readonly error: string } | undefined;
+
+/** Findings that affect code which has already been generated. A new one makes the translation start again. */
+export interface Decisions {
+  /** The tasks whose steps failed the validation, with the error. */
+  readonly invalid: Map<YamlNode, string>;
+  /** The roles that become steps of their caller, with the reason. */
+  readonly inlined: Map<Role, string>;
+  /** The roles that are called under a condition. */
+  readonly conditional: Set<Role>;
+  /** The variables that receive values of a different type than their default. */
+  readonly untyped: Set<string>;
+  /** The variables that receive encrypted values. */
+  readonly secret: Set<string>;
+  /** The variables that inventory templates use, but that the plays may override. */
+  readonly deferred: Set<string>;
+}
+
+/** One attempt to translate the project. */
+export interface Run {
+  readonly project: Project;
+  readonly inventory: InventorySummary | undefined;
+  readonly osFamily: string | undefined;
+  readonly evaluate: HclEvaluator;
+  readonly decisions: Decisions;
+  readonly outcomes: Outcomes;
+  readonly plays: Unit[];
+  readonly modules: RoleModule[];
+  /** The files to copy or create, by their path in the output. A string is the path of the original. */
+  readonly copies: Map<string, string | Buffer>;
+  /** The number of tasks that have been visited. */
+  readonly progress: { tasks: number };
+}
+
+/** The module that a role has become. Calls with the same `key` and handlers share it. */
+export interface RoleModule {
+  readonly role: Role;
+  readonly key: string;
+  readonly body: Body;
+}
+
+/** A handler, which may be part of blocks and imports. */
+export interface HandlerDefinition {
+  readonly node: YamlNode;
+  readonly role: Role | undefined;
+  readonly directory: string;
+  readonly enclosing: readonly YamlEntries[];
+}
+
+/** The state of the circuit or module that is being generated. It changes from task to task. */
+export interface Body {
+  readonly unit: Unit;
+  /** The role whose module this is. */
+  readonly role: Role | undefined;
+  /** The keywords that all tasks and handlers inherit. */
+  readonly keywords: readonly YamlEntries[];
+  /** The variables from `set_fact` and `register`, and those from `include_vars`, latest first. */
+  readonly facts: Layer[];
+  readonly included: Layer[];
+  /** The names that the tasks assign regardless of a value that the caller passes. */
+  readonly overwritten: Set<string>;
+  /** The steps behind each `RESULT.changed`. */
+  readonly changes: (readonly Member[])[];
+  /** The handlers that are waiting to run, with the steps that notify them. */
+  readonly notified: Map<HandlerDefinition, Set<Member>>;
+  /** The handlers that each notification has reached. */
+  readonly topics: Map<string, readonly HandlerDefinition[]>;
+  /** The directories, such as `templates`, in which tasks look up computed names. */
+  readonly computedFolders: Set<string>;
+  /** The conditions under which `meta: end_play` has not ended the circuit. */
+  readonly continues: Expr[];
+}
+
+export interface PlayState {
+  readonly play: Play;
+  /** The hosts in the inventory that the play may select. */
+  readonly hostNames: readonly string[];
+  readonly handlers: HandlerDefinition[];
+  /** The roles whose variables the whole play can use, latest first. */
+  readonly roles: Role[];
+  readonly vars: Layer[];
+  /** The roles that have run, with their parameters. */
+  readonly completed: Set<string>;
+  /** The modules that have been called since handlers last ran, by their `module` block. */
+  readonly called: Map<Member, RoleModule>;
+  /** The frames of the roles that are part of the play's own circuit, for their handlers. */
+  readonly roleFrames: Map<Role, Frame>;
+  readonly isProcedure: boolean;
+}
+
+/** A loop. `items` is a list, and the variables of the frame refer to its current item. */
+export interface Loop {
+  readonly items: Expr;
+  readonly isSorted?: boolean;
+}
+
+/** The position of a task, with everything that it inherits. Layers are listed in order of decreasing precedence. */
+export interface Frame {
+  readonly run: Run;
+  readonly play: PlayState;
+  readonly body: Body;
+  /** The roles that contain the task, innermost first. */
+  readonly roles: readonly Role[];
+  /** The directory of the file that contains the task. */
+  readonly directory: string;
+  /** Loop variables and the parameters of roles and includes. */
+  readonly parameters: readonly Layer[];
+  /** The `vars` of tasks and blocks. */
+  readonly vars: readonly Layer[];
+  /** The conditions. A node is evaluated again for each task. */
+  readonly conditions: readonly (YamlNode | Expr)[];
+  /** The keywords of the task and of its blocks, imports and roles, innermost first. */
+  readonly keywords: readonly YamlEntries[];
+  readonly loop?: Loop | undefined;
+  readonly section: "step" | "on_error" | "finally";
+  /** The steps that notify the task, if it is a handler. */
+  readonly notifiers?: readonly Member[] | undefined;
+  readonly differences: readonly (readonly [DifferenceName, string?])[];
+  readonly depth: number;
+}
+
+/** The value of a variable or an expression. */
+export interface Binding {
+  readonly value: Expr;
+  /** The condition under which the value is defined. */
+  readonly defined: Expr;
+  /** Whether evaluating the value may fail because an attribute or element is missing. */
+  readonly mayFail?: boolean | undefined;
+  /** Whether evaluating the value certainly fails if `defined` is false. */
+  readonly failsIfUndefined?: boolean | undefined;
+  /** The type of the default of a variable that accepts any type. */
+  readonly presumed?: StaticType | undefined;
+  /** For a registered result or a part of one, the condition under which its task has run. */
+  readonly ran?: Expr | undefined;
+}
+
+/** Computes the value of a variable. `next` returns the value that it has in the layers with lower precedence. */
+export type Assignment = (scope: Scope, next: () => Binding) => Binding;
+
+export type Layer = ReadonlyMap<string, Definition | Assignment>;
+
+/** The variables that an expression can use. */
+export interface Scope {
+  readonly frame: Frame;
+  /** Whether Ansible may never evaluate the expression, so that the local values that it needs must not fail. */
+  readonly isGuarded: boolean;
+  lookup(name: string): Binding;
+  guarded(): Scope;
+}
+
+export const createBody = (unit: Unit, role: Role | undefined, keywords: readonly YamlEntries[]): Body => ({
+  unit,
+  role,
+  keywords,
+  facts: [],
+  included: [],
+  overwritten: new Set(),
+  changes: [],
+  notified: new Map(),
+  topics: new Map(),
+  computedFolders: new Set(),
+  continues: [],
+});
+
+/** Returns the frame of a task, block, include or role with these keywords. */
+export const enterFrame = (frame: Frame, keywords: YamlEntries): Frame => ({
+  ...frame,
+  vars: keywords.has("vars") ? [getEntries(keywords.get("vars")), ...frame.vars] : frame.vars,
+  conditions: [...frame.conditions, ...listItems(keywords.get("when"))],
+  keywords: [keywords, ...frame.keywords],
+});
+
+/** Returns a frame with further variables of the highest precedence. */
+export const withVariables = (frame: Frame, variables: Readonly<Record<string, Binding>>): Frame => ({
+  ...frame,
+  parameters: [
+    new Map(Object.entries(variables).map(([name, binding]) => [name, () => binding])),
+    ...frame.parameters,
+  ],
+});
+
+/** Returns the name under which the report lists a task. */
+export const getOwner = ({ roles, run, play }: Frame): string =>
+  roles[0]?.name ?? run.project.files.name(play.play.path);
+
+/** Returns the innermost value of a keyword. */
+export const findKeyword = ({ keywords }: Frame, name: string): YamlNode | undefined =>
+  keywords.find((layer) => layer.has(name))?.get(name);
+
+/** Returns the text in which the variables of a task may be used. */
+export const getProjectText = ({ run: { project }, play }: Frame, roles: readonly Role[]): string =>
+  roles.length > 0
+    ? roles.map((role) => `${role.yamlText}\n${role.templateText}`).join("\n")
+    : project.getPlaybookText(play.play);

@@ -1,0 +1,96 @@
+/**
+ * @module Translates an Ansible playbook or role into a configuration. Only `conn3x migrate ansible` loads this layer, from
+ * a bundle of its own. `docs/dev/migrate.md` describes the design.
+ */
+import { basename, dirname, join, resolve } from "node:path";
+import type { Decisions } from "./frame.ts";
+import { MigrationError } from "./migration-error.ts";
+import { OutputDirectory } from "./output/output-directory.ts";
+import { findTasksAt, printDirectory } from "./output/print-directory.ts";
+import { Project, type ProjectOptions } from "./project/project.ts";
+import { findRealPath } from "./project/project-files.ts";
+import { formatMarkdownReport, formatTerminalReport, reportFile } from "./report/format-report.ts";
+import { type Translation, type TranslationOptions, translateProject } from "./translate-project.ts";
+
+export type { HclEvaluator } from "./frame.ts";
+export { keywordDifferences } from "./report/differences.ts";
+
+/** An error that the validation has found in the output. */
+export interface OutputError {
+  /** The path inside the validated directory. */
+  readonly file: string | undefined;
+  readonly line: number;
+  readonly message: string;
+}
+
+export interface MigrationOptions extends ProjectOptions, TranslationOptions {
+  readonly validate: (directory: string) => Promise<readonly OutputError[]>;
+  /** The width of the terminal in columns. */
+  readonly width: number;
+}
+
+export type MigrationResult =
+  | { readonly report: string; readonly manualTasks: number; readonly isValid: boolean }
+  | { readonly error: string };
+
+const printCircuits = ({ circuits }: Translation, isForCheck: boolean) =>
+  new Map([...circuits].map(([path, content]) => [path, printDirectory(content, isForCheck)]));
+
+/** The number of validations. An error can hide others, so one is not always enough. */
+const maximumChecks = 8;
+
+/** Translates a project, and writes the result with its report. Nothing is written if the result has an `error`. */
+export async function migrateAnsible(given: MigrationOptions): Promise<MigrationResult> {
+  const out = resolve(given.out);
+  const options = { ...given, out: join(findRealPath(dirname(out)) ?? dirname(out), basename(out)) };
+  let output: OutputDirectory | undefined;
+  try {
+    output = new OutputDirectory(options.out);
+    const { translation, errors } = await translateUntilValid(new Project(options), options, output);
+    const { outcomes } = translation;
+    for (const { file, message } of errors)
+      outcomes.notes.add(`conn3x validate reports an error${file ? ` in ${file}` : ""}. ${message}`);
+    output.stage(
+      printCircuits(translation, false).set(reportFile, formatMarkdownReport(outcomes)),
+      translation.copies,
+    );
+    output.commit();
+    const manualTasks = outcomes.all.filter(({ status }) => status === "manual").length;
+    return {
+      report: formatTerminalReport(outcomes, options.width),
+      manualTasks,
+      isValid: errors.length === 0,
+    };
+  } catch (error) {
+    if (error instanceof MigrationError) return { error: error.message };
+    throw error;
+  } finally {
+    output?.discard();
+  }
+}
+
+/** Makes each task manual whose steps do not validate. Returns the errors that belong to no task. */
+async function translateUntilValid(project: Project, options: MigrationOptions, output: OutputDirectory) {
+  const decisions: Decisions = {
+    invalid: new Map(),
+    inlined: new Map(),
+    conditional: new Set(),
+    untyped: new Set(),
+    secret: new Set(),
+    deferred: new Set(),
+  };
+  for (let check = 1; ; check++) {
+    const translation = translateProject(project, options, decisions);
+    const texts = printCircuits(translation, true);
+    output.stage(texts, translation.copies);
+    const errors = await options.validate(output.staging);
+    const before = decisions.invalid.size;
+    for (const { file = "", line, message } of errors) {
+      const content = translation.circuits.get(file);
+      for (const task of content ? findTasksAt(content, texts.get(file)!, line) : [])
+        if (!decisions.invalid.has(task))
+          decisions.invalid.set(task, `The translation is not valid. ${message}`);
+    }
+    if (decisions.invalid.size === before || check === maximumChecks) return { translation, errors };
+  }
+}

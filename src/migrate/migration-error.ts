@@ -1,0 +1,20 @@
+/**
+ * An obstacle to the translation. Inside a task it makes the task manual, and anywhere else it stops the command. The
+ * message consists of complete sentences and never contains a secret.
+ */
+export class MigrationError extends Error {}
+
+/** Abandons the translation of the current task. */
+export function abandon(reason: string): never {
+  throw new MigrationError(reason);
+}
+
+/** Returns the result of a function, or the {@link MigrationError} that it throws. */
+export function attempt<T>(run: () => T): T | MigrationError {
+  try {
+    return run();
+  } catch (error) {
+    if (error instanceof MigrationError) return error;
+    throw error;
+  }
+}

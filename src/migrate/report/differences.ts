@@ -1,0 +1,47 @@
+import { moduleDifferences } from "../modules/module-differences.ts";
+
+/** The named differences that keywords and control flow cause, each with the explanation for the report. */
+export const keywordDifferences = {
+  "runs-once":
+    "Ansible runs the command in every run. Conn3x runs it once, and again when its settings change. Add `creates`, `unless` or `triggers` if it must run at other times.",
+  "runs-in-plan":
+    "The command became a `query` step because it has `changed_when: false` and its result is used. It therefore runs in every plan. Check that it changes nothing.",
+  "stored-result":
+    "Later tasks use the result of a command, which is the result of its last run. If the command changes nothing, make it a `query` step.",
+  "restart-on-change":
+    "Ansible restarts or reloads the service in every run. Conn3x does so when an earlier step of the circuit has made a change.",
+  "change-detection":
+    "Every run of the step counts as a change, whereas Ansible evaluates `changed_when`. Handlers may run more often.",
+  "always-enforced":
+    "Ansible runs the task only after another task has made a change. Conn3x keeps the object in the desired state in every run.",
+  "handler-timing":
+    "The handler runs at the end of its role's module. Ansible runs it after the later roles and tasks of the play, and only once if several roles notify it.",
+  "handler-selection": "The handler may run in cases in which Ansible would skip it or run another one.",
+  "final-state":
+    "A later task changes the same object again. A circuit declares one state for each object, so the intermediate state does not occur.",
+  "loop-order": "The items of the loop may be processed in a different order than in Ansible.",
+  "loop-over-read":
+    "The items come from a read of the host during the plan. If earlier steps change them, a second apply is needed.",
+  "dictionary-order":
+    "The template receives a computed dictionary. If it iterates over that dictionary, the keys may be in sorted order.",
+  "computed-variable-names":
+    "The template computes the names of variables or files. It receives all variables of its role, but not those of the play.",
+  "error-handling":
+    "A circuit has no `rescue` or `always`. After a failure, the remaining steps on the host are skipped, and the next apply resumes at the failed step.",
+  "cleanup-at-end":
+    "The task runs at the end of the procedure: `on_error` after a failure of any step, which it does not cancel, and `finally` in every case.",
+  "end-of-play":
+    "The remaining tasks of this module or play are skipped, but later modules and pending handlers still run.",
+  "never-tag": "Conn3x has no tag `never`. The step runs if an input variable is true.",
+  "message-omitted":
+    "Conn3x does not print messages during an apply, so the task became a comment. Use an `output` block to show a value.",
+  "visible-settings":
+    "The task has `no_log`. Passwords and file contents stay secret, but the other settings appear in plans and in the state.",
+  "ignored-keyword": "A keyword has no equivalent and was left out.",
+  "facts-not-refreshed":
+    "Conn3x gathers facts once, before the first step, and keeps its connection for the whole run.",
+} as const;
+
+export const differences = { ...keywordDifferences, ...moduleDifferences };
+
+export type DifferenceName = keyof typeof differences;

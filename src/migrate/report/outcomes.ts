@@ -1,0 +1,54 @@
+/** @module Records how each task was translated. */
+import type { YamlNode } from "../project/yaml-node.ts";
+import type { DifferenceName } from "./differences.ts";
+
+export type Status = "translated" | "different" | "manual" | "left out";
+
+export interface Outcome {
+  readonly task: YamlNode;
+  /** The name of the role or playbook that contains the task. */
+  readonly owner: string;
+  status: Status;
+  /** The differences, each with a sentence about this task, which may be empty. */
+  readonly differences: Map<DifferenceName, string>;
+  /** Why the task is manual or left out. */
+  reason?: string | undefined;
+  readonly steps: Set<string>;
+}
+
+const severity: readonly Status[] = ["left out", "translated", "different", "manual"];
+
+/** The outcomes of all tasks. A task that is translated several times has the most severe of its outcomes. */
+export class Outcomes {
+  readonly #byTask = new Map<YamlNode, Outcome>();
+  /** Remarks about the project as a whole. */
+  readonly notes = new Set<string>();
+
+  get all(): readonly Outcome[] {
+    return [...this.#byTask.values()];
+  }
+
+  record(task: YamlNode, owner: string, status: Status, reason?: string): Outcome {
+    const outcome = this.#byTask.get(task) ?? {
+      task,
+      owner,
+      status,
+      reason,
+      differences: new Map(),
+      steps: new Set(),
+    };
+    this.#byTask.set(task, outcome);
+    if (severity.indexOf(status) > severity.indexOf(outcome.status))
+      Object.assign(outcome, { status, reason });
+    return outcome;
+  }
+
+  /** Adds a difference to a task that has been recorded. */
+  differ(task: YamlNode, name: DifferenceName, detail = ""): void {
+    const outcome = this.#byTask.get(task);
+    if (outcome === undefined || outcome.status === "manual") return;
+    const { differences } = this.record(task, outcome.owner, "different");
+    const known = differences.get(name) ?? "";
+    differences.set(name, known.includes(detail) ? known : `${known} ${detail}`.trim());
+  }
+}

@@ -1,0 +1,77 @@
+/** @module Translates the modules that run on the controller and check or print values. */
+import { type Expr, literal, literalValue, template } from "../expression/expr.ts";
+import { attempt, MigrationError } from "../migration-error.ts";
+import type { StepDraft } from "../modules/module-translator.ts";
+import { getScalar, listItems } from "../project/yaml-node.ts";
+import { convertConditions } from "../variables/convert-value.ts";
+import type { TaskContext } from "./task-context.ts";
+
+/** Takes an error message. One that cannot be translated is kept as it is written. */
+function takeMessage(task: TaskContext, ...names: readonly string[]): Expr | undefined {
+  const message = attempt(() => task.take(...names));
+  const written = listItems(task.takeNode(...names))
+    .map(getScalar)
+    .join(" ");
+  return message instanceof MigrationError || (message && message.type !== "string")
+    ? literal(written)
+    : message;
+}
+
+function skipSetup(task: TaskContext): readonly StepDraft[] {
+  task.ignore("gather_subset", "gather_timeout", "filter", "parallel");
+  if (task.frame.body.unit.members.length > 0) task.differ("facts-not-refreshed");
+  return [];
+}
+
+export const controlModules: ReadonlyMap<string, (task: TaskContext) => readonly StepDraft[]> = new Map([
+  [
+    "assert",
+    (task) => {
+      task.ignore("quiet", "success_msg");
+      const that = task.takeNode("that") ?? task.manual("The assertion has no condition.");
+      const condition = convertConditions(task.scope, that);
+      const expected = listItems(that).map((one) => String(getScalar(one)).trim().replace(/\s+/g, " "));
+      const message = takeMessage(task, "fail_msg", "msg") ?? literal(`Expected: ${expected.join("; ")}`);
+      return literalValue(condition) === true ? [] : [{ kind: "assert", settings: { condition, message } }];
+    },
+  ],
+  [
+    "fail",
+    (task) => [
+      {
+        kind: "assert",
+        settings: { condition: false, message: takeMessage(task, "msg") ?? "Failed as requested." },
+      },
+    ],
+  ],
+  [
+    "debug",
+    (task) => {
+      const text = getScalar(task.takeNode("msg", "var"));
+      task.ignore("verbosity");
+      task.differ("message-omitted");
+      task.frame.body.unit.pendingComments.push(
+        ` Ansible printed: ${String(text ?? "a list")
+          .trim()
+          .replace(/\s+/g, " ")}`,
+      );
+      return [];
+    },
+  ],
+  [
+    "pause",
+    (task) => {
+      const [seconds, minutes] = [task.take("seconds"), task.take("minutes")];
+      if (!seconds && !minutes) task.manual("The task waits for input. Split the play into two procedures.");
+      task.ignore("prompt", "echo");
+      return [
+        {
+          kind: "command",
+          settings: { run: seconds ? template("sleep ", seconds) : template("sleep ", minutes!, "m") },
+        },
+      ];
+    },
+  ],
+  ["setup", skipSetup],
+  ["gather_facts", skipSetup],
+]);

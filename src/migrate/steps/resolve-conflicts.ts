@@ -1,0 +1,89 @@
+/**
+ * @module Reconciles steps that manage one object. Ansible lets the last task win, whereas a plan rejects steps that
+ * would undo each other.
+ */
+import { type Expr, literal, literalValue } from "../expression/expr.ts";
+import { and, conditional, not } from "../expression/logic.ts";
+import type { Frame } from "../frame.ts";
+import type { Member } from "../output/unit.ts";
+import { evaluateConstant } from "../variables/constant-values.ts";
+
+const pathKinds = new Set(["file", "template", "directory", "link", "absent", "permissions", "download"]);
+const namedKinds = new Set(["package", "service", "user", "group", "sysctl", "cron"]);
+
+/** The settings that two steps for one object must agree on. */
+const stateSettings = [
+  "mode",
+  "owner",
+  "group",
+  "running",
+  "enabled",
+  "masked",
+  "shell",
+  "home",
+  "value",
+  "target",
+  "state",
+];
+
+function identify(frame: Frame, { kind, settings, options, type }: Member): string | undefined {
+  const names = settings.get("names")?.shape;
+  const identity = pathKinds.has(kind)
+    ? settings.get("path")
+    : namedKinds.has(kind)
+      ? (settings.get("name") ??
+        (names?.kind === "list" && names.items.length === 1 ? names.items[0] : undefined))
+      : undefined;
+  if (identity === undefined || type !== "step" || options.has("for_each")) return undefined;
+  return JSON.stringify([
+    pathKinds.has(kind) ? "path" : kind,
+    String(evaluateConstant(frame, identity) ?? identity.source).replace(/\/$/, ""),
+    options.get("run_on")?.source,
+  ]);
+}
+
+const isRemoval = ({ kind, settings }: Member): boolean =>
+  kind === "absent" || literalValue(settings.get("state")) === "absent";
+
+/** Makes the earlier steps for the object of a new step give way to it. */
+export function resolveConflicts(frame: Frame, later: Member): void {
+  const { unit } = frame.body;
+  const identity = identify(frame, later);
+  // An earlier step cannot refer to a later one, so the plan has to report such a conflict.
+  if (identity === undefined || unit.dependsOnSteps(later.when)) return;
+  for (const earlier of unit.members.filter((one) => one !== later && identify(frame, one) === identity)) {
+    if (literalValue(and(earlier.when, later.when)) === false) continue;
+    const writesContent = (one: Member) => ["file", "template", "download"].includes(one.kind);
+    const isReplaced =
+      isRemoval(earlier) !== isRemoval(later) ||
+      (![earlier.kind, later.kind].includes("permissions") &&
+        (earlier.kind !== later.kind || writesContent(later)));
+    if (isRemoval(later) && !isRemoval(earlier) && /^\["path","\/(var\/)?tmp\//.test(identity)) {
+      later.when = and(later.when, not(earlier.when));
+      frame.run.outcomes.differ(
+        later.task,
+        "final-state",
+        "The temporary file stays, because the earlier steps need it.",
+      );
+      continue;
+    }
+    if (isReplaced) earlier.when = and(earlier.when, not(later.when));
+    const changed = isReplaced
+      ? []
+      : stateSettings.filter(
+          (name) =>
+            differs(earlier.settings.get(name), later.settings.get(name)) &&
+            !unit.dependsOnSteps(later.settings.get(name)!),
+        );
+    for (const name of changed)
+      earlier.settings.set(
+        name,
+        conditional(later.when, later.settings.get(name)!, earlier.settings.get(name) ?? literal(null)),
+      );
+    if (isReplaced || changed.length > 0)
+      frame.run.outcomes.differ(earlier.task, "final-state", `It is changed again by ${later.name}.`);
+  }
+}
+
+const differs = (first: Expr | undefined, second: Expr | undefined): boolean =>
+  first !== undefined && second !== undefined && first.source !== second.source;

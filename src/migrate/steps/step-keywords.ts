@@ -1,0 +1,141 @@
+/** @module Translates the keywords that control where and how a task runs. */
+import { call, type Expr, list, literal, literalValue, object, template } from "../expression/expr.ts";
+import { asBool, asString } from "../expression/parameter-types.ts";
+import { type Frame, findKeyword } from "../frame.ts";
+import { abandon } from "../migration-error.ts";
+import type { NestedBlock } from "../output/unit.ts";
+import { getScalar, isConstant, listItems, type YamlEntries } from "../project/yaml-node.ts";
+import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
+import { evaluateConstant } from "../variables/constant-values.ts";
+import { requireValue } from "../variables/convert-value.ts";
+import { createScope, listUpperLayers } from "../variables/variable-scope.ts";
+import type { TaskContext } from "./task-context.ts";
+
+/** The settings of the `ssh` block, each with its keywords and the variable that overrides them. */
+const loginSettings = [
+  ["user", ["remote_user"], "ansible_user"],
+  ["port", ["port"], "ansible_port"],
+  ["become", ["become", "sudo"], "ansible_become"],
+  ["become_user", ["become_user", "sudo_user"], "ansible_become_user"],
+  ["become_method", ["become_method"], "ansible_become_method"],
+] as const;
+
+/** The keywords that a play sets in the `ssh` block of its circuit, so that its tasks need not inherit them. */
+export const loginKeywords: ReadonlySet<string> = new Set(loginSettings.flatMap(([, keywords]) => keywords));
+
+/** Returns the `ssh` block for the keywords and variables of a frame, or none if they set nothing. */
+export function buildLogin(frame: Frame): readonly NestedBlock[] {
+  const isOwn = (variable: string) => listUpperLayers(frame).some((layer) => layer.has(variable));
+  const unsupported = [
+    "ansible_host",
+    "ansible_ssh_host",
+    "ansible_connection",
+    "ansible_ssh_user",
+    "ansible_ssh_port",
+    "ansible_password",
+    "ansible_become_password",
+    "ansible_become_pass",
+  ].find(isOwn);
+  if (unsupported) abandon(`The play sets ${unsupported}. Set the connection in an ssh block or in run_on.`);
+  const settings = loginSettings.flatMap(([setting, keywords, variable]) => {
+    const value = isOwn(variable)
+      ? createScope(frame, false).lookup(variable).value
+      : keywords.map((one) => convertKeyword(frame, one)).find(Boolean);
+    return value === undefined || literalValue(value) === null
+      ? []
+      : [[setting, setting === "become" ? asBool(value) : value] as const];
+  });
+  return settings.length > 0 ? [{ type: "ssh", settings: new Map(settings) }] : [];
+}
+
+export const localHost = object({ address: "localhost", transport: "local" });
+
+/** Returns the value of `run_on`. */
+export function buildDelegation(frame: Frame): Expr | undefined {
+  const connection = literalValue(convertKeyword(frame, "connection") ?? literal("ssh"));
+  if (!/^(ansible\.builtin\.)?(ssh|smart|paramiko|local)$/.test(String(connection)))
+    abandon("Conn3x connects only through SSH, or to the controller itself.");
+  const target = convertKeyword(frame, "delegate_to");
+  const name = target && evaluateConstant(frame, target);
+  if (String(connection).endsWith("local") || name === "localhost" || name === "127.0.0.1") return localHost;
+  if (target === undefined || target.source === "host.name" || name === null) return undefined;
+  const isUnlisted = typeof name === "string" && frame.run.inventory?.hosts.has(name) === false;
+  return isUnlisted ? object({ address: name }) : asString(target);
+}
+
+/** Returns the tags in layers of keywords, outermost first. */
+export const listTags = (layers: readonly YamlEntries[]): readonly string[] => [
+  ...new Set(
+    layers
+      .toReversed()
+      .flatMap((layer) => listItems(layer.get("tags")))
+      .flatMap((node) =>
+        isConstant(node) ? listItems(node) : abandon("A tag is computed, but tags must be literal."),
+      )
+      .flatMap((node) => String(getScalar(node)).split(","))
+      .map((tag) => tag.trim().replace(/[^\p{L}\p{N}_.:-]/gu, "_"))
+      .filter((tag) => tag !== ""),
+  ),
+];
+
+export const buildTags = (tags: readonly string[]): Expr | undefined =>
+  tags.some((tag) => tag !== "never") ? list(tags.filter((tag) => tag !== "never")) : undefined;
+
+/** Returns the environment variables of a task and its parents. */
+export function buildEnvironment({ frame, scope }: TaskContext): Expr | undefined {
+  const parts = frame.keywords.toReversed().flatMap((layer) => listItems(layer.get("environment")));
+  const entries = new Map<string, Expr>();
+  const computed = parts.flatMap((node) => {
+    if (node.kind !== "map")
+      return [object(new Map(entries)), (entries.clear(), requireValue(scope, node).value)];
+    for (const [name, value] of node.entries) entries.set(name, asString(requireValue(scope, value).value));
+    return [];
+  });
+  const all = [...computed, object(entries)].filter(({ source }) => source !== "{}");
+  return all.length > 1 ? call("map", "merge", ...all) : all[0];
+}
+
+/** Matches the conditions of `until` that mean that the task has succeeded. */
+const success =
+  /^(\w+( is | *\| *)(succeeded|success|successful|not failed)|not \w+(\.| is | *\| *)failed|\w+\.failed == [Ff]alse|\w+\.rc *== *0|\w+\.status *== *200)$/;
+
+export function buildRetries({ frame, task: { keywords }, scope }: TaskContext): readonly NestedBlock[] {
+  const until = listItems(keywords.get("until")).map((node) => String(getScalar(node)).trim());
+  if (until.length === 0 && !keywords.has("retries")) return [];
+  if (!until.every((text) => success.test(text)))
+    abandon("until tests something other than the success of the task. Use a wait_for step with a command.");
+  const [retries = literal(3), delay = literal(5)] = ["retries", "delay"].map(
+    (name) => keywords.get(name) && requireValue(scope, keywords.get(name)!).value,
+  );
+  const known = evaluateConstant(frame, retries);
+  const attempts =
+    known === undefined
+      ? { source: `(${retries.source}) + 1`, type: "number" as const }
+      : literal(Number(known) + 1);
+  return [
+    {
+      type: "retries",
+      settings: new Map([
+        ["attempts", attempts],
+        ["interval", template(delay, "s")],
+      ]),
+    },
+  ];
+}
+
+/** Rejects or reports the keywords that have no equivalent in a step. */
+export function checkKeywords(context: TaskContext): void {
+  const { frame } = context;
+  if (findKeyword(frame, "module_defaults"))
+    abandon("The task inherits module_defaults. Copy the parameters into the task.");
+  if (literalValue(convertFlag(frame, "check_mode")) !== false)
+    abandon("The task runs in check mode. Use a read, such as a stat or query step.");
+  if (literalValue(convertFlag(frame, "delegate_facts")) !== false)
+    abandon("delegate_facts has no equivalent. Read circuit.NAME.hosts instead.");
+  if (findKeyword(frame, "async") && getScalar(findKeyword(frame, "poll")) === 0)
+    abandon("The task runs in the background. Start it with systemd-run, or wait for it.");
+  const ignored = ["throttle", "become_flags", "become_exe", "ignore_unreachable", "any_errors_fatal"].filter(
+    (name) => ![undefined, false].includes(getScalar(findKeyword(frame, name)) as false),
+  );
+  for (const name of ignored) context.differ("ignored-keyword", `It is ${name}.`);
+}

@@ -1,0 +1,364 @@
+/** @module Translates a task that calls a module into steps, or into handlers if it runs only after a change. */
+import { type Expr, literal, literalValue, reference, toExpr } from "../expression/expr.ts";
+import { and, conjuncts, not, or } from "../expression/logic.ts";
+import { dependsOnChange, dependsOnItem, readChanges } from "../expression/placeholders.ts";
+import { type Assignment, type Frame, findKeyword, getOwner, withVariables } from "../frame.ts";
+import { abandon, attempt, MigrationError } from "../migration-error.ts";
+import type { StepDraft } from "../modules/module-translator.ts";
+import { moduleTranslators } from "../modules/module-translators.ts";
+import { claimName, type Member, toIdentifier } from "../output/unit.ts";
+import type { Task } from "../project/task.ts";
+import { computeGuard, convertFlag } from "../tasks/conditions.ts";
+import { expandLoop, getLoopVariable } from "../tasks/loops.ts";
+import { bind, choose } from "../variables/binding.ts";
+import { evaluateConstant } from "../variables/constant-values.ts";
+import { convertConditions, requireValue } from "../variables/convert-value.ts";
+import { createScope } from "../variables/variable-scope.ts";
+import { addAssertion, addMember, nameTask, notifyHandlers, resolveNotifications } from "./add-member.ts";
+import { buildHandler, buildStep, isServiceAction, toAction } from "./build-member.ts";
+import { applyKeywords, getConstantCondition, listSuccessCodes } from "./command-settings.ts";
+import { controlModules } from "./control-modules.ts";
+import { resolveConflicts } from "./resolve-conflicts.ts";
+import { type BuiltStep, bindResult, getResultName, readKinds } from "./results.ts";
+import { checkKeywords, listTags } from "./step-keywords.ts";
+import { TaskContext } from "./task-context.ts";
+
+/** A task, or one item of its loop, with the drafts of its steps. */
+interface DraftedTask {
+  readonly context: TaskContext;
+  readonly drafts: readonly StepDraft[];
+  readonly suffix?: string;
+}
+
+/** The number of items up to which a loop whose order matters becomes one step for each item. */
+const maximumOrderedSteps = 12;
+
+const signal: StepDraft = { kind: "command", settings: { run: "true" } };
+
+function draftTask(frame: Frame, task: Task): DraftedTask {
+  const tags = listTags(frame.keywords);
+  const request = tags.includes("never")
+    ? `run_${toIdentifier(tags.find((tag) => tag !== "never") ?? "never", "tag")}`
+    : undefined;
+  if (request)
+    frame.body.unit.inputs.set(request, {
+      name: request,
+      type: "bool",
+      default: literal(false),
+      description: "Whether to run the tasks that had the tag never.",
+    });
+  const context = new TaskContext(
+    frame,
+    task,
+    and(request ? reference(`var.${request}`, "bool") : undefined, computeGuard(frame)),
+  );
+  if (request) context.differ("never-tag", `It is ${request}.`);
+  if (literalValue(context.guard) === false) return { context, drafts: [] };
+  checkKeywords(context);
+  const translate = controlModules.get(task.module) ?? moduleTranslators.get(task.module)?.translate;
+  if (translate === undefined)
+    abandon(`The module ${task.module} has no translation. Use a command step, or a custom step.`);
+  const drafts = translate(context).map((draft) => applyKeywords(context, draft));
+  const remaining = context.remaining().map((name) => (name === "_raw_params" ? "in free form" : name));
+  if (remaining.length > 0)
+    abandon(`The parameter ${remaining.join(", ")} of ${task.module} has no translation.`);
+  // A task such as debug can exist only to notify handlers.
+  const isSignal =
+    drafts.length === 0 &&
+    findKeyword(frame, "notify") !== undefined &&
+    getConstantCondition(context, "changed_when") === true;
+  return { context, drafts: isSignal ? [signal] : drafts };
+}
+
+/** Drafts a task once, or once for each item of its loop if a loop cannot express it. */
+function draftLoop(frame: Frame, task: Task): readonly DraftedTask[] {
+  const loop = expandLoop(frame, task);
+  if (loop === undefined) return [draftTask(frame, task)];
+  const { general, unrolled, defined } = loop;
+  const whole = attempt(() =>
+    draftTask(
+      general ?? abandon("The task has a computed loop inside another one. Combine both lists in for_each."),
+      task,
+    ),
+  );
+  const failed = whole instanceof MigrationError;
+  if (!failed) whole.context.needs.push(defined);
+  const isOrdered =
+    !failed &&
+    !whole.context.isCollected &&
+    whole.drafts.some((draft) => draft.isOrdered) &&
+    unrolled !== undefined &&
+    unrolled.length <= maximumOrderedSteps;
+  if (
+    unrolled === undefined ||
+    !(failed || isOrdered || unrolled.length === 0) ||
+    (!failed && whole.context.usedResults.some((one) => one.startsWith("results")))
+  ) {
+    if (failed) throw whole;
+    return [whole];
+  }
+  const labels = unrolled.map((one) => {
+    const { value } = createScope(one, false).lookup(getLoopVariable(task));
+    const scalars = (value.shape?.kind === "object" ? [...value.shape.entries.values()] : [value]).map(
+      literalValue,
+    );
+    return toIdentifier(
+      String(scalars.find((text) => typeof text === "string" && text.length <= 40) ?? ""),
+      "",
+    );
+  });
+  const isLabelled = !labels.includes("") && new Set(labels).size === labels.length;
+  return unrolled.map((one, at) => ({
+    ...draftTask(one, task),
+    suffix: isLabelled ? labels[at]! : String(at + 1),
+  }));
+}
+
+interface PlacedStep extends BuiltStep {
+  readonly context: TaskContext;
+  /** The steps that notify the member, if it is a handler. */
+  readonly sources: readonly Member[];
+}
+
+/** Returns the condition of a task without `RESULT.changed`, and the steps whose changes that stands for. */
+function separateChanges({ guard, frame }: TaskContext): {
+  readonly rest: Expr;
+  readonly sources: readonly Member[] | undefined;
+} {
+  const [test, ...others] = conjuncts(guard).filter(dependsOnChange);
+  const ids = test && readChanges(test);
+  if (test && (ids === undefined || others.length > 0))
+    abandon("The condition combines RESULT.changed with other tests in a way that a handler cannot express.");
+  return {
+    rest: and(...conjuncts(guard).filter((one) => one !== test)),
+    sources: ids ? ids.flatMap((id) => frame.body.changes[id]!) : frame.notifiers,
+  };
+}
+
+function placeDraft(context: TaskContext, draft: StepDraft, name: string): PlacedStep {
+  const { frame } = context;
+  const { unit } = frame.body;
+  const { rest, sources: changes } = separateChanges(context);
+  const earlier = unit.members.filter(
+    ({ type, kind }) => (type === "step" || type === "module") && !readKinds.has(kind) && kind !== "wait_for",
+  );
+  const isRepeated =
+    changes === undefined && isServiceAction(draft) && !context.inProcedure && earlier.length > 0;
+  if (isRepeated) context.differ("restart-on-change");
+  const sources = isRepeated ? earlier : changes;
+  const needsResult = context.usedResults.some((one) => !/^(changed|skipped)$/.test(one));
+  const action =
+    sources && frame.section === "step" && !(needsResult && draft.kind === "command")
+      ? toAction(context, draft)
+      : undefined;
+  if (action) return { context, draft, sources: sources!, member: buildHandler(context, action, name, rest) };
+  const step = isServiceAction(draft) ? { ...draft, kind: "command", settings: { run: draft.shell } } : draft;
+  const triggers = sources && step.kind === "command" ? sources.filter(({ type }) => type === "step") : [];
+  if (sources && step.kind !== "command" && !readKinds.has(step.kind)) {
+    if (
+      step.kind === "absent" ||
+      step.kind === "reboot" ||
+      literalValue(toExpr(step.settings.state ?? null)) === "absent" ||
+      step.settings.running === false
+    )
+      abandon("The task removes or stops something only after a change. Write a handler with a command.");
+    context.differ("always-enforced");
+  }
+  if (triggers.length > 0)
+    context.differ("handler-selection", "It is a step with triggers, which also runs in the first apply.");
+  const isGuarded =
+    ["creates", "unless"].some((key) => step.settings[key] !== undefined) ||
+    unit.mentions(
+      rest,
+      new RegExp(
+        `step\\.(${
+          unit.members
+            .filter(({ kind }) => readKinds.has(kind))
+            .map((one) => one.name)
+            .join("|") || "(?!)"
+        })\\b`,
+      ),
+    );
+  if (step.kind === "command" && !sources && !isGuarded && !context.inProcedure) context.differ("runs-once");
+  return { context, draft, sources: [], member: buildStep(context, step, name, rest, triggers) };
+}
+
+/** Makes the variables required that an unconditional task needs. */
+function requireInputs({ frame, guard, needs }: TaskContext, hasOwnLoop: boolean): void {
+  const isAlways = conjuncts(guard).every(dependsOnItem) && frame.notifiers === undefined;
+  for (const need of isAlways ? conjuncts(and(...(hasOwnLoop ? needs.slice(-1) : needs))) : []) {
+    const input = [...frame.body.unit.inputs.values()].find(
+      ({ name }) => need.source === `(var.${name}) != (null)`,
+    );
+    if (input) input.isRequired = true;
+  }
+}
+
+/** @throws MigrationError if the task is manual. The circuit then has no new members. */
+export function translateModuleTask(frame: Frame, task: Task): void {
+  const { body, run } = frame;
+  const drafted = draftLoop(frame, task);
+  const names = new Set(body.unit.memberNames);
+  const placed = drafted.flatMap(({ context, drafts, suffix }) =>
+    drafts
+      .filter((draft) => literalValue(draft.when) !== false)
+      .map((draft) =>
+        placeDraft(
+          context,
+          draft,
+          claimName(names, [nameTask(task.node), suffix, draft.suffix].filter(Boolean).join("_")),
+        ),
+      ),
+  );
+  const evaluate = (node: Task["node"]) =>
+    evaluateConstant(frame, requireValue(createScope(frame, false), node).value);
+  const handlers = resolveNotifications(frame, findKeyword(frame, "notify"), evaluate);
+  const [first] = drafted;
+  const isLooped = drafted.length !== 1 || first!.context.hasLoop;
+  const failedWhen =
+    first &&
+    getConstantCondition(first.context, "failed_when") === undefined &&
+    !listSuccessCodes(first.context)
+      ? task.keywords.get("failed_when")
+      : undefined;
+  const changedWhen = first && getConstantCondition(first.context, "changed_when");
+  const reportsChange =
+    handlers.length > 0 &&
+    changedWhen !== false &&
+    task.keywords.has("changed_when") &&
+    placed.every(({ member }) => readKinds.has(member.kind));
+  if ((failedWhen || reportsChange) && (isLooped || first!.context.isHandler))
+    abandon("failed_when and changed_when cannot be translated for this loop or handler.");
+  const ran = or(...drafted.map(({ context }) => separateChanges(context).rest));
+  const mayFail =
+    !task.keywords.has("failed_when") && literalValue(convertFlag(frame, "ignore_errors")) !== false;
+  const bindSteps = (steps: readonly BuiltStep[], changes: readonly Member[]) =>
+    bindResult(
+      first?.context.frame ?? frame,
+      drafted.length === 1 ? steps : [],
+      ran,
+      changes,
+      mayFail || (task.keywords.has("failed_when") && failedWhen !== undefined),
+    );
+  const resultName = getResultName(task);
+  const own = createScope(
+    withVariables(
+      frame,
+      resultName ? { [resultName]: { ...bindSteps(placed, []), ran: literal(true) } } : {},
+    ),
+    literalValue(ran) !== true,
+  );
+  const failure = failedWhen && convertConditions(own, failedWhen);
+  const change = reportsChange
+    ? and(ran, convertConditions(own, task.keywords.get("changed_when")!))
+    : undefined;
+  const extra = change
+    ? [
+        {
+          context: first!.context,
+          draft: signal,
+          sources: [],
+          member: buildStep(
+            first!.context,
+            signal,
+            claimName(names, `${nameTask(task.node)}_changed`),
+            change,
+            [],
+          ),
+        },
+      ]
+    : [];
+
+  const outcome =
+    drafted.some(({ context }) => literalValue(context.guard) !== false) || drafted.length === 0
+      ? "translated"
+      : "left out";
+  run.outcomes.record(
+    task.node,
+    getOwner(frame),
+    outcome,
+    outcome === "left out" ? "Its condition is never true." : undefined,
+  );
+  for (const { context } of drafted) {
+    requireInputs(context, context.hasLoop);
+    for (const [name, detail] of outcome === "left out" ? [] : context.differences)
+      run.outcomes.differ(task.node, name, detail);
+    const isUnchecked = !placed.some((one) => one.context === context && one.member.type !== "handler");
+    for (const [message, condition] of isUnchecked ? context.requirements : [])
+      if (!dependsOnItem(and(condition, context.guard)))
+        addAssertion(
+          frame,
+          task.node,
+          or(not(separateChanges(context).rest), condition),
+          literal(message),
+          `check_${nameTask(task.node)}`,
+        );
+  }
+  const steps = [...placed, ...extra].map((one) => {
+    const member = addMember(frame, one.member, getOwner(frame));
+    for (const source of one.sources) source.notify.add(member.name);
+    resolveConflicts(frame, member);
+    return { ...one, member };
+  });
+  const changing = steps.filter(
+    ({ member, draft }) => !draft.isAuxiliary && !readKinds.has(member.kind) && changedWhen !== false,
+  );
+  const changes = [
+    ...new Set(changing.flatMap(({ member, sources }) => (member.type === "handler" ? sources : [member]))),
+  ];
+  notifyHandlers(frame, handlers, changes);
+  if (
+    changing.some(
+      ({ member, draft }) =>
+        member.type === "handler" &&
+        (literalValue(member.when) !== true || (draft.kind !== "command" && !isServiceAction(draft))),
+    )
+  )
+    if (handlers.length > 0 || resultName)
+      run.outcomes.differ(
+        task.node,
+        "handler-selection",
+        "The tasks that depend on its change run whenever it is notified.",
+      );
+  if (
+    task.keywords.has("changed_when") &&
+    changedWhen !== false &&
+    handlers.length > 0 &&
+    changing.some(({ member }) => member.kind !== "command" && member.type !== "handler")
+  )
+    run.outcomes.differ(
+      task.node,
+      "ignored-keyword",
+      "It is changed_when. The handlers run when the step makes a change.",
+    );
+  if (failure)
+    addAssertion(
+      frame,
+      task.node,
+      not(and(ran, failure)),
+      literal("The condition in failed_when is true."),
+      `check_${nameTask(task.node)}`,
+    );
+  const assigned = new Map<string, Assignment>();
+  if (resultName)
+    assigned.set(
+      resultName,
+      (
+        (result) => () =>
+          result
+      )(bindSteps(steps, changes)),
+    );
+  for (const { member, draft } of steps)
+    for (const [name, value] of Object.entries(draft.facts?.(reference(`step.${member.name}`)) ?? {})) {
+      const assign: Assignment = isLooped
+        ? () => abandon(`${name} is set in a loop.`)
+        : (_, next) =>
+            literalValue(ran) === true
+              ? bind(value)
+              : choose(ran, bind(value), name.includes(".") ? bind(literal(null)) : next());
+      assigned
+        .set(name, assign)
+        .set(`ansible_facts.${name}`, isLooped ? assign : () => ({ value, defined: ran }));
+    }
+  if (assigned.size > 0) body.facts.unshift(assigned);
+}

@@ -1,0 +1,252 @@
+/** @module Translates `set_fact` and `include_vars` into local values. */
+import { dirname, relative } from "node:path";
+import { call, type Expr, index, literal, literalValue, object, template } from "../expression/expr.ts";
+import { and, conditional, describeChoice, firstValid, not, or } from "../expression/logic.ts";
+import { dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
+import { type Assignment, type Binding, type Frame, type Layer, withVariables } from "../frame.ts";
+import { abandon } from "../migration-error.ts";
+import { isYamlName } from "../project/role.ts";
+import type { Task } from "../project/task.ts";
+import { type Definition, readVariableFile } from "../project/variable-file.ts";
+import { getOriginalText, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
+import { addAssertion } from "../steps/add-member.ts";
+import { bind, bindOptional, choose, undefinedBinding } from "../variables/binding.ts";
+import { evaluateConstant } from "../variables/constant-values.ts";
+import { requirePath } from "../variables/controller-files.ts";
+import { convertValue, requireValue } from "../variables/convert-value.ts";
+import { callJinja } from "../variables/jinja-call.ts";
+import { adoptInputType, createScope } from "../variables/variable-scope.ts";
+import { computeGuard, convertFlag } from "./conditions.ts";
+import { expandLoop, getLoopVariable } from "./loops.ts";
+import { type FileSelection, findFirstFoundTerms, selectFile, testSelection } from "./select-file.ts";
+
+function assignFacts(frame: Frame, guard: Expr, values: ReadonlyMap<string, Binding>, text: string): void {
+  const layer = new Map<string, Assignment>();
+  for (const [name, binding] of values) {
+    const isDefault = new RegExp(`\\b${name} is (not defined|undefined)|not ${name} is defined`).test(text);
+    if (isDefault) adoptInputType(frame, name, binding.value);
+    else frame.body.overwritten.add(name);
+    // Ansible fails at this task if the value is undefined, so later tasks can rely on it.
+    const value = { ...binding, defined: literal(true), mayFail: false };
+    layer.set(name, (_, next) => (literalValue(guard) === true ? value : choose(guard, value, next())));
+  }
+  frame.body.facts.unshift(layer);
+}
+
+export function translateSetFact(frame: Frame, task: Task): void {
+  const entries = [...task.parameters].filter(([name]) => name !== "cacheable");
+  if (entries.some(([name]) => !/^\w+$/.test(name) || name === "_raw_params"))
+    abandon("The name of a fact is computed. Use a map in a local value.");
+  if (frame.notifiers) abandon("A handler cannot set a variable. Use a local value.");
+  const text = getOriginalText(task.node).join("\n");
+  const loop = expandLoop(frame, task);
+  if (loop && !loop.unrolled) return accumulate(frame, task, entries, loop.general?.loop?.items, text);
+  for (const one of loop?.unrolled ?? [frame]) {
+    const guard = computeGuard(one);
+    if (literalValue(guard) === false) continue;
+    const values = new Map(
+      entries.map(([name, node]) => [
+        name,
+        requireValue(createScope(one, literalValue(guard) !== true), node),
+      ]),
+    );
+    const isShared =
+      literalValue(convertFlag(frame, "run_once")) !== false &&
+      [...values.values()].some(({ value }) => frame.body.unit.mentions(value, /\bhost\./));
+    if (isShared)
+      abandon(
+        "With run_once, the value of the first host applies to all hosts. Read it from circuit.NAME.hosts.",
+      );
+    assignFacts(frame, guard, values, text);
+  }
+}
+
+/** Translates a `set_fact` that loops over a computed list into one loop in Jinja. */
+function accumulate(
+  frame: Frame,
+  task: Task,
+  entries: readonly (readonly [string, YamlNode])[],
+  items: Expr | undefined,
+  text: string,
+): void {
+  const [name = "", node] = entries[0] ?? [];
+  const [, expression] = /^\s*\{\{((?:(?!\}\}).)*)\}\}\s*$/s.exec(String(getScalar(node))) ?? [];
+  const conditions = listItems(task.keywords.get("when")).map((one) => `(${String(getScalar(one)).trim()})`);
+  if (
+    !items ||
+    entries.length !== 1 ||
+    expression === undefined ||
+    expression.includes("\\") ||
+    text.includes("index_var") ||
+    task.keywords.has("vars")
+  )
+    abandon("The task sets facts in a computed loop. Write a for expression in a local value.");
+  const outer = {
+    ...frame,
+    conditions: frame.conditions.slice(0, frame.conditions.length - conditions.length),
+  };
+  const guard = computeGuard(outer);
+  const body = `{% set ${name} = state.value %}{% if ${conditions.join(" and ") || "true"} %}{% set state.value = ${expression.trim()} %}{% endif %}`;
+  const source = `{% set state = namespace(value=${name}) %}{% for ${getLoopVariable(task)} in loop_items %}${body}{% endfor %}{{ state.value | default(none) }}`;
+  const { value } = callJinja(
+    createScope(withVariables(outer, { loop_items: bind(items) }), literalValue(guard) !== true),
+    source,
+  );
+  frame.body.overwritten.add(name);
+  frame.body.facts.unshift(
+    new Map([
+      [
+        name,
+        (_, next) =>
+          literalValue(guard) === true ? bindOptional(value) : choose(guard, bindOptional(value), next()),
+      ],
+    ]),
+  );
+}
+
+/** Returns the variables of the selected file. If several files are possible, each variable becomes a table by file name. */
+export function loadSelectedVariables(
+  frame: Frame,
+  task: YamlNode,
+  selection: FileSelection,
+  guard: Expr,
+): Layer {
+  const { candidates, isOptional, isCertain } = selection;
+  if (dependsOnItem(and(guard, selection.name)) || dependsOnChange(guard))
+    abandon("The file of variables depends on a loop or on a change.");
+  if (candidates.size === 0 && !isOptional && literalValue(guard) === true)
+    abandon("The file of variables was not found inside the project.");
+  const files = [...candidates]
+    .filter(([, path]) => isCertain || isYamlName(path))
+    .map(([name, path]) => [name, readVariableFile(frame.run.project.files, path)] as const);
+  const file =
+    literalValue(selection.name) === undefined
+      ? frame.body.unit.defineLocal("vars_file", conditional(guard, selection.name, ""))
+      : selection.name;
+  const exists = testSelection({ ...selection, name: file });
+  if (!isOptional)
+    addAssertion(
+      frame,
+      task,
+      or(not(guard), exists),
+      template("There is no file of variables named ", file, "."),
+    );
+  const applies = and(guard, isOptional ? exists : undefined);
+  const names = new Set(files.flatMap(([, definitions]) => [...definitions.keys()]));
+  const assign =
+    (definitions: readonly (readonly [string, Definition])[]): Assignment =>
+    (scope, next) => {
+      const inner = files.length > 1 || literalValue(applies) !== true ? scope.guarded() : scope;
+      const bindings = definitions.map(([name, node]) => [name, convertValue(inner, node)] as const);
+      const isEverywhere = definitions.length === files.length;
+      const first = bindings[0]![1];
+      if (isEverywhere && bindings.every(([, { value }]) => value.source === first.value.source))
+        return literalValue(applies) === true ? first : choose(applies, first, next());
+      const values = bindings.map(
+        ([name, { value, defined, mayFail }]) =>
+          [
+            name,
+            mayFail ? firstValid(conditional(defined, value, null), null) : conditional(defined, value, null),
+          ] as const,
+      );
+      const table = object(new Map(values));
+      const fallback = isEverywhere && literalValue(applies) === true ? undefined : next();
+      const described = {
+        ...describeChoice([...values.map(([, value]) => value), ...(fallback ? [fallback.value] : [])]),
+        nullable: bindings.some(([, { value }]) => value.nullable),
+      };
+      const value = {
+        ...described,
+        source: (fallback
+          ? call("any", "lookup", table, file, conditional(fallback.defined, fallback.value, null))
+          : index(table, file)
+        ).source,
+      };
+      const presumed = describeChoice(values.map(([, one]) => one)).type;
+      return {
+        ...([...bindings.map(([, one]) => one), fallback].every(
+          (one) => literalValue((one ?? first).defined) === true,
+        )
+          ? bind(value)
+          : bindOptional(value)),
+        presumed,
+      };
+    };
+  return new Map(
+    [...names].map((name) => [
+      name,
+      assign(
+        files.flatMap(([one, definitions]) =>
+          definitions.has(name) ? [[one, definitions.get(name)!] as const] : [],
+        ),
+      ),
+    ]),
+  );
+}
+
+export function translateIncludeVars(frame: Frame, task: Task): void {
+  const { parameters } = task;
+  const unknown = [...parameters.keys()].find(
+    (name) => !["file", "_raw_params", "dir", "name"].includes(name),
+  );
+  if (unknown) abandon(`The parameter ${unknown} of include_vars has no translation.`);
+  const name = parameters.get("file") ?? parameters.get("_raw_params");
+  const terms = findFirstFoundTerms(frame, task, name);
+  const loop = terms ? undefined : expandLoop(frame, task);
+  if (loop && !loop.unrolled) abandon("The task includes variables in a computed loop.");
+  for (const one of loop?.unrolled ?? [frame]) {
+    const guard = computeGuard(one);
+    if (literalValue(guard) === false) continue;
+    const isTolerant =
+      literalValue(convertFlag(frame, "ignore_errors")) === true ||
+      getScalar(task.keywords.get("failed_when")) === false;
+    const selections = name
+      ? [selectFile(one, "vars", terms ?? name)]
+      : listDirectory(one, parameters.get("dir") ?? abandon("The task names no file."));
+    const layers = selections.map((selection) =>
+      loadSelectedVariables(
+        one,
+        task.node,
+        { ...selection, isOptional: selection.isOptional || isTolerant },
+        guard,
+      ),
+    );
+    const group = getScalar(parameters.get("name"));
+    frame.body.included.unshift(
+      ...(group === undefined ? layers.toReversed() : [nestVariables(String(group), layers)]),
+    );
+  }
+}
+
+function listDirectory(frame: Frame, node: YamlNode): readonly FileSelection[] {
+  const name =
+    evaluateConstant(frame, requireValue(createScope(frame, false), node, true).value) ??
+    abandon("The directory of variables is computed.");
+  const directory = requirePath(frame, "vars", String(name));
+  const paths = frame.run.project.files
+    .list(directory)
+    .filter(isYamlName)
+    .toSorted((a, b) => (dirname(a) === dirname(b) ? 0 : dirname(a) < dirname(b) ? -1 : 1));
+  return paths.map((path) => ({
+    name: literal(relative(directory, path)),
+    candidates: new Map([[relative(directory, path), path]]),
+    isOptional: false,
+    isCertain: true,
+  }));
+}
+
+function nestVariables(group: string, layers: readonly Layer[]): Layer {
+  const entries = new Map(layers.flatMap((layer) => [...layer]));
+  const assign: Assignment = (scope) =>
+    bind(
+      object(
+        new Map(
+          [...entries].map(([name, entry]) => [
+            name,
+            (entry as Assignment)(scope, () => undefinedBinding).value,
+          ]),
+        ),
+      ),
+    );
+  return new Map([[group, assign]]);
+}

@@ -1,0 +1,272 @@
+/** @module Translates the use of a role into a `module` block, or into steps of the caller if a module cannot express it. */
+import { join } from "node:path";
+import { type Expr, literal, literalValue } from "../expression/expr.ts";
+import { conditional, firstValid } from "../expression/logic.ts";
+import { dependsOnChange } from "../expression/placeholders.ts";
+import {
+  type Assignment,
+  type Binding,
+  enterFrame,
+  type Frame,
+  findKeyword,
+  getOwner,
+  type Layer,
+  type RoleModule,
+} from "../frame.ts";
+import { abandon, attempt, MigrationError } from "../migration-error.ts";
+import { listUsedInputs } from "../output/print-directory.ts";
+import { claimName, type Input } from "../output/unit.ts";
+import type { Role } from "../project/role.ts";
+import { taskKeywords } from "../project/task.ts";
+import { getScalar, type YamlEntries, type YamlNode } from "../project/yaml-node.ts";
+import { addManualTask, addMember } from "../steps/add-member.ts";
+import { isSecret } from "../steps/command-settings.ts";
+import { buildTags, listTags } from "../steps/step-keywords.ts";
+import { bind, isUndefined, undefinedBinding } from "../variables/binding.ts";
+import { findPath } from "../variables/controller-files.ts";
+import { convertValue } from "../variables/convert-value.ts";
+import { createScope, getInput, lookupPlayDefault } from "../variables/variable-scope.ts";
+import { computeGuard, isNeverRun } from "./conditions.ts";
+import { addRoleHandlers, describeValue, type TaskListTranslator } from "./handlers.ts";
+import { getRoleModule, readEntry } from "./role-module.ts";
+
+interface RoleCall {
+  readonly node: YamlNode;
+  readonly name: string;
+  /** The file of tasks with which the role starts. */
+  readonly entry: string;
+  /** Whether the rest of the play can use the role's variables. */
+  readonly isPublic: boolean;
+  /** Whether the role runs even if it has already run with the same parameters. */
+  readonly isRepeatable: boolean;
+}
+
+/** Splits an entry of `roles` or `dependencies`. */
+export function parseRoleEntry(node: YamlNode): {
+  readonly name: string;
+  readonly keywords: YamlEntries;
+  readonly parameters: YamlEntries;
+} {
+  const entries = node.kind === "map" ? [...node.entries] : [];
+  const name = String(
+    getScalar(
+      node.kind === "map"
+        ? (node.entries.get("role") ?? node.entries.get("name") ?? node.entries.get("src"))
+        : node,
+    ),
+  );
+  const parameters = entries.filter(
+    ([key]) => !taskKeywords.has(key) && !["role", "src", "version", "scm"].includes(key),
+  );
+  return {
+    name,
+    keywords: new Map(entries.filter(([key]) => taskKeywords.has(key))),
+    parameters: new Map(parameters),
+  };
+}
+
+/** Translates an entry of `roles` or `dependencies`. */
+export function callRoleEntry(outer: Frame, node: YamlNode, translate: TaskListTranslator): void {
+  const error = attempt(() => {
+    const { name, keywords, parameters } = parseRoleEntry(node);
+    const frame = {
+      ...enterFrame(outer, keywords),
+      parameters: [parameters, ...outer.parameters],
+      depth: outer.depth + 1,
+    };
+    callRole(frame, { node, name, entry: "main", isPublic: true, isRepeatable: false }, translate);
+  });
+  if (error instanceof MigrationError) addManualTask(outer, node, error.message);
+}
+
+export function callRole(caller: Frame, call: RoleCall, translate: TaskListTranslator): void {
+  const { run, play, body } = caller;
+  const role = run.project.findRole(call.name, play.play, caller.roles[0]);
+  if (caller.depth > 20) abandon(`The role ${role.name} depends on itself.`);
+  if (isNeverRun(caller, undefined)) return;
+  const identity = `${role.directory} ${call.node.kind === "map" ? [...call.node.entries].filter(([key]) => key !== "role" && key !== "name").map(([key, node]) => key + describeValue(node)) : ""}`;
+  if (!call.isRepeatable && !role.allowsDuplicates && play.completed.has(identity)) return;
+  // A role that was skipped by a condition runs when it is needed again.
+  if (!call.isRepeatable && caller.conditions.length === 0) play.completed.add(identity);
+  if (call.isPublic && !play.roles.includes(role)) play.roles.unshift(role);
+  const frame: Frame = {
+    ...caller,
+    roles: [role, ...caller.roles],
+    directory: join(role.directory, "tasks"),
+  };
+  for (const dependency of role.dependencies) callRoleEntry(frame, dependency, translate);
+  addRoleHandlers(frame, role);
+  const obstacle = run.decisions.inlined.get(role) ?? findObstacle(caller);
+  const error = obstacle === undefined ? attempt(() => callModule(frame, role, call, translate)) : undefined;
+  if (error instanceof MigrationError) run.decisions.inlined.set(role, error.message);
+  if (obstacle === undefined) return;
+  body.unit.pendingComments.push(` The role ${role.name} is not a module here. ${obstacle}`);
+  run.outcomes.notes.add(
+    `The tasks of the role ${role.name} are part of the circuit ${body.unit.name} instead of a module. ${obstacle}`,
+  );
+  play.roleFrames.set(role, frame);
+  translate(frame, readEntry(frame, role, call.entry));
+}
+
+/** Returns the reason why a module cannot be called at a position. */
+function findObstacle(frame: Frame): string | undefined {
+  if (frame.body.role) return "Another role includes it.";
+  if (frame.loop || frame.notifiers || frame.section !== "step" || findKeyword(frame, "notify"))
+    return "It runs in a loop, in a handler or after an error, or its caller sets notify.";
+  const guard = computeGuard(frame);
+  if (dependsOnChange(guard) || frame.body.unit.dependsOnSteps(guard))
+    return "Its condition uses the result of a task.";
+  return listTags(frame.keywords).includes("never") ? "It has the tag never." : undefined;
+}
+
+/** The layers that stand for the variables that a module sets, with the module's role. */
+const moduleLayers = new WeakMap<Layer, Role>();
+
+/** Returns a layer whose variables, when they are used, make the next attempt translate the role without a module. */
+function exportVariables({ run }: Frame, role: Role, layers: readonly Layer[], except?: string): Layer {
+  const names = layers.flatMap((layer) => [...layer.keys()]).filter((name) => name !== except);
+  const assign =
+    (name: string): Assignment =>
+    (_, next) => {
+      run.decisions.inlined.set(role, `It sets ${name}, which is used outside the role.`);
+      return next();
+    };
+  const layer = new Map(names.map((name) => [name, assign(name)]));
+  moduleLayers.set(layer, role);
+  return layer;
+}
+
+function callModule(frame: Frame, role: Role, call: RoleCall, translate: TaskListTranslator): void {
+  const { run, body } = frame;
+  const when = computeGuard(frame);
+  if (literalValue(when) !== true) run.decisions.conditional.add(role);
+  const module = getRoleModule(frame, role, call.entry, translate);
+  const { unit } = module.body;
+  checkPrecedence(frame, module);
+  const used = listUsedInputs(unit);
+  const settings = new Map<string, Expr>();
+  for (const [name, input] of unit.inputs) {
+    const value = used.has(input.name)
+      ? findArgument(frame, module, name, input, literalValue(when) !== true)
+      : undefined;
+    if (value) settings.set(input.name, value);
+  }
+  for (const order of body.unit.keyOrders) unit.keyOrders.add(order);
+  const tags = buildTags(listTags(frame.keywords));
+  const options = new Map([
+    ["source", literal(`./${unit.directory}`)],
+    ...(tags ? [["tags", tags] as const] : []),
+  ]);
+  const name = claimName(body.unit.memberNames, unit.name);
+  if (unit.members.length > 0) {
+    const member = {
+      type: "module" as const,
+      name,
+      task: call.node,
+      kind: "",
+      settings,
+      when,
+      options,
+      comments: [],
+      blocks: [],
+      notify: new Set<string>(),
+      dependsOn: [],
+    };
+    frame.play.called.set(addMember(frame, member, getOwner(frame)), module);
+  }
+  body.facts.unshift(exportVariables(frame, role, module.body.facts));
+  body.included.unshift(exportVariables(frame, role, module.body.included));
+}
+
+/** Rejects a module if the caller overrides a variable that is not an input of the module. */
+function checkPrecedence(frame: Frame, { role, body: inner }: RoleModule): void {
+  const included = [role.vars, ...inner.included];
+  const others = (layers: readonly Layer[]) => layers.filter((layer) => moduleLayers.get(layer) !== role);
+  const contests: readonly (readonly [readonly Layer[], readonly Pick<Layer, "has">[]])[] = [
+    [frame.parameters, [...included, inner.overwritten]],
+    [others(frame.body.facts), included],
+    [[...others(frame.body.included), ...frame.vars], [role.vars]],
+  ];
+  for (const [winners, losers] of contests) {
+    const name = winners
+      .flatMap((layer) => [...layer.keys()])
+      .find((one) => losers.some((layer) => layer.has(one)));
+    if (name) abandon(`The play overrides ${name}, which the role sets itself.`);
+  }
+}
+
+/** Returns the value that the play passes for a variable of a module, or undefined if the module's default applies. */
+function findArgument(
+  caller: Frame,
+  { role, body: inner }: RoleModule,
+  name: string,
+  input: Input,
+  isGuarded: boolean,
+): Expr | undefined {
+  const { run, body } = caller;
+  const withOwn = (layers: readonly Layer[], own: readonly Layer[]) => [
+    exportVariables(caller, role, own, name),
+    ...layers.filter((layer) => moduleLayers.get(layer) !== role),
+  ];
+  const frame = {
+    ...caller,
+    body: {
+      ...body,
+      facts: withOwn(body.facts, inner.facts),
+      included: withOwn(body.included, inner.included),
+    },
+  };
+  const scope = createScope(frame, isGuarded || !input.isRequired);
+  const fallback = input.default ? bind(input.default) : undefinedBinding;
+  const bottom = (): Binding => {
+    const provided = role.defaults.has(name) ? undefined : lookupPlayDefault(scope, name);
+    if (provided || !input.isRequired) return provided ?? fallback;
+    Object.assign(getInput(frame, name), { isRequired: true });
+    return scope.lookup(name);
+  };
+  const parameter = [...frame.parameters, ...frame.vars].find((layer) => layer.has(name))?.get(name);
+  const isDirect =
+    typeof parameter === "object" && !body.facts.concat(body.included).some((layer) => layer.has(name));
+  const binding = isDirect ? convertValue(scope, parameter) : scope.lookupAbove(name, bottom, false);
+  if (isUndefined(binding) || binding === fallback) return undefined;
+  const isNullable =
+    literalValue(fallback.value) === null &&
+    (/^(var|local)\.\w+$/.test(binding.value.source) || binding.value.shape?.kind === "try");
+  const total = isNullable ? binding.value : conditional(binding.defined, binding.value, fallback.value);
+  const value =
+    binding.mayFail && scope.isGuarded && binding.value.shape?.kind !== "try"
+      ? firstValid(total, fallback.value)
+      : total;
+  if (binding.ran || dependsOnChange(value) || body.unit.dependsOnSteps(value))
+    abandon(`Its variable ${name} is the result of a task.`);
+  if (
+    input.type !== "any" &&
+    (value.type !== input.type ||
+      (value.type === "list" && value.element !== "string" && value.source !== "[]"))
+  )
+    run.decisions.untyped.add(name);
+  if (isSecret(frame, value)) run.decisions.secret.add(name);
+  if (
+    [...inner.computedFolders].some((folder) =>
+      listStrings(frame, name, value).some((text) => isOutsideRole(caller, role, folder, text)),
+    )
+  )
+    abandon(`Its variable ${name} names a file of the playbook.`);
+  return value;
+}
+
+/** Returns the literal strings in an argument and in the inventory's values for it. */
+function listStrings({ body, run }: Frame, name: string, value: Expr): readonly string[] {
+  const inInventory = [...(run.inventory?.hosts.values() ?? [])].map(({ vars }) =>
+    JSON.stringify(vars[name] ?? null, (_, one) => (typeof one === "bigint" ? 0 : one)),
+  );
+  const texts = new Set([...body.unit.withDependencies(value.source), ...inInventory]);
+  return [...texts].flatMap((text) => [...text.matchAll(/"([^"\\]+)"/g)].map(([, one]) => one!));
+}
+
+function isOutsideRole(frame: Frame, role: Role, folder: string, name: string): boolean {
+  const path = /^[./]*$/.test(name) ? undefined : findPath(frame, folder as "files", name);
+  return (
+    path !== undefined && !path.startsWith(`${role.directory}/`) && (name.includes("/") || name.includes("."))
+  );
+}

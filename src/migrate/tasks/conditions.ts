@@ -1,0 +1,53 @@
+/** @module Evaluates the conditions and the flags of a task. */
+import { type Expr, literal, literalValue, object } from "../expression/expr.ts";
+import { and } from "../expression/logic.ts";
+import { asBool } from "../expression/parameter-types.ts";
+import { type Frame, findKeyword } from "../frame.ts";
+import { abandon, attempt, MigrationError } from "../migration-error.ts";
+import type { YamlNode } from "../project/yaml-node.ts";
+import { evaluateConstant } from "../variables/constant-values.ts";
+import { convertConditions, requireValue } from "../variables/convert-value.ts";
+import { createScope } from "../variables/variable-scope.ts";
+
+const isNode = (condition: YamlNode | Expr): condition is YamlNode => "kind" in condition;
+
+/** Returns the condition under which Ansible runs a task. */
+export function computeGuard(frame: Frame): Expr {
+  let guard = and(...frame.body.continues);
+  for (const condition of frame.conditions) {
+    if (literalValue(guard) === false) break;
+    const scope = createScope(frame, literalValue(guard) !== true);
+    guard = and(guard, isNode(condition) ? convertConditions(scope, condition) : condition);
+  }
+  return guard;
+}
+
+/** Checks whether one of the conditions is always false, even if others cannot be translated. */
+export function isNeverRun(frame: Frame, loopVariable: string | undefined): boolean {
+  const unknown = new Map(loopVariable === undefined ? [] : [[loopVariable, () => abandon("")]]);
+  const scope = createScope({ ...frame, parameters: [unknown, ...frame.parameters] }, true);
+  return [...frame.body.continues, ...frame.conditions].some((condition) => {
+    const value = isNode(condition) ? attempt(() => convertConditions(scope, condition)) : condition;
+    return !(value instanceof MigrationError) && literalValue(value) === false;
+  });
+}
+
+/** Returns the value of a keyword that the task or one of its parents sets. */
+export function convertKeyword(frame: Frame, name: string): Expr | undefined {
+  const node = findKeyword(frame, name);
+  return node && requireValue(createScope(frame, false), node, true).value;
+}
+
+/** Returns a keyword of type `bool`, as a literal if it is constant. */
+export function convertFlag(frame: Frame, name: string): Expr {
+  const flag = asBool(convertKeyword(frame, name) ?? literal(false));
+  const known = evaluateConstant(frame, flag);
+  return known === undefined ? flag : literal(known === true);
+}
+
+/** The result of a task that has been skipped. */
+export const skippedResult = {
+  value: object({ changed: false, failed: false, skipped: true }),
+  defined: literal(true),
+  ran: literal(false),
+};

@@ -1,0 +1,295 @@
+/** @module Walks through a list of tasks, and follows its blocks, includes and roles. */
+import { dirname } from "node:path";
+import { literal, literalValue, template } from "../expression/expr.ts";
+import { and, equals, not, or } from "../expression/logic.ts";
+import { dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
+import { type Assignment, enterFrame, type Frame, getOwner } from "../frame.ts";
+import { abandon, attempt, MigrationError } from "../migration-error.ts";
+import { isYamlName } from "../project/role.ts";
+import { isBlock, parseTask, type Task, taskKeywords } from "../project/task.ts";
+import {
+  getComments,
+  getEntries,
+  getScalar,
+  listItems,
+  locate,
+  type YamlEntries,
+  type YamlNode,
+} from "../project/yaml-node.ts";
+import { addAssertion, addManualTask, notifyHandlers, resolveNotifications } from "../steps/add-member.ts";
+import { getResultName } from "../steps/results.ts";
+import { translateModuleTask } from "../steps/translate-module-task.ts";
+import { evaluateConstant } from "../variables/constant-values.ts";
+import { requireValue } from "../variables/convert-value.ts";
+import { createScope } from "../variables/variable-scope.ts";
+import { translateIncludeVars, translateSetFact } from "./assignments.ts";
+import { callRole } from "./call-role.ts";
+import { computeGuard, isNeverRun, skippedResult } from "./conditions.ts";
+import { flushHandlers } from "./handlers.ts";
+import { expandLoop, findLoopKeyword, getLoopVariable } from "./loops.ts";
+import { markTasks, taskIncludes } from "./mark-tasks.ts";
+import { findFirstFoundTerms, selectFile, testSelection } from "./select-file.ts";
+
+const maximumDepth = 30;
+
+/** The number of steps in one circuit at which the translation stops, because includes can multiply without limit. */
+const maximumMembers = 5000;
+
+/** Adds the steps for a list of tasks to the frame's circuit. A task that cannot be translated becomes a manual one. */
+export function translateTasks(frame: Frame, nodes: readonly YamlNode[]): void {
+  for (const node of nodes) {
+    const { pendingComments, members } = frame.body.unit;
+    const kept = pendingComments.length;
+    const header = isBlock(node) ? getEntries(node).get("block")!.line : node.endLine;
+    const comments = getComments(node.source, node.previousLine + 1, header);
+    pendingComments.push(...comments);
+    const count = members.length;
+    const error = attempt(() => translateNode(frame, node));
+    if (error === "left out") pendingComments.length = kept;
+    if (!(error instanceof MigrationError)) continue;
+    // The original text of a manual task includes the comments inside it.
+    if (members.length === count)
+      pendingComments.splice(
+        kept,
+        Infinity,
+        ...getComments(node.source, node.previousLine + 1, node.line - 1),
+      );
+    abandonTask(frame, node, error.message);
+  }
+}
+
+function abandonTask(frame: Frame, node: YamlNode, reason: string): void {
+  const member = addManualTask(frame, node, reason);
+  markTasks(frame, [node], "manual", `It is part of the manual task at ${locate(node)}.`);
+  const task = attempt(() => parseTask(node));
+  if (task instanceof MigrationError) return;
+  attempt(() =>
+    notifyHandlers(
+      frame,
+      resolveNotifications(frame, task.keywords.get("notify"), () => undefined),
+      frame.notifiers ?? [member],
+    ),
+  );
+  const names = [
+    getResultName(task) ?? [],
+    task.module === "set_fact" ? [...task.parameters.keys()] : [],
+  ].flat();
+  const missing =
+    (name: string): Assignment =>
+    () =>
+      abandon(`It uses ${name}, which the manual task at ${locate(node)} sets.`);
+  frame.body.facts.unshift(new Map(names.map((name) => [name, missing(name)])));
+}
+
+function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
+  const { run, body } = outer;
+  if (
+    outer.depth > maximumDepth ||
+    body.unit.members.length > maximumMembers ||
+    ++run.progress.tasks > 50 * maximumMembers
+  )
+    abandon("The includes are nested too deeply, or expand to too many tasks.");
+  if (isBlock(node)) return translateBlock(outer, node);
+  const task = parseTask(node);
+  const frame = enterFrame(outer, task.keywords);
+  if (isNeverRun(frame, findLoopKeyword(task) && getLoopVariable(task))) {
+    markTasks(
+      frame,
+      [node],
+      "left out",
+      `Its condition is never true${run.osFamily ? ` on ${run.osFamily}` : ""}.`,
+    );
+    const name = getResultName(task);
+    if (name) body.facts.unshift(new Map([[name, () => skippedResult]]));
+    return "left out";
+  }
+  const invalid = run.decisions.invalid.get(node);
+  if (invalid) abandon(invalid);
+  const control = taskIncludes.has(task.module) ? includeTasks : controlTasks.get(task.module);
+  if (control === undefined) return void translateModuleTask(frame, task);
+  control(frame, task, outer);
+  run.outcomes.record(node, getOwner(frame), "translated");
+  for (const [name, detail] of frame.differences) run.outcomes.differ(node, name, detail);
+  return undefined;
+}
+
+function translateBlock(outer: Frame, node: YamlNode): undefined {
+  const entries = getEntries(node);
+  const unknown = [...entries.keys()].find(
+    (name) => !taskKeywords.has(name) && !["block", "rescue", "always"].includes(name),
+  );
+  if (unknown) abandon(`The block has the unknown keyword ${unknown}.`);
+  const frame = enterFrame(outer, entries);
+  const [block = [], rescue = [], always = []] = ["block", "rescue", "always"].map((name) =>
+    listItems(entries.get(name)),
+  );
+  translateTasks(frame, block);
+  if (isNeverRun(frame, undefined)) return void translateTasks(frame, [...rescue, ...always]);
+  if (frame.body.unit.type === "procedure" && frame.section === "step") {
+    const differences = [...frame.differences, ["cleanup-at-end"] as const];
+    translateTasks({ ...frame, section: "on_error", differences }, rescue);
+    return void translateTasks({ ...frame, section: "finally", differences }, always);
+  }
+  for (const one of rescue) {
+    const task = attempt(() => parseTask(one));
+    if (
+      task instanceof MigrationError ||
+      !["fail", "debug"].includes(task.module) ||
+      !rescue.some((other) => [...getEntries(other).keys()].some((key) => /(^|\.)fail$/.test(key)))
+    )
+      abandonTask(
+        frame,
+        one,
+        "A circuit has no rescue. Use ignore_errors on the steps of the block, or make the play a procedure.",
+      );
+    else {
+      frame.run.outcomes.record(one, getOwner(frame), "translated");
+      frame.run.outcomes.differ(
+        one,
+        "error-handling",
+        "The error of the failed step is reported instead of this message.",
+      );
+    }
+  }
+  return void translateTasks({ ...frame, differences: [...frame.differences, ["error-handling"]] }, always);
+}
+
+/**
+ * Returns the frames in which the contents of an include or import run, one for each item of its loop. An import passes
+ * on its keywords. An include evaluates its condition once, and passes on only the keywords in `apply`.
+ */
+function enterInclude(frame: Frame, task: Task, outer: Frame, ignoresLoop: boolean): readonly Frame[] {
+  const isStatic = !task.module.startsWith("include_");
+  const loop = ignoresLoop ? undefined : expandLoop(frame, task);
+  if (loop && !loop.unrolled && !loop.general) abandon("The include has a computed loop inside another one.");
+  return (loop ? (loop.unrolled ?? [loop.general!]) : [frame]).map((one) => {
+    const own: YamlEntries = isStatic
+      ? new Map([...task.keywords].filter(([name]) => !/^(register|until|retries|listen)$/.test(name)))
+      : new Map();
+    const applied = getEntries(task.parameters.get("apply"));
+    const inner: Frame = {
+      ...one,
+      vars: isStatic ? one.vars : outer.vars,
+      parameters: isStatic ? one.parameters : [getEntries(task.keywords.get("vars")), ...one.parameters],
+      conditions: isStatic ? one.conditions : [computeGuard(one)],
+      keywords: [own, ...outer.keywords],
+      differences:
+        one.loop === outer.loop
+          ? one.differences
+          : [
+              ...one.differences,
+              ["loop-order", "Each task runs for all items of the include before the next task starts."],
+            ],
+      depth: one.depth + 1,
+    };
+    return enterFrame(inner, applied);
+  });
+}
+
+function includeTasks(frame: Frame, task: Task, outer: Frame): void {
+  const { parameters } = task;
+  const name = parameters.get("file") ?? parameters.get("_raw_params") ?? abandon("The task names no file.");
+  const variables = new Map(
+    [...parameters].filter(([key]) => !["file", "_raw_params", "apply"].includes(key)),
+  );
+  const terms = findFirstFoundTerms(frame, task, name);
+  for (const inner of enterInclude(frame, task, outer, terms !== undefined)) {
+    const found = selectFile(inner, "tasks", terms ?? name);
+    const isFixed = literalValue(found.name) !== undefined;
+    const selection = {
+      ...found,
+      name: isFixed ? found.name : frame.body.unit.defineLocal("tasks_file", found.name),
+    };
+    if (selection.candidates.size === 0 && !selection.isOptional)
+      abandon("The included file was not found inside the project.");
+    const exists =
+      selection.isOptional || selection.isCertain
+        ? literal(true)
+        : or(not(computeGuard(inner)), testSelection(selection));
+    if (dependsOnItem(exists) || dependsOnChange(exists))
+      abandon("The name of the included file depends on a loop or on a change.");
+    addAssertion(inner, task.node, exists, template("There is no file of tasks named ", selection.name, "."));
+    for (const [one, path] of selection.candidates) {
+      // A computed name often also matches the file that contains the include.
+      if (
+        !selection.isCertain &&
+        (!isYamlName(path) || frame.run.project.files.name(path) === task.node.source.name)
+      )
+        continue;
+      const conditions = [...inner.conditions, equals(selection.name, one)];
+      translateTasks(
+        { ...inner, conditions, directory: dirname(path), parameters: [variables, ...inner.parameters] },
+        listItems(frame.run.project.files.readYaml(path)),
+      );
+    }
+  }
+}
+
+function includeRole(frame: Frame, task: Task, outer: Frame): void {
+  const unknown = [...task.parameters.keys()].find(
+    (name) =>
+      !["name", "role", "tasks_from", "apply", "public", "allow_duplicates", "rolespec_validate"].includes(
+        name,
+      ),
+  );
+  if (unknown) abandon(`The parameter ${unknown} of ${task.module} has no translation.`);
+  for (const inner of enterInclude(frame, task, outer, false)) {
+    const [name, entry = "main"] = [
+      task.parameters.get("name") ?? task.parameters.get("role"),
+      task.parameters.get("tasks_from"),
+    ].map(
+      (node) =>
+        node &&
+        String(
+          evaluateConstant(inner, requireValue(createScope(inner, false), node, true).value) ??
+            abandon("The name of the role or of its file is computed."),
+        ),
+    );
+    const isPublic = task.module === "import_role" || getScalar(task.parameters.get("public")) === true;
+    callRole(
+      inner,
+      {
+        node: task.node,
+        name: name ?? abandon("The task names no role."),
+        entry,
+        isPublic,
+        isRepeatable: true,
+      },
+      translateTasks,
+    );
+  }
+}
+
+function translateMeta(frame: Frame, task: Task): void {
+  const action = String(getScalar(task.parameters.get("_raw_params")));
+  const { outcomes } = frame.run;
+  const guard = computeGuard(frame);
+  const differ = (...difference: [Parameters<typeof outcomes.differ>[1], string?]) => {
+    outcomes.record(task.node, getOwner(frame), "translated");
+    outcomes.differ(task.node, ...difference);
+  };
+  if (action === "flush_handlers") {
+    if (literalValue(guard) !== true && task.keywords.has("when"))
+      differ("ignored-keyword", "It is when. The handlers always run at this point.");
+    flushHandlers(frame, translateTasks);
+  } else if (/^end_(host|play|role|batch)$/.test(action)) {
+    if (
+      dependsOnItem(guard) ||
+      dependsOnChange(guard) ||
+      (action === "end_role" && frame.body.role !== frame.roles[0])
+    )
+      abandon(`meta: ${action} cannot be translated here. Add the opposite condition to the later steps.`);
+    if (action !== "end_role") differ("end-of-play");
+    frame.body.continues.push(frame.body.unit.defineLocal("continues", not(and(guard))));
+  } else if (/^(reset_connection|clear_facts)$/.test(action)) differ("facts-not-refreshed");
+  else if (action !== "noop") abandon(`meta: ${action} has no equivalent.`);
+}
+
+/** The modules that control the play instead of acting on a host. `outer` is the frame around the task. */
+const controlTasks: ReadonlyMap<string, (frame: Frame, task: Task, outer: Frame) => void> = new Map([
+  ["set_fact", translateSetFact],
+  ["include_vars", translateIncludeVars],
+  ["include_role", includeRole],
+  ["import_role", includeRole],
+  ["meta", translateMeta],
+]);

@@ -1,0 +1,216 @@
+/** @module Translates the filters, tests and string methods of Jinja that have an exact equivalent in HCL. */
+import { call, type Expr, hcl, list, literal, literalValue, type StaticType } from "../expression/expr.ts";
+import { conditional, equals, mapValue, not, or } from "../expression/logic.ts";
+import type { Binding } from "../frame.ts";
+import { factsSource } from "./special-variables.ts";
+
+/** Returns the translation, or undefined if HCL has no equivalent for operands of these types. */
+type Translation = (operand: Binding, ...args: readonly Expr[]) => Expr | undefined;
+
+const is = (type: StaticType, ...exprs: readonly (Expr | undefined)[]): boolean =>
+  exprs.every((one) => one?.type === type && !one.nullable);
+
+/** Returns Python's truth value. */
+export function toCondition({ value, presumed }: Binding): Expr | undefined {
+  const known = literalValue(value);
+  if (known !== undefined) return literal(Boolean(known));
+  if (value.nullable) return undefined;
+  // A value that is not a boolean is an error in HCL, as it is in the conditions of current versions of Ansible.
+  if (value.type === "any") return presumed === "bool" ? { ...value, type: "bool" } : undefined;
+  if (value.type === "bool") return value;
+  if (value.shape?.kind === "list") return literal(value.shape.items.length > 0);
+  return not(
+    value.type === "string"
+      ? equals(value, "")
+      : equals(value.type === "number" ? value : call("number", "length", value), 0),
+  );
+}
+
+/**
+ * Returns a value that HCL prints as Python does.
+ *
+ * @param isName whether the text is a path or a name, in which a value of unknown type is taken not to be a boolean
+ */
+export function toText({ value, presumed }: Binding, isName = false): Expr | undefined {
+  if (value.nullable || value.type === "list" || value.type === "map") return undefined;
+  if (value.type === "bool") return conditional(value, "True", "False");
+  return value.type !== "any" || presumed === "number" || (isName && presumed !== "bool") ? value : undefined;
+}
+
+function changeCase(name: "lower" | "upper"): Translation {
+  return ({ value }, ...args) => {
+    const known = literalValue(value);
+    if (typeof known === "string")
+      return literal(name === "lower" ? known.toLowerCase() : known.toUpperCase());
+    return args.length === 0 && (is("string", value) || (name === "lower" && is("bool", value)))
+      ? call("string", name, value)
+      : undefined;
+  };
+}
+
+const replace: Translation = ({ value }, from, to, ...rest) =>
+  // HCL reads a string between slashes as a regular expression.
+  rest.length === 0 &&
+  is("string", value, from, to) &&
+  /^(?!\/.*\/$)./s.test(String(literalValue(from) ?? ""))
+    ? call("string", "replace", value, from!, to!)
+    : undefined;
+
+const split: Translation = ({ value }, separator, ...rest) =>
+  rest.length === 0 && is("string", value, separator) && literalValue(separator)
+    ? { ...call("list", "split", separator!, value), element: "string" }
+    : undefined;
+
+const trim: Translation = ({ value }, ...args) =>
+  args.length === 0 && is("string", value) ? call("string", "trimspace", value) : undefined;
+
+const length: Translation = ({ value }) =>
+  value.nullable || value.type === "number" || value.type === "bool"
+    ? undefined
+    : call("number", "length", value);
+
+const trueWords = ["true", "yes", "on", "1"];
+
+const toBool: Translation = ({ value }) => {
+  if (value.nullable || value.type === "list" || value.type === "map") return undefined;
+  return mapValue(value, (one) => {
+    const known = literalValue(one);
+    if (known !== undefined) return literal(trueWords.includes(String(known).toLowerCase()));
+    return one.type === "bool" ? one : hcl("bool")`contains(${list(trueWords)}, lower(${one}))`;
+  });
+};
+
+export const filters: ReadonlyMap<string, Translation> = new Map<string, Translation>([
+  ["bool", toBool],
+  ["lower", changeCase("lower")],
+  ["upper", changeCase("upper")],
+  ["replace", replace],
+  ["split", split],
+  ["trim", trim],
+  ["length", length],
+  ["count", length],
+  ["mandatory", ({ value }) => value],
+  ["list", ({ value }) => (is("list", value) ? value : undefined)],
+  [
+    "string",
+    ({ value }) =>
+      is("string", value) ? value : is("number", value) ? call("string", "tostring", value) : undefined,
+  ],
+  [
+    "b64encode",
+    ({ value }, ...args) =>
+      args.length === 0 && is("string", value) ? call("string", "base64encode", value) : undefined,
+  ],
+  [
+    "b64decode",
+    ({ value }, ...args) =>
+      args.length === 0 && is("string", value) ? call("string", "base64decode", value) : undefined,
+  ],
+  [
+    "int",
+    ({ value }, ...args) => {
+      if (args.length > 0) return undefined;
+      if (value.source === `${factsSource}.distribution_major_version`)
+        return hcl("number")`try(tonumber(${value}), 0)`;
+      return is("number", value) &&
+        (value.source.startsWith(factsSource) || Number.isInteger(literalValue(value)))
+        ? value
+        : undefined;
+    },
+  ],
+  [
+    "join",
+    ({ value }, separator = literal(""), ...rest) =>
+      rest.length === 0 && is("list", value) && value.element === "string" && is("string", separator)
+        ? call("string", "join", separator, value)
+        : undefined,
+  ],
+  [
+    "ternary",
+    (operand, yes, no, ...rest) => {
+      const condition = toCondition(operand);
+      return condition && yes && no && rest.length === 0 ? conditional(condition, yes, no) : undefined;
+    },
+  ],
+]);
+
+const affixTest =
+  (name: string): Translation =>
+  ({ value }, affix, ...rest) =>
+    rest.length === 0 && is("string", value, affix) ? call("bool", name, value, affix!) : undefined;
+
+export const methods: ReadonlyMap<string, Translation> = new Map<string, Translation>([
+  ["lower", changeCase("lower")],
+  ["upper", changeCase("upper")],
+  ["replace", replace],
+  ["split", split],
+  ["strip", trim],
+  ["startswith", affixTest("startswith")],
+  ["endswith", affixTest("endswith")],
+  [
+    "join",
+    ({ value }, items) =>
+      is("string", value) && is("list", items) && items!.element === "string"
+        ? call("string", "join", value, items!)
+        : undefined,
+  ],
+]);
+
+const typeTest =
+  (...types: readonly StaticType[]): Translation =>
+  ({ value }) =>
+    value.type === "any" || value.nullable ? undefined : literal(types.includes(value.type));
+
+/** Translates a pattern without special characters. */
+const patternTest =
+  (name: string): Translation =>
+  ({ value }, pattern, ...rest) =>
+    rest.length === 0 && is("string", value) && /^[\w/ :=@,-]+$/.test(String(literalValue(pattern) ?? ""))
+      ? call("bool", name, value, pattern!)
+      : undefined;
+
+export const tests: ReadonlyMap<string, Translation> = new Map<string, Translation>([
+  ["none", ({ value }) => equals(value, null)],
+  ["string", typeTest("string")],
+  ["number", typeTest("number", "bool")],
+  ["boolean", typeTest("bool")],
+  ["mapping", typeTest("map")],
+  ["iterable", typeTest("string", "list", "map")],
+  ["sequence", typeTest("string", "list", "map")],
+  ["match", patternTest("startswith")],
+  ["search", patternTest("strcontains")],
+]);
+
+/** Translates `==`. HCL's equality differs from Python's for collections, and between booleans and numbers. */
+export function testEquality(left: Binding, right: Binding): Expr | undefined {
+  const [a, b] = [left.value, right.value];
+  if (is("list", a) && b.source === "[]") return equals(call("number", "length", a), 0);
+  const types = [left, right].map(({ value, presumed }) =>
+    value.type === "any" && presumed === "bool" ? "bool" : value.type,
+  );
+  const isExact =
+    types.includes("string") ||
+    types.every((type) => type === "bool") ||
+    (types.includes("number") && !types.includes("bool")) ||
+    literalValue(b) === null;
+  return isExact ? equals(a, b) : undefined;
+}
+
+/** Translates `in`. */
+export function testMembership(
+  { value: element }: Binding,
+  { value: collection }: Binding,
+): Expr | undefined {
+  if (collection.nullable) return undefined;
+  if (collection.type === "string")
+    return is("string", element) ? call("bool", "strcontains", collection, element) : undefined;
+  if (collection.type === "map")
+    return is("string", element) ? hcl("bool")`contains(keys(${collection}), ${element})` : undefined;
+  const isScalar = (type: StaticType | undefined) => type === "string" || type === "number";
+  if (collection.type !== "list" || !(isScalar(element.type) || isScalar(collection.element)))
+    return undefined;
+  const { shape } = collection;
+  return shape?.kind === "list" && literalValue(element) !== undefined
+    ? or(...shape.items.map((item) => equals(item, element)))
+    : call("bool", "contains", collection, element);
+}
