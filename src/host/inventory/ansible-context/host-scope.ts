@@ -107,8 +107,7 @@ export class HostScope {
         return name === "inventory_hostname" || isIP(full) !== 0 ? full : full.split(".")[0];
       }
       case "group_names":
-        if (this.#hosts.length === 0) this.#readHost(name, "groups");
-        return listGroupNames(this.#hosts[0]);
+        return listGroupNames({ groups: this.#readHost(name, "groups") });
       case "groups":
         return this.#createGroups();
       case "hostvars":
@@ -146,10 +145,8 @@ export class HostScope {
       fail(
         `Conn3x has no equivalent of Ansible's connection variable "${name}". Pass the value as a variable.`,
       );
-    const isOwn = this.#key === undefined;
-    if (attribute === "transport" && isOwn)
-      return getAttribute(this.#hosts[0], attribute) === "local" ? "local" : "ssh";
     const value = this.#readHost(name, attribute);
+    if (attribute === "transport" && this.#key === undefined) return value === "local" ? "local" : "ssh";
     return value === null || value === this.#key ? undefined : this.#convert(value);
   }
 

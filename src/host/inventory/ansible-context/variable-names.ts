@@ -21,7 +21,8 @@ const unsupportedFactPattern = new RegExp(
       (?:bios|board|chassis|distribution|getent|product|real|effective|ssh_host_key|system|user|userspace|virtualization)_\\w+
       cmdline proc_cmdline date_time device_links devices fibre_channel_wwn flags form_factor gather_subset hostnqn
       is_chroot iscsi_iqn loadavg locally_reachable_ips lvm memfree_mb memory_mb module_setup mounts mount_points
-      processor selinux_python_present swapfree_mb systemd uptime_seconds packages services`),
+      processor selinux_python_present swapfree_mb systemd uptime_seconds packages services
+      discovered_interpreter_python`),
   ].join("|")})$`,
 );
 
@@ -31,7 +32,7 @@ export const isAnsibleFact = (name: string): boolean =>
 
 /** The variables that describe a run of Ansible or its controller, which have no equivalent. */
 export const controllerVariables = toSet(`
-  playbook_dir inventory_dir inventory_file role_name role_names role_path role_uuid play_hosts
+  playbook_dir inventory_dir inventory_file role_name role_names role_path role_uuid play_hosts discovered_interpreter_python
   template_host template_path template_fullpath template_destpath template_uid template_mtime template_run_date
   ansible_version ansible_verbosity ansible_forks ansible_limit ansible_diff_mode ansible_run_tags ansible_skip_tags
   ansible_config_file ansible_inventory_sources ansible_playbook_python ansible_search_path ansible_collection_name
