@@ -93,7 +93,9 @@ function withOptions(
     host: buildOwnHost(own, (setting) => findSshSetting(circuit, setting), mayBeUnevaluated, build),
     // Without `hosts`, an indirect use of `groups` would take them from `play_hosts`.
     hosts:
-      hosts && (needsInventory || needsPlay) ? share("hosts", buildOtherHosts(hosts, others, buildAt(hosts))) : undefined,
+      hosts && (needsInventory || needsPlay)
+        ? share("hosts", buildOtherHosts(hosts, others, buildAt(hosts)))
+        : undefined,
     play_hosts: needsPlay ? share("play_hosts", buildOtherHosts(circuitHosts, playNeeds, build)) : undefined,
     search_path: getSetting(block, "search_path"),
     optional: getSetting(block, "optional_vars"),

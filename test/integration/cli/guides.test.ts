@@ -89,6 +89,15 @@ const guides: readonly Guide[] = [
       write(join(hostRoot, "srv/shop/log/access.log"), "GET /index\n");
     },
   },
+  {
+    name: "jinja-templates",
+    statuses: [0, 0],
+    prepare(directory, hostRoot) {
+      mkdirSync(join(hostRoot, "etc"), { recursive: true });
+      for (const name of ["templates/shop.conf.j2", "templates/backends.j2"])
+        write(join(directory, name), readBlocks("jinja-templates", `jinja ${name}`)[0]!);
+    },
+  },
   { name: "workspaces", statuses: [0, 0, 0, 0, 0, 0] },
   { name: "modules", statuses: [0, 0, 0, 0] },
 ];
@@ -132,6 +141,7 @@ const examples = [
   "bastion",
   "change-ssh-access",
   "inventory",
+  "jinja-templates",
   "migrate-from-ansible",
   "modules",
   "secrets",

@@ -36,6 +36,14 @@ describe("on the controller", () => {
       () => ({ ...output('filesha256("a/secret")'), a: { link: "../outside" } }),
     ],
     ["templatefile()", () => output('templatefile("../outside/secret", {})')],
+    ["jinja()", () => output('provider::conn3x::jinja("../outside/secret", {})')],
+    [
+      "the search path of a Jinja template",
+      () => ({
+        ...main(step("template", 'path = "/a"', 'source = "a.j2"', 'search_path = ["../outside"]')),
+        "a.j2": '{% include "secret" %}',
+      }),
+    ],
     ["fileexists()", () => output('fileexists("../outside/secret")')],
     ["fileset()", () => output('fileset("../outside", "*")')],
     ["a linked source file", () => ({ "main.tf": { link: "../outside/secret" } })],

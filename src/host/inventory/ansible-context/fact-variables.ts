@@ -74,14 +74,16 @@ export class FactVariables {
   checkUndefined(name: string): undefined {
     if (isAnsibleFact(name) && !supportedFacts.has(name)) return failUnsupported(name);
     if (!supportedFacts.has(name) && this.#read(interfacesFact) !== undefined) return undefined;
-    // The name of an interface may be computed from a secret.
-    const variable = `ansible_${supportedFacts.has(name) ? name : interfacesFact}`;
-    const subject = supportedFacts.has(name)
-      ? `The fact "${name}" is`
-      : "This name may be a network interface, whose facts are";
-    return fail(
-      `${subject} not available. If host.facts.ansible lacks "${variable.slice("ansible_".length)}", Conn3x cannot determine Ansible's value for this host, so pass it as a variable. ${this.#describeAbsence(variable)}`,
-    );
+    // The name of an interface is not quoted, because it may be computed from a secret.
+    const [fact, subject] = supportedFacts.has(name)
+      ? [name, `The fact "${name}" is`]
+      : [interfacesFact, "This name may be a network interface, and the facts of interfaces are"];
+    const advice = this.#sources.some(isPlainObject)
+      ? `If host.facts.ansible has no "${fact}" on this host, pass the value as a variable. ${this.#describeAbsence(`ansible_${fact}`)}`
+      : this.#sources.includes(null)
+        ? 'No facts were gathered for the host. Include it in the run, and take it from circuit.NAME.hosts if you set "hosts".'
+        : this.#describeAbsence(`ansible_${fact}`);
+    return fail(`${subject} not available. ${advice}`);
   }
 
   /** Returns the variable `ansible_facts`. */

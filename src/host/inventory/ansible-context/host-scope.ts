@@ -156,7 +156,8 @@ export class HostScope {
     const isUnset =
       this.#key !== undefined && this.#hosts.some((host) => getAttribute(host, "name") === undefined);
     if (value !== false && (value !== undefined || isUnset)) return value ?? null;
-    return fail(`"${variable}" is not available. ${this.#advise(variable, attribute)}`);
+    const advice = value === false ? "Add it to the host's vars." : this.#advise(variable, attribute);
+    return fail(`"${variable}" is not available. ${advice}`);
   }
 
   /** Returns the advice for a variable that needs an attribute that the host object or the options lack. */
@@ -166,11 +167,7 @@ export class HostScope {
       return isOption
         ? `Set the option "${attribute}".`
         : `Check that the option "${this.#key === undefined ? "host" : "hosts"}" includes "${attribute}".`;
-    const source =
-      this.#key === undefined
-        ? ""
-        : ` The step's "hosts" must include "${attribute}" for the host, as circuit.NAME.hosts does for facts.`;
-    return `If the template has changed, run "conn3x compile". If it reads the name indirectly, add uses = ["${variable}"] to the template step.${source}`;
+    return `If the template has changed, run "conn3x compile". If it reads the name indirectly, add uses = ["${variable}"] to the template step.`;
   }
 
   #getInventory(variable: string): PlainObject {

@@ -86,6 +86,7 @@ test("a worker gets the same static plan in another directory", async () => {
       `module "installed" { source = "${address}" }`,
       'module "time" { source = "conn3x//chrony" }',
       step("app", "tree", 'source = "${path.module}/app"'),
+      step("jinja", "template", 'source = "${path.module}/page.j2"\nsearch_path = ["../assets"]'),
       step("logo", "file", 'content = filebase64("../assets/logo.bin")'),
       step(
         "values",
@@ -100,6 +101,8 @@ test("a worker gets the same static plan in another directory", async () => {
     "site/.conn3xignore": "!../assets\n",
     "site/.git/config": "",
     "site/secrets.yaml": sopsFile,
+    "site/page.j2": '{% include "footer.j2" %}',
+    "assets/footer.j2": "{{ inventory_hostname }}\n",
     "site/app/run.sh": "#!/bin/sh\n",
     "site/app/docs/é a.txt": "text\n",
     "assets/logo.bin": Buffer.from([0xff, 0, 10, 0xfe]),
