@@ -108,3 +108,4 @@ export {
   type EphemeralResourceProvider,
   ephemeralResourceSchemas,
 } from "./ephemeral/ephemeral-resource-provider.ts";
+export { isLiveReadType } from "./live-reads/is-live-read-type.ts";

@@ -1,9 +1,7 @@
 /** @module The data types of a plan, which can be displayed, saved and applied. */
 
-import type { DriftDescriptionsByAttribute } from "../core/index.ts";
+import { type DriftDescriptionsByAttribute, isLiveReadType } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { isLiveRead } from "../resources/framework/kind.ts";
-import { kinds } from "../resources/index.ts";
 import type { Decision } from "../revision/plan-decision.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { isWhollyKnown } from "../values/nested-values.ts";
@@ -182,7 +180,7 @@ export const planHasChanges = (plan: Plan): boolean =>
 
 /** Checks whether a change only stores what a read has found, for example after another read has enabled it (rule L1). */
 const storesKnownResult = (change: PlannedChange): boolean =>
-  change.decision.action === "update" && isLiveRead(kinds.get(change.type)) && isWhollyKnown(change.after);
+  change.decision.action === "update" && isLiveReadType(change.type) && isWhollyKnown(change.after);
 
 /**
  * Returns all instances in the state that a plan excludes, in no particular order. This is slow for a large state.

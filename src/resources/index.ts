@@ -22,9 +22,7 @@ import type { Kind, KindReference } from "./framework/kind.ts";
 import { blockKind } from "./edits/block/block.ts";
 import { replaceKind } from "./edits/replace/replace.ts";
 import { iniKind } from "./edits/ini/ini.ts";
-import { jsonValueKind } from "./edits/structured/structured.ts";
-import { yamlValueKind } from "./edits/structured/structured.ts";
-import { tomlValueKind } from "./edits/structured/structured.ts";
+import { jsonValueKind, yamlValueKind, tomlValueKind } from "./edits/structured/structured.ts";
 import { fragmentsKind } from "./files/fragments/fragments.ts";
 import { treeKind } from "./files/tree/tree.ts";
 import { hostsEntryKind } from "./edits/hosts_entry/hosts-entry.ts";
@@ -83,11 +81,11 @@ import type { DataSource } from "./framework/data-source.ts";
 import { templateStep } from "./files/template/template.ts";
 import { factsData } from "./data/sources/facts.ts";
 import { fileData } from "./data/sources/file.ts";
-import { statKind } from "./reads/stat/stat.ts";
-import { findKind } from "./reads/find/find.ts";
-import { getentKind } from "./reads/getent/getent.ts";
-import { readFileKind } from "./reads/read_file/read-file.ts";
-import { queryKind } from "./reads/query/query.ts";
+import { statKind } from "./data/stat/stat.ts";
+import { findKind } from "./data/find/find.ts";
+import { getentKind } from "./data/getent/getent.ts";
+import { readFileKind } from "./data/read_file/read-file.ts";
+import { queryKind } from "./scripts/query/query.ts";
 
 /** Settings that hold arbitrary text, such as a line with a password or a URL with a token, rather than a name. */
 const freeTextSettings: readonly string[] = ["line", "regexp", "command", "http", "url"];

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
+import { kinds } from "../../src/resources/index.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
 import { applyWith, type Runner } from "./apply-with.ts";
 import { type Engine, findEngines, withTitles } from "./engine.ts";
@@ -138,6 +139,32 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(read("copy")).toBe("hunter2-hunter2 hunter2-hunter2");
       await expectEmptyPlan();
       if (runner !== "plain") expect(await conn3x("drift", ...option)).toMatchObject({ status: 0 });
+    });
+
+    test(`${runner} skips a step of any kind whose settings are null or invalid`, options, async () => {
+      const { apply, conn3x, expectEmptyPlan } = openProject(engine, runner);
+      const steps = [...kinds.values()]
+        .filter(({ role, name }) => role === "step" && name !== "facts")
+        .flatMap(({ name, schema }) => {
+          const required = Object.entries(schema.attributes).filter(([, one]) => one.required);
+          return ["none", "empty"].map((value) =>
+            step(
+              `${name}_${value}`,
+              name,
+              required
+                .map(([setting, { type }]) => `${setting} = local.${type.kind === "string" ? value : "none"}`)
+                .join("\n"),
+              "when = local.none != null",
+            ),
+          );
+        });
+      const outside = 'locals {\nnone = null\nempty = ""\n}';
+      await apply(circuit(steps.join(""), outside));
+      await expectEmptyPlan();
+      if (runner === "embedded")
+        for (const command of ["lint", "drift", "show"])
+          expect(await conn3x(command)).toMatchObject({ status: 0 });
+      await apply(circuit(step("other", "assert", "condition = true")));
     });
 
     test(`${runner} skips a step whose settings or for_each cannot be evaluated`, options, async () => {

@@ -7,7 +7,7 @@ import { dataSources, kinds } from "../../src/resources/index.ts";
 
 const printable: Readonly<Record<string, string>> = {
   "names an object or a path":
-    "directory.differing directory.extra tree.extra git.branch git.modified lvm.inactive_volumes python_environment.differing archive.differing certificate.differing",
+    "directory.differing directory.extra tree.extra git.branch git.modified lvm.inactive_volumes python_environment.differing archive.differing certificate.differing stat.real_path read_file.real_path find.files getent.entries",
   "describes a device":
     "mount.identity_error swap.identity_error filesystem.identity_error lvm.identity_error",
   "is a count of matches": "replace.pending",
@@ -15,7 +15,7 @@ const printable: Readonly<Record<string, string>> = {
   "is the digest of a whole archive, not of a setting":
     "archive.source_sha256 release_directory.source_sha256",
   "is the output of a script, which the step controls":
-    "command.stdout command.stderr custom_facts.facts data.command.stdout data.command.stderr",
+    "command.stdout command.stderr custom_facts.facts query.stdout query.stderr data.command.stdout data.command.stderr",
 };
 
 test("conceals every derived attribute that could reveal a secret", () => {

@@ -1,24 +1,17 @@
 /** @module Records the parts of each host that the changes planned so far can modify (rule L2). */
 
 import { posix } from "node:path";
+import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getFootprint, mayContain } from "../forecast/footprint.ts";
-import { mayModifyHost } from "../forecast/planned-sequence.ts";
-import type { PlanRequest, PlanResponse } from "../provider.ts";
 
 /** The paths that the planned changes can modify on each host. */
 export class ChangedPaths {
   readonly #byHost = new Map<string | undefined, Set<string> | "anything">();
 
-  /** Records the planned change of a step or handler, unless it leaves the host as it is. */
-  recordPlan({ type, prior }: PlanRequest, { decision, planned, realNames }: PlanResponse): void {
-    if (decision.action === "none" || !mayModifyHost({ type, decision, before: prior, after: planned }))
-      return;
-    for (const object of [prior, planned]) if (!isNull(object)) this.record(type, object, realNames);
-  }
-
-  /** Records that an object is created, changed or removed. */
-  record(type: string, object: Value, realNames?: PlanResponse["realNames"]): void {
+  /** Records that an object is created, changed or removed. A null object is ignored. */
+  record(type: string, object: Value, realNames?: RealNames): void {
+    if (isNull(object)) return;
     const { host, reach, paths } = getFootprint(type, object, realNames);
     const known = this.#byHost.get(host) ?? new Set<string>();
     if (known === "anything") return;

@@ -1,18 +1,23 @@
 /** @module Plans a read, such as `stat`. Its results are either those of the host now, or unknown (rules L1, L2). */
 
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { HostError } from "../../host/ssh/index.ts";
+import { HostError, type Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { LiveReadKind } from "../../resources/framework/kind.ts";
+import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
+import { readNeed } from "../plan/plan-check.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
+import { noLocalFiles } from "../read/local-files.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
@@ -104,7 +109,7 @@ async function readHost(
   try {
     const found = await context.facts.read(session, kind, settings, "plan_check");
     if (found.state !== "present")
-      return { diagnostics: [failedReadWarning(kind, found.state === "absent" ? "is missing" : found.why)] };
+      return { diagnostics: await explainFailure(context, session, kind, settings, found) };
     const observed = kind.observe(found.facts, settings);
     const results = Object.fromEntries(kind.liveRead.results.map((name) => [name, observed[name]!]));
     const object = withPlain(kind.schema, planned, { ...plainObject(planned), ...results, outdated: false });
@@ -116,6 +121,27 @@ async function readHost(
       ? { diagnostics: [hostWarning(error)], unseen: true }
       : { diagnostics: [hostError(error)] };
   }
+}
+
+/** Returns the warnings for a failed read. A missing user is reported in preference to the failure that it causes. */
+async function explainFailure(
+  context: ProviderContext,
+  session: Session,
+  kind: LiveReadKind,
+  settings: PlainObject,
+  found: Exclude<ReadResult<unknown>, { readonly state: "present" }>,
+): Promise<readonly Diagnostic[]> {
+  for (const need of kind.needs?.(settings, noLocalFiles) ?? []) {
+    const unmet = reportUnmetRequirement(
+      need,
+      await readNeed(context, session, need),
+      found,
+      false,
+      () => new Set(),
+    );
+    if (unmet.length > 0) return unmet.map((one) => ({ ...one, severity: "warning" }));
+  }
+  return [failedReadWarning(kind, found.state === "absent" ? "is missing" : found.why)];
 }
 
 /** Replaces attributes of an object with values of the same type. */

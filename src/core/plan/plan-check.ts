@@ -339,7 +339,8 @@ async function checkPrivilegeEscalation(
   }
 }
 
-const readNeed = (
+/** Reads whether the host has a user, a group or the disk space that a step needs. */
+export const readNeed = (
   context: ProviderContext,
   session: Session,
   need: Requirement,

@@ -13,6 +13,7 @@ import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { recordPlannedProvenance } from "../claims/provenance.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
+import { mayModifyHost } from "../forecast/planned-sequence.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, recordPlannedRestores } from "../later-edits/plan-edits.ts";
 import { planLiveRead } from "../live-reads/plan-live-read.ts";
@@ -81,7 +82,7 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
       { data, outcome, isUndone, concealed },
       checks,
     );
-    context.run.changedPaths.recordPlan(request, response);
+    recordChangedPaths(context, request, response);
     return response;
   } catch (error) {
     return {
@@ -151,6 +152,16 @@ function withInheritedValues(
   const isNew = isNull(prior) || wasSkipped(getFields(prior)) || outcome.decision.action === "replace";
   if (!mayInherit || !isNew || !isWhollyKnown(config)) return outcome;
   return { ...outcome, planned: inheritComputedValues(context, kind, outcome.planned) };
+}
+
+/** Records the objects of a change for the reads that are planned later, unless it leaves the host as it is. */
+function recordChangedPaths(
+  { run }: ProviderContext,
+  { type, prior }: PlanRequest,
+  { decision, planned, realNames }: PlanResponse,
+): void {
+  if (decision.action === "none" || !mayModifyHost({ type, decision, before: prior, after: planned })) return;
+  for (const object of [prior, planned]) run.changedPaths.record(type, object, realNames);
 }
 
 /** Checks whether a command that has already run must run again if its live condition is true (rule L3). */

@@ -1,9 +1,7 @@
 /** @module Plans an instance again during the apply, once all values that it refers to are known (rules A1 to A3). */
 
-import type { PlanResponse, Provider } from "../../core/index.ts";
+import { isLiveReadType, type PlanResponse, type Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { isLiveRead } from "../../resources/framework/kind.ts";
-import { kinds } from "../../resources/index.ts";
 import { findContradiction } from "../../revision/plan-consistency.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
@@ -141,7 +139,7 @@ function planAgain(
     prior: updates ? existing!.object : nullValue(type.objectType),
     priorPrivate,
     // The provider of a saved plan has not seen the earlier changes that can affect a read.
-    unsettled: updates && (unsettled || isLiveRead(kinds.get(type.name))),
+    unsettled: updates && (unsettled || isLiveReadType(type.name)),
     dependencies: decision.dependencies ?? [],
     sensitivePaths: marks.map(({ path }) => path),
   });

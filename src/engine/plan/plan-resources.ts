@@ -2,10 +2,8 @@
  * @module Plans the instances of all resources, in dependency order.
  */
 
-import { mayInvalidate } from "../../core/index.ts";
+import { isLiveReadType, mayInvalidate } from "../../core/index.ts";
 import { adaptOptimization } from "../../platform/v8/flags.ts";
-import { isLiveRead } from "../../resources/framework/kind.ts";
-import { kinds } from "../../resources/index.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress } from "../../values/address.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -45,7 +43,7 @@ export async function planResources(
   const orphans = createOrphanedEditFinder(planning);
   const reads = new Set(
     [...planning.loaded.resources].flatMap(([address, { type }]) =>
-      isLiveRead(kinds.get(type.name)) ? [address] : [],
+      isLiveReadType(type.name) ? [address] : [],
     ),
   );
   for (const [address, resource] of planning.loaded.resources) {
@@ -219,7 +217,7 @@ function expandInstances(
   const dependencies: InstanceToPlan["dependencies"] = (referring) =>
     changingDependencies(referring, (other) => listFleetInstances(planning, other, false));
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
-  const listRemovals = isLiveRead(kinds.get(type.name)) ? indexPendingRemovals(planning, loaded) : undefined;
+  const listRemovals = isLiveReadType(type.name) ? indexPendingRemovals(planning, loaded) : undefined;
   const keys = planning.bypassed.omit(address, listInstanceKeys(expansion));
   adaptOptimization(keys.length * planning.loaded.resources.size);
   const toInstance = (key: InstanceKey): InstanceToPlan => {

@@ -1,7 +1,6 @@
 /** @module Adds to the plan of a procedure the conditions under which its steps act. */
 
-import { isLiveRead } from "../../resources/framework/kind.ts";
-import { kinds } from "../../resources/index.ts";
+import { isLiveReadType } from "../../core/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { findReferencedInstances, indexByResource } from "../plan/change-reasons.ts";
@@ -60,7 +59,7 @@ function findIdleInstances(
   for (const instance of instances) {
     const { subject, decision, type } = instance;
     if (subject.role === "handler" || getPhase(instance) === "before" || isSkipped(instance)) continue;
-    const onlyReads = type.name === "conn3x_facts" || isLiveRead(kinds.get(type.name));
+    const onlyReads = type.name === "conn3x_facts" || isLiveReadType(type.name);
     if (onlyReads || (decision.needsNoOperation && !changingHosts.has(subject.host))) idle.add(instance);
     else if (!isWait(instance)) {
       changing.push(instance);

@@ -315,3 +315,7 @@ export { describeKeptFiles, describeLostEdits } from "./modified-content.ts";
 export { listOldValues } from "./old-values.ts";
 export { defineSiblingsQuery, type FileWithSiblings, type SiblingLine } from "./text/sibling-lines.ts";
 export { warnOfIgnoredName } from "./paths/ignored-names.ts";
+
+// Helpers for steps that only read their host.
+export { defineRead, readResult, readSettings, sensitiveRead } from "./reads/define-read.ts";
+export { defineRecordsQuery } from "./reads/records-query.ts";

@@ -90,6 +90,8 @@ export interface StepOptions<Settings = Record<string, unknown>>
   retries?: Inputs<{ attempts?: number; interval?: string }>;
   /** Whether to continue with later steps if this step fails. */
   ignore_errors?: boolean;
+  /** Whether the instances of `for_each` run one at a time on each host, in the order of their keys. */
+  sequential?: boolean;
   /** The settings of OpenTofu's `lifecycle` block. */
   lifecycle?: {
     create_before_destroy?: boolean;

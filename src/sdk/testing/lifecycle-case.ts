@@ -63,4 +63,6 @@ export interface LifecycleCase {
   readonly isNeverRead?: boolean;
   /** Whether applying this resource type succeeds even if the host is unreachable. */
   readonly needsNoHost?: boolean;
+  /** Whether `revision` is always null, as it is for the built-in reads. */
+  readonly hasNoRevision?: boolean;
 }

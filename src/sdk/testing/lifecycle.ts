@@ -75,7 +75,7 @@ function defineFullLifecycleTest(fixture: ContractTestFixture): void {
     expect(initial.diagnostics).toEqual([]);
     expect(await isProven()).toBe(provable);
     const revision = getAttribute(initial.state, "revision");
-    expect(revision).toMatch(/^[0-9a-f]{16}$/);
+    expect(revision).toEqual(row.hasNoRevision ? null : expect.stringMatching(/^[0-9a-f]{16}$/));
 
     const refreshed = await driver().read(initial);
     expect(valuesEqual(refreshed.state, initial.state)).toBe(true);

@@ -27,6 +27,10 @@ describeLab("diagnostic codes of scripts, control steps and data sources", () =>
   triggers("data.command", "interpreter-requires-script", withoutScript);
   triggers("data.command", "stdin-conflict", withTwoInputs);
   triggers("data.command", "carriage-returns-in-script", withCrlf);
+  triggers("query", "missing-argument", withoutCommand);
+  triggers("query", "interpreter-requires-script", withoutScript);
+  triggers("query", "carriage-returns-in-script", withCrlf);
+  triggers("getent", "invalid-value", { settings: 'database = "shadow"', detail: "Set sensitive = true" });
   triggers("command", "command-blocked", {
     login: "plain",
     settings: 'run = "true"; creates = "/srv/closed/done"',

@@ -90,6 +90,11 @@ const basics: PlantedGroup = {
       secrets: { secret_environment: map },
       settings: 'read = "printenv TOKEN >/srv/planted/facts && echo {}"',
     },
+    {
+      kind: "query",
+      secrets: { secret_environment: map },
+      settings: 'run = "printenv TOKEN | tee /srv/planted/query"',
+    },
   ],
 };
 

@@ -3,7 +3,6 @@
  * evaluation are reported once instead of once per instance.
  */
 
-import { isNullLiteral } from "../../../compiler/hosts/literal-expressions.ts";
 import {
   type Diagnostic,
   type DiagnosticCallback,
@@ -216,7 +215,8 @@ function createAttributeReader(
       report,
     );
   };
-  return isConstant(expression) && !(guard !== undefined && isNullLiteral(expression))
+  // A constant is evaluated without a scope, in which the guard of a literal null would fail.
+  return isConstant(expression) && (guard === undefined || expression.kind !== "keyword")
     ? cacheReader(read)
     : read;
 }

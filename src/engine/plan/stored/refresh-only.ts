@@ -1,7 +1,6 @@
 /** @module Builds a refresh-only plan, which updates the state from the hosts without changing them. */
 
-import { isLiveRead } from "../../../resources/framework/kind.ts";
-import { kinds } from "../../../resources/index.ts";
+import { isLiveReadType } from "../../../core/index.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -37,7 +36,7 @@ export function refreshOnlyPlan(
 function toDriftInstance(instance: RefreshedInstance, loaded: LoadedConfiguration): PlannedInstance {
   const { subject, resource, key, type, before, object } = instance;
   const gone = isNull(object);
-  const drift = gone || isLiveRead(kinds.get(type.name)) ? [] : findDifferences(before, object);
+  const drift = gone || isLiveReadType(type.name) ? [] : findDifferences(before, object);
   return {
     subject,
     resource,

@@ -1,12 +1,9 @@
-import {
-  buildRecordsScript,
-  type FactQuery,
-  type Plain,
-  parseRecords,
-  type ReadResult,
-  type Script,
-  type Sections,
-} from "../../framework/index.ts";
+/** @module Provides `defineRecordsQuery`, for reads whose script prints one record for each step. */
+
+import type { Script } from "../../../host/shell/script.ts";
+import type { Plain } from "../../../values/plain-data.ts";
+import type { FactQuery, ReadResult } from "../fact-query.ts";
+import { buildRecordsScript, parseRecords, type Sections } from "../query-output-sections.ts";
 
 /** Defines a query that prints one record for each lookup key. The response is not logged, because it may be secret. */
 export const defineRecordsQuery = <F, Q extends Plain, O>(query: {

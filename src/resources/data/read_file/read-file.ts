@@ -5,35 +5,44 @@ import {
   bool,
   buildRecordsScript,
   checkAbsolutePath,
+  defineRead,
   defineTextQuery,
   describeUntrustedEntry,
   type Planned,
   parseRecords,
+  readResult,
+  readSettings,
   script,
+  sensitiveRead,
   string,
   unreadable,
 } from "../../framework/index.ts";
-import { defineRead, readSettings, result, sensitiveSetting } from "../shared/define-read.ts";
 
 const readFileSettings = {
   path: string({ required: true, description: "The absolute path on the host.", check: checkAbsolutePath }),
-  sensitive: sensitiveSetting("`sensitive_content` and `sensitive_content_base64`"),
+  sensitive: sensitiveRead("`sensitive_content` and `sensitive_content_base64`"),
   ...readSettings,
-  exists: bool({ ...result, description: "Whether the file exists. If it does not, the content is null." }),
+  exists: bool({
+    ...readResult,
+    description: "Whether the file exists. If it does not, the content is null.",
+  }),
   real_path: string({
-    ...result,
+    ...readResult,
     reveals: ["path"],
     description: "The path with all symbolic links resolved. It is null if its directory does not exist.",
   }),
-  content: string({ ...result, description: "The content as a string, or null if it is not valid UTF-8." }),
-  content_base64: string({ ...result, description: "The content, encoded as Base64." }),
+  content: string({
+    ...readResult,
+    description: "The content as a string, or null if it is not valid UTF-8.",
+  }),
+  content_base64: string({ ...readResult, description: "The content, encoded as Base64." }),
   sensitive_content: string({
-    ...result,
+    ...readResult,
     sensitive: true,
     description: "The content, if `sensitive` is set.",
   }),
   sensitive_content_base64: string({
-    ...result,
+    ...readResult,
     sensitive: true,
     description: "The content as Base64, if `sensitive` is set.",
   }),

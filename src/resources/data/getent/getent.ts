@@ -2,22 +2,25 @@
 
 import {
   at,
+  defineRead,
+  defineRecordsQuery,
   errorDiagnostic,
   listOf,
   mapOf,
   ofType,
   type Planned,
   type ReadResult,
+  readResult,
+  readSettings,
   type Sections,
   script,
+  sensitiveRead,
   splitWords,
   string,
   stringType,
   Unknown,
   unreadable,
 } from "../../framework/index.ts";
-import { defineRead, readSettings, result, sensitiveSetting } from "../shared/define-read.ts";
-import { defineRecordsQuery } from "../shared/records-query.ts";
 
 const checkWord = (word: string) => (/^[^-]/.test(word) ? undefined : 'must not be empty or start with "-"');
 
@@ -40,16 +43,16 @@ const getentSettings = {
       "The string between the fields of an entry. Defaults to `:` for `passwd`, `group`, `shadow` and `gshadow`, and to white space for other databases.",
     check: (separator) => (separator === "" ? "must not be empty" : undefined),
   }),
-  sensitive: sensitiveSetting("`sensitive_entries`"),
+  sensitive: sensitiveRead("`sensitive_entries`"),
   ...readSettings,
   entries: ofType(entriesType, {
-    ...result,
+    ...readResult,
     reveals: ["key"],
     description:
       "A map from the first field of each entry to the list of its other fields. It is empty if `key` is not found. If several entries have the same first field, the first one is used.",
   }),
   sensitive_entries: ofType(entriesType, {
-    ...result,
+    ...readResult,
     sensitive: true,
     description: "The entries, if `sensitive` is set.",
   }),

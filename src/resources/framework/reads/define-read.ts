@@ -1,23 +1,15 @@
 /** @module Provides `defineRead`, which defines a step kind that only reads its host (rule L1). */
 
-import {
-  bool,
-  type CommonDefinition,
-  type DisplayHooks,
-  defineStep,
-  type FactQuery,
-  type IdHooks,
-  type PartialValues,
-  type Plain,
-  type PlainObject,
-  type Planned,
-  reportReadFailure,
-  type SettingDeclarations,
-  type Stored,
-} from "../../framework/index.ts";
+import type { Plain, PlainObject } from "../../../values/plain-data.ts";
+import { bool } from "../../../values/schema/schema.ts";
+import { defineStep, reportReadFailure } from "../define-step.ts";
+import type { FactQuery } from "../fact-query.ts";
+import type { IdHooks } from "../occupancy-hooks.ts";
+import type { CommonDefinition, DisplayHooks, PlanHooks } from "../step-definition.ts";
+import type { PartialValues, Planned, SettingDeclarations, Stored } from "../typed-settings.ts";
 
 /** The options of an attribute that holds a result. A new value is neither drift nor a change since the plan. */
-export const result = {
+export const readResult = {
   computed: true,
   observed: true,
   volatile: true,
@@ -44,7 +36,7 @@ export const readSettings = {
  *
  * @param attributes the names of the attributes that then hold the result, formatted as Markdown
  */
-export const sensitiveSetting = (attributes: string) =>
+export const sensitiveRead = (attributes: string) =>
   bool({
     optional: true,
     description: `Whether the result is secret. It is then available only as ${attributes}, and is hidden in all output together with the values derived from it. It is still stored in the state. Defaults to \`false\`.`,
@@ -58,10 +50,11 @@ interface ReadDefinition<S, F, Q extends Plain> extends CommonDefinition<S> {
   readonly results: (facts: NoInfer<F>, settings: Stored<NoInfer<S>>) => PartialValues<NoInfer<S>>;
   /** Returns the paths on which the results depend. Without this hook, any change of the host can affect them. */
   readonly watchedPaths?: (object: Stored<NoInfer<S>>) => readonly (string | null)[];
+  readonly plan?: Pick<PlanHooks<NoInfer<S>, NoInfer<F>, never>, "needs">;
   readonly display?: DisplayHooks<NoInfer<S>>;
 }
 
-/** Defines a read. Its settings must include {@link readSettings}, and its results must have the {@link result} options. */
+/** Defines a read. Its settings must include {@link readSettings}, and its results must have the {@link readResult} options. */
 export function defineRead<S extends SettingDeclarations, F, Q extends Plain>({
   id,
   query,

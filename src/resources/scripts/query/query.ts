@@ -2,33 +2,37 @@
 
 import {
   bool,
+  defineRead,
   ignoreSecretChanges,
   knownSettings,
   number,
   type Planned,
   type ReadResult,
+  readResult,
+  readSettings,
+  requireAccounts,
   type Stored,
+  sensitiveRead,
   string,
   takeCauseLines,
 } from "../../framework/index.ts";
-import { buildInvocation, commandText } from "../../scripts/command/invocation.ts";
-import { commandTitle } from "../../scripts/command/plan-title.ts";
-import { createOutputMasker } from "../../scripts/command/secrets.ts";
-import { commandSettings, writeOnlyEnvironment } from "../../scripts/command/settings.ts";
-import { checkCommand } from "../../scripts/command/validate-settings.ts";
+import { buildInvocation, commandText } from "../command/invocation.ts";
+import { commandTitle } from "../command/plan-title.ts";
+import { createOutputMasker } from "../command/secrets.ts";
+import { commandSettings, writeOnlyEnvironment } from "../command/settings.ts";
+import { checkCommand } from "../command/validate-settings.ts";
 import {
   defaultReadTimeout,
   defineScriptQuery,
   type ReadScriptResult,
   toReadFailure,
-} from "../../scripts/custom/read-scripts.ts";
-import { defineRead, readSettings, result, sensitiveSetting } from "../shared/define-read.ts";
+} from "../custom/read-scripts.ts";
 
 const { stdin: _, ...command } = commandSettings();
 const { default: _shell, ...interpreter } = command.interpreter;
 
 const output = {
-  ...result,
+  ...readResult,
   reveals: ["run", "script", "interpreter", "environment", "cwd", "user"],
 } as const;
 
@@ -46,13 +50,21 @@ const querySettings = {
     description:
       "Whether every exit status counts as success, whatever `success_codes` lists. Defaults to `false`.",
   }),
-  sensitive: sensitiveSetting("`sensitive_stdout` and `sensitive_stderr`"),
+  sensitive: sensitiveRead("`sensitive_stdout` and `sensitive_stderr`"),
   ...readSettings,
   stdout: string({ ...output, description: "The standard output, including its final newline." }),
   stderr: string({ ...output, description: "The standard error, without its final newlines." }),
-  sensitive_stdout: string({ ...result, sensitive: true, description: "The output, if `sensitive` is set." }),
-  sensitive_stderr: string({ ...result, sensitive: true, description: "The errors, if `sensitive` is set." }),
-  exit_code: number({ ...result, description: "The exit status." }),
+  sensitive_stdout: string({
+    ...readResult,
+    sensitive: true,
+    description: "The output, if `sensitive` is set.",
+  }),
+  sensitive_stderr: string({
+    ...readResult,
+    sensitive: true,
+    description: "The errors, if `sensitive` is set.",
+  }),
+  exit_code: number({ ...readResult, description: "The exit status." }),
 };
 
 const keySettings = [
@@ -95,6 +107,7 @@ step "report" {
     exit_code: status,
     ...(sensitive ? { sensitive_stdout: stdout, sensitive_stderr: stderr } : { stdout, stderr }),
   }),
+  plan: { needs: ({ planned }) => requireAccounts(planned, "user", "user") },
   display: { title: commandTitle },
 });
 

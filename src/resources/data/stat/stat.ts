@@ -3,6 +3,8 @@
 import {
   bool,
   checkAbsolutePath,
+  defineRead,
+  defineRecordsQuery,
   formatMode,
   number,
   type PartialValues,
@@ -10,18 +12,18 @@ import {
   type ReadResult,
   ResponseError,
   raw,
+  readResult,
+  readSettings,
   type Sections,
   script,
   string,
   unreadable,
 } from "../../framework/index.ts";
-import { defineRead, readSettings, result } from "../shared/define-read.ts";
-import { defineRecordsQuery } from "../shared/records-query.ts";
 import statFunction from "./stat.sh";
 
-const text = (description: string) => string({ ...result, description });
-const count = (description: string) => number({ ...result, description });
-const flag = (description: string) => bool({ ...result, description });
+const text = (description: string) => string({ ...readResult, description });
+const count = (description: string) => number({ ...readResult, description });
+const flag = (description: string) => bool({ ...readResult, description });
 
 const statSettings = {
   path: string({ required: true, description: "The absolute path on the host.", check: checkAbsolutePath }),
@@ -46,7 +48,7 @@ const statSettings = {
   executable: flag("Whether the effective user can execute the file or enter the directory."),
   link_target: text("The target that is stored in a symbolic link. It is null for other types."),
   real_path: string({
-    ...result,
+    ...readResult,
     reveals: ["path"],
     description: "The path with all symbolic links resolved. It is null if its directory does not exist.",
   }),

@@ -4,19 +4,21 @@ import {
   bool,
   checkAbsolutePath,
   compareText,
+  defineRead,
+  defineRecordsQuery,
   knownStrings,
   number,
   oneOf,
   type Planned,
   type ReadResult,
   raw,
+  readResult,
+  readSettings,
   type Sections,
   script,
   stringList,
   unreadable,
 } from "../../framework/index.ts";
-import { defineRead, readSettings, result } from "../shared/define-read.ts";
-import { defineRecordsQuery } from "../shared/records-query.ts";
 import findFunction from "./find.sh";
 
 const findSettings = {
@@ -57,7 +59,7 @@ const findSettings = {
   }),
   ...readSettings,
   files: stringList({
-    ...result,
+    ...readResult,
     reveals: ["paths"],
     description: "The sorted paths of the matching entries.",
   }),

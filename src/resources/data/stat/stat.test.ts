@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import { prepareDirectory, readLocally } from "../../framework/testing/read-locally.ts";
+import { statKind } from "./stat.ts";
+
+test("describes a link itself unless follow is set", () => {
+  const root = prepareDirectory("printf abc >'a $b'; chmod 4750 'a $b'; ln -s 'a $b' link");
+  const link = { path: `${root}/link`, checksum: true };
+  expect(readLocally(statKind, link)).toMatchObject({
+    type: "link",
+    link_target: "a $b",
+    real_path: `${root}/a $b`,
+    sha256: null,
+  });
+  // The hash of "abc" is from FIPS 180-2, appendix B.1.
+  expect(readLocally(statKind, { ...link, follow: true })).toMatchObject({
+    type: "file",
+    mode: "4750",
+    size: 3,
+    link_target: null,
+    sha256: "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad",
+  });
+});
+
+test("counts a dangling link as missing only if it is followed", () => {
+  const path = `${prepareDirectory("ln -s nowhere link")}/link`;
+  expect(readLocally(statKind, { path }).exists).toBe(true);
+  expect(readLocally(statKind, { path, follow: true })).toMatchObject({ exists: false, type: null });
+});
+
+test("does not open a FIFO for its checksum", () => {
+  const path = `${prepareDirectory("mkfifo pipe")}/pipe`;
+  expect(readLocally(statKind, { path, checksum: true })).toMatchObject({ type: "fifo", sha256: null });
+});
