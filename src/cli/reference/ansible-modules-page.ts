@@ -25,6 +25,7 @@ export function ansibleModulesPage(): string {
       "- Regular expressions use RE2, in which `\\d`, `\\w` and `\\s` match only ASCII characters.",
       "- New files get mode 0644 and new directories get 0755, regardless of the umask.",
       "- A command without `chdir` starts in the home directory of the user that runs it.",
+      "- In the arguments of `command`, an environment variable is expanded only if the task itself names it, in upper case.",
       "- A package step updates the package lists before an installation if they are older than `cache_valid_time`, which defaults to one hour.",
       "- A step fails where Ansible would do something unsafe, such as following a link that another user controls, or removing a package that conflicts with a new one.",
     ].join("\n"),

@@ -3,7 +3,7 @@ import { call, type Expr, list, literalValue, template } from "../expression/exp
 import { conditional, mapValue, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
 import { hasSample, takeDefaults, takeRequired } from "./parameters/choices.ts";
-import { escapeCommandLine, quoteWords, sh } from "./parameters/shell-words.ts";
+import { escapeCommandLine, quoteArguments, sh } from "./parameters/shell-words.ts";
 import { editOutline, matchParts, outline, splitAt, textIfSet } from "./parameters/strings.ts";
 
 /** Builds a test that a path exists. As in Ansible, the path can have wildcards and be relative to the working directory. */
@@ -47,7 +47,7 @@ const command: ModuleTranslator = {
   translate(task) {
     takeDefaults(task, { expand_argument_vars: true, strip_empty_ends: true });
     const argv = task.takeList("argv");
-    const line = argv ? quoteWords(argv) : escapeCommandLine(task, takeLine(task));
+    const line = argv ? quoteArguments(argv) : escapeCommandLine(task, takeLine(task));
     // The shell's own echo treats options and backslashes differently from the program.
     const run = /^echo (?:-|.*\\)/s.test(outline(line)) ? template("env ", line) : line;
     return commandSteps(task, { run, stdin: takeInput(task) });
@@ -79,12 +79,12 @@ const script: ModuleTranslator = {
       matchParts(takeLine(task), /^([^\s"']+)(.*)$/s) ??
       task.manual("The name of the script is quoted. Write the command by hand.");
     const interpreter = textIfSet(task.takeString("executable"), (one) => template(one, " "));
-    const line = literalValue(words) === "" ? "" : escapeCommandLine(task, words!);
+    // Unlike the arguments of `command`, those of a script pass through the shell.
     const run = template(
       `t=$(mktemp) && trap 'rm -f "$t"' EXIT && cat >"$t" && chmod 700 "$t" && `,
       interpreter,
       '"$t"',
-      line,
+      words!,
     );
     return commandSteps(task, { run, stdin: call("string", "file", task.findFile(name!).path) });
   },

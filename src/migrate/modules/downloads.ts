@@ -47,6 +47,11 @@ const getUrl: ModuleTranslator = {
       editOutline(url, (text) => text.replace(/\?[^\0]*$/, "")),
     );
     const checksum = takeNonEmpty(task, "checksum");
+    if (
+      !/^sha256:[^/]*$/.test(checksum ? outline(checksum) : "") &&
+      !hasSample(task, checksum, /^sha256:\w+$/)
+    )
+      task.differ("first-apply-repeats", "Add a SHA-256 checksum to adopt the existing file.");
     const [user, password] = [
       task.takeString("url_username", "username"),
       task.takeString("url_password", "password"),

@@ -2,7 +2,7 @@
 import { call, type Expr, hcl, list, reference, template } from "../../expression/expr.ts";
 import type { ModuleTask, Settings, StepDraft } from "../module-translator.ts";
 import { listSamples } from "./choices.ts";
-import { joinList, matchParts, outline, splitParts } from "./strings.ts";
+import { editOutline, joinList, matchParts, outline, splitParts } from "./strings.ts";
 
 const quoteText = (text: string): string => text.replaceAll("'", "'\\''");
 
@@ -60,8 +60,27 @@ const safeValues = {
   '"': String.raw`^[^"$\x60\\]*$`,
 };
 
-/** Matches the environment variables that every login has. Ansible expands them, and leaves unset variables as they are. */
-const loginVariable = /^\$(?:(?:HOME|USER|LOGNAME|PATH|SHELL)\b|\{(?:HOME|USER|LOGNAME|PATH|SHELL)\})/;
+/**
+ * Returns the expansion of a reference to an environment variable, for use between double quotes. Ansible leaves an
+ * unset variable as it is. Names that are not in upper case, such as awk's fields, are treated as unset.
+ */
+function expandVariable(reference: string): string | undefined {
+  const name = /^\$\{?([A-Z_][A-Z\d_]{2,}|\w+_proxy)\}?$/.exec(reference)?.[1];
+  if (name === undefined) return undefined;
+  if (["HOME", "USER", "LOGNAME", "PATH"].includes(name)) return reference;
+  return `\${${name}-\\${reference.replace("}", "\\}")}}`;
+}
+
+/** Quotes the elements of `argv`, in whose literal parts Ansible expands environment variables and a leading `~`. */
+export function quoteArguments(words: Expr): Expr {
+  if (words.shape?.kind !== "list") return quoteWords(words);
+  const expand = (text: string) =>
+    text.replace(/\$(?:\{\w+\}|\w+)/g, (reference) => {
+      const expansion = expandVariable(reference);
+      return expansion === undefined ? reference : `'"${expansion}"'`;
+    });
+  return joinList(" ", list(words.shape.items.map((word) => editOutline(quotePath(word), expand))));
+}
 
 /**
  * Converts a command line that Ansible splits into arguments without a shell. Shell syntax in the literal parts is
@@ -95,12 +114,13 @@ export function escapeCommandLine(task: ModuleTask, line: Expr): Expr {
 function escapeText(text: string, scanner: { quote: string }): string {
   return text.replace(/\\.|\$(?:\{\w+\}|\w+)?|[^\w ]/gs, (token) => {
     const { quote } = scanner;
+    const expansion = expandVariable(token);
+    if (expansion !== undefined) return quote === '"' ? expansion : `${quote}"${expansion}"${quote}`;
     if (quote === "'") {
       if (token.endsWith("'")) scanner.quote = "";
-      return loginVariable.test(token) ? `'"${token}"'` : token;
+      return token;
     }
     if (token === '"' || (token === "'" && quote === "")) scanner.quote = quote === "" ? token : "";
-    if (loginVariable.test(token)) return token;
     // Between double quotes, shlex keeps the backslash before these characters, whereas the shell removes it.
     if (quote === '"')
       return /^\\[$`\n]/.test(token)
