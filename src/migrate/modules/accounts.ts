@@ -103,7 +103,7 @@ const user: ModuleTranslator = {
       state,
       uid: task.take("uid"),
       group: task.takeString("group"),
-      groups: groups && mapValue(groups, trimElements),
+      groups: groups && mapValue(groups, (names) => trimElements(task, names)),
       append: task.takeBool("append"),
       comment: task.takeString("comment"),
       home: task.takeString("home"),
@@ -122,10 +122,11 @@ const user: ModuleTranslator = {
   },
 };
 
-const trimElements = (names: Expr): Expr =>
-  names.shape?.kind === "list"
-    ? list(names.shape.items.map((name) => editOutline(name, (text) => text.trim())))
-    : names;
+function trimElements(task: ModuleTask, names: Expr): Expr {
+  if (names.shape?.kind === "list")
+    return list(names.shape.items.map((name) => editOutline(name, (text) => text.trim())));
+  return hasSample(task, names, /\s/) ? hcl("list")`[for name in ${names} : trimspace(name)]` : names;
+}
 
 const group: ModuleTranslator = {
   names: ["group"],

@@ -1,5 +1,5 @@
 /** @module Translates the `ufw` module. The steps run ufw itself, which keeps the order of the rules that Ansible gives them. */
-import { type Expr, literalValue, template } from "../expression/expr.ts";
+import { type Expr, template } from "../expression/expr.ts";
 import { conditional, equals, mapValue, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator, StepDraft } from "./module-translator.ts";
 import { branch, isSet, isTrue, translateValue } from "./parameters/choices.ts";
@@ -57,10 +57,7 @@ function stateStep(task: ModuleTask, state: Expr): StepDraft {
     reloaded: null,
     reset: null,
   });
-  const unless = mapValue(
-    { ...status, nullable: literalValue(status) === undefined },
-    (one) => sh`LC_ALL=C ufw status | grep -qx ${template("Status: ", one)}`,
-  );
+  const unless = mapValue(status, (one) => sh`LC_ALL=C ufw status | grep -qx ${template("Status: ", one)}`);
   return { kind: "command", settings: { run: sh`ufw --force ${verb}`, unless } };
 }
 

@@ -36,6 +36,8 @@ export const moduleDifferences = {
   "parent-directories":
     "Missing parent directories are created with mode 0755, whereas Ansible gives them the mode, owner and group of the task.",
   "partial-facts": "The facts have only the commonly used attributes.",
+  "ppa-tool":
+    "The step runs add-apt-repository from the package software-properties-common, which chooses the names of the files.",
   "reboot-once": "The host reboots in the first apply that reaches the step, and not in every run.",
   "recursive-mode": "Files in the directory do not become executable, and do not get setuid or setgid bits.",
   "reload-stopped": "A reload leaves a stopped service stopped, whereas Ansible starts it.",

@@ -1,5 +1,5 @@
 /** @module Translates the modules that configure package repositories. The steps write the same files as Ansible. */
-import { type Expr, hcl, literal, literalValue, template } from "../expression/expr.ts";
+import { call, type Expr, hcl, literal, literalValue, template } from "../expression/expr.ts";
 import { conditional, equals, mapValue, not, orElse } from "../expression/logic.ts";
 import { takeCertificateCheck } from "./downloads.ts";
 import type { ModuleTask, ModuleTranslator, StepDraft } from "./module-translator.ts";
@@ -16,7 +16,7 @@ import {
 } from "./parameters/choices.ts";
 import { ownershipSettings, permissionsStep, takeFileAttributes } from "./parameters/file-attributes.ts";
 import { guardedCommand, sh } from "./parameters/shell-words.ts";
-import { editOutline, joinList, outline, replaceAll, textIfSet } from "./parameters/strings.ts";
+import { editOutline, joinList, matchParts, outline, replaceAll, textIfSet } from "./parameters/strings.ts";
 
 /** Matches a one-line source. The group is its URL without the scheme and the login. */
 const sourceUrl = /^\s*deb(?:-src)?\s+(?:\[[^\]]*\]\s*)?(?:\w+:\/\/)?(?:[^\s@]*@)?(\S+)/;
@@ -29,17 +29,25 @@ function suggestFileName(repo: Expr): Expr {
   return replaceAll(replaceAll(url, /[^a-zA-Z0-9]+/, "_"), /^_|_$/, "");
 }
 
+function ppaStep(task: ModuleTask, repo: Expr): StepDraft {
+  task.ignore("filename", "mode");
+  task.differ("ppa-tool");
+  const archive = matchParts(repo, /^ppa:(.*)$/)?.[0] ?? call("string", "trimprefix", repo, "ppa:");
+  const pattern = template("^[^#]*//ppa.launchpad(content)?.net/", archive, "(/ppa)?/ubuntu");
+  const isListed = sh`grep -rqsE --include=*.list --include=*.sources ${pattern} /etc/apt`;
+  const isPresent = equals(takeState(task), "present");
+  const run = sh`add-apt-repository -y${{ raw: conditional(isPresent, "", " --remove") }} ${repo}`;
+  return guardedCommand(run, template(conditional(isPresent, "", "! "), isListed), repo);
+}
+
 const aptRepository: ModuleTranslator = {
   names: ["apt_repository"],
-  becomes: "`line` in the same file in `/etc/apt/sources.list.d`. A `ppa:` source is manual.",
+  becomes: "`line` in the same file in `/etc/apt/sources.list.d`. A `ppa:` source becomes a `command`.",
   translate(task) {
     const repo = mapValue(takeRequired(task, "repo"), (one) => editOutline(one, (text) => text.trim()));
-    if (outline(repo).startsWith("ppa:") || hasSample(task, repo, /^ppa:/))
-      task.manual(
-        "Ansible looks up the key of a PPA on Launchpad. Write a repository step with the URL and the key.",
-      );
     task.ignore("update_cache", "update-cache", "validate_certs", "install_python_apt", "codename");
     dropParameters(task, "update_cache_retries", "update_cache_retry_max_delay");
+    if (outline(repo).startsWith("ppa:") || hasSample(task, repo, /^ppa:/)) return [ppaStep(task, repo)];
     task.differ("source-file");
     const path = template(
       "/etc/apt/sources.list.d/",

@@ -10,7 +10,6 @@ import {
   isSet,
   isTrue,
   listSamples,
-  onlyIf,
   takeDefaults,
   takeRequired,
   takeState,
@@ -24,16 +23,22 @@ const runningStates = { started: true, stopped: false };
 const actionStates = { restarted: "restart", reloaded: "reload" };
 
 /**
- * Builds the condition that `state` asks for a restart or reload. A computed state that has only one sort of value in
- * the project gets only one step, which fails for the other sort.
+ * Builds the condition that `state` asks for a restart or reload. Unless the project uses both sorts of state, a computed
+ * state gets only one step, which fails for the other sort.
  */
 function isAction(task: ModuleTask, state: Expr | undefined): Expr {
   if (state === undefined) return literal(false);
   const sorts = new Set(listSamples(task, state).map((one) => Object.hasOwn(actionStates, String(one))));
   const condition = isOneOf(state, Object.keys(actionStates));
-  if (literalValue(condition) !== undefined || sorts.size > 1 || state.shape?.kind === "conditional")
-    return condition;
-  return sorts.size === 1 ? literal(sorts.has(true)) : task.isHandler ? literal(true) : condition;
+  const isMixed =
+    sorts.size > 1 ||
+    [runningStates, actionStates].every((table) =>
+      Object.keys(table).some((name) => state.source.includes(`"${name}"`)),
+    );
+  if (literalValue(condition) !== undefined || isMixed) return condition;
+  return literal(
+    sorts.size === 1 ? sorts.has(true) : task.isHandler || /"re(?:start|load)ed"/.test(state.source),
+  );
 }
 
 function serviceSteps(task: ModuleTask, name: Expr): readonly StepDraft[] {
@@ -43,20 +48,9 @@ function serviceSteps(task: ModuleTask, name: Expr): readonly StepDraft[] {
     task.takeBool("masked"),
   ];
   const acts = isAction(task, state);
-  const convert = (table: typeof runningStates | typeof actionStates, applies: Expr) => {
-    if (state === undefined || !isPossible(applies)) return undefined;
-    if (literalValue(applies) === true) return translateValue(task, "state", state, table);
-    return onlyIf(
-      applies,
-      translateValue(
-        task,
-        "state",
-        { source: state.source, type: "string", nullable: state.nullable ?? false },
-        table,
-      ),
-    );
-  };
-  const running = convert(runningStates, not(acts));
+  const isMixed = literalValue(acts) === undefined;
+  const table = isMixed ? { ...runningStates, restarted: null, reloaded: null } : runningStates;
+  const running = state && isPossible(not(acts)) ? translateValue(task, "state", state, table) : undefined;
   const systemctl = (value: Expr | undefined, yes: string, no: string) =>
     textIfSet(value, (one) => sh`systemctl ${{ raw: conditional(one, yes, no) }} ${name} && `);
   const shell = template(
@@ -73,7 +67,9 @@ function serviceSteps(task: ModuleTask, name: Expr): readonly StepDraft[] {
     },
   ]);
   const actions = branch(and(acts, isSet(state)), () => {
-    const action = convert(actionStates, acts)!;
+    const action = isMixed
+      ? conditional(equals(state!, "reloaded"), "reload", "restart")
+      : orElse(translateValue(task, "state", state!, actionStates), "restart");
     if (literalValue(action) === "reload" || listSamples(task, state).includes("reloaded"))
       task.differ("reload-stopped");
     const verb = literalValue(action) === "reload" ? "reload-or-restart" : { raw: action };

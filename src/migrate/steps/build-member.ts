@@ -179,7 +179,12 @@ export function buildStep(
             [
               "ignore",
               reference(
-                `[${draft.ignoreDrift.map((one) => (one === "content" && settings.has("secret_content") ? "secret_content" : one)).join(", ")}]`,
+                `[${draft.ignoreDrift
+                  .map((one) =>
+                    one === "content" && settings.has("secret_content") ? "secret_content" : one,
+                  )
+                  .map((one) => `"${one}"`)
+                  .join(", ")}]`,
               ),
             ],
           ]),

@@ -127,7 +127,8 @@ export const translateValue = (
 ): Expr =>
   mapValue(value, (one) => {
     const known = literalValue(one);
-    if (known === undefined) return index(object(table), one);
+    if (known === undefined)
+      return { ...index(object(table), one), nullable: Object.values(table).includes(null) };
     restrict(task, name, one, Object.keys(table));
     return literal(table[String(known)]!);
   });
