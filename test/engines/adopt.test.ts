@@ -49,7 +49,6 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     const run = async (commandLine: string, status = 0): Promise<string> => {
       const result = await conn3x(directory, ...commandLine.split(" "), `-engine=${program}`);
       expect(result.status, result.output).toBe(status);
-      if (process.env.SHOW) console.log(commandLine, "\n", result.output);
       return result.output.replace(/\s+/g, " ");
     };
     /** Returns the sorted names of the commands and handlers that the apply has run. */

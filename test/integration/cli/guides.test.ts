@@ -77,8 +77,11 @@ const guides: readonly Guide[] = [
   },
   {
     name: "import",
-    statuses: [0, 0, 0],
-    prepare: (_, hostRoot) => write(join(hostRoot, "etc/shop/app.conf"), "workers = 2\n"),
+    statuses: [0, 0, 0, 0],
+    prepare(_, hostRoot) {
+      write(join(hostRoot, "etc/shop/app.conf"), "workers = 2\n");
+      write(join(hostRoot, "etc/shop/shop.conf"), "port = 8080\n");
+    },
   },
   { name: "rollout-and-rollback", statuses: [0, 1, 0] },
   {

@@ -8,7 +8,9 @@ import { isAdoptedRevision } from "../../../revision/adopted-revision.ts";
 import { confirmOutcome } from "../../../revision/adoption-decision.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
-import { isNull, type Value } from "../../../values/value.ts";
+import { setPath } from "../../../values/nested-values.ts";
+import { at } from "../../../values/path.ts";
+import { isNull, unknownValue, type Value } from "../../../values/value.ts";
 import { getRevision } from "../../plan/idle-revisions.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { canBecome, groupKey } from "../plan/sensitive-instances.ts";
@@ -16,6 +18,12 @@ import { canBecome, groupKey } from "../plan/sensitive-instances.ts";
 interface PlannedCreation {
   readonly change: PlannedChange;
   readonly object: Value;
+}
+
+/** Returns the planned object to match requests with. The triggers of a shared handler grow with each host batch. */
+function toPattern({ after, isShared }: PlannedChange): Value {
+  const { value } = unmarkDeep(after);
+  return isShared ? setPath(value, at("triggers"), ({ type }) => unknownValue(type)) : value;
 }
 
 export class AdoptionLookup {
@@ -30,7 +38,7 @@ export class AdoptionLookup {
     this.#creations = groupBy(
       changes
         .filter(({ decision: { action } }) => action === "create" || action === "replace")
-        .map((change) => ({ change, object: unmarkDeep(change.after).value })),
+        .map((change) => ({ change, object: toPattern(change) })),
       ({ change, object }) => groupKey(change.type, object),
     );
   }
@@ -51,8 +59,7 @@ export class AdoptionLookup {
     const isAdopted = isAdoptedRevision(getRevision(response.state)?.data);
     // Indistinguishable steps are unchanged only if all of them are.
     for (const { address, role } of matches)
-      if (role === "step" || matches.length === 1)
-        this.#isAdopted.set(address, isAdopted && (matches.length === 1 || !this.hasRun(address)));
+      this.#isAdopted.set(address, isAdopted && (role === "handler" || !this.hasRun(address)));
     return response;
   }
 
