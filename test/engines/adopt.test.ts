@@ -186,6 +186,19 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     },
   );
 
+  test("decides separately for each target of a shared handler", exhaustive, async () => {
+    const target = 'run_on = "lb-${host.name}"';
+    const { apply } = setUp(
+      circuit("lb-a lb-b", "", "balancer") +
+        circuit(
+          "a b",
+          file("config", notify("reload")) + block("handler", "reload", "command", log("reload", ""), target),
+        ),
+      "a/config",
+    );
+    expect(await apply()).toBe("reload");
+  });
+
   test("records the handlers and commands of modules", options, async () => {
     const call = (name: string) =>
       `module "${name}" {\nsource = "./role"\nname = "${name}"\n${notify()}\n}\n`;

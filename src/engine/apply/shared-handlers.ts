@@ -6,7 +6,7 @@
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { getPath, isElements, setPath } from "../../values/nested-values.ts";
+import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../values/value.ts";
@@ -16,6 +16,7 @@ import { createProgressReporter, now } from "../event.ts";
 import { getRevision, getSeenRevisions } from "../plan/idle-revisions.ts";
 import { evaluateInstanceConfig } from "../plan/instance-config.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { listSharedHandlerOrigins } from "../plan/shared-handler-origins.ts";
 import {
   type ApplyContext,
   emitApplyStart,
@@ -45,7 +46,8 @@ export function listSharedHandlerTasks(
   ];
   const getBatch = ({ subject: { host = "" } }: PlannedInstance): number => fleet?.batchOf.get(host) ?? 0;
   const batches = [...new Set([0, ...allSteps.map(getBatch)])].sort((a, b) => a - b);
-  const origins = listOrigins(instance);
+  // The coordinator of a sharded run has no bindings. It needs only the batches, which do not depend on the origins.
+  const origins = new Set<unknown>(listSharedHandlerOrigins(instance.self.each?.value));
   const isRelevant = ({ subject, decision }: PlannedInstance): boolean =>
     decision.action === "delete" || origins.has(subject.host);
   return batches.map((batch) => ({
@@ -59,12 +61,6 @@ export function listSharedHandlerTasks(
 
 const getOldRevision = ({ existing }: PlannedInstance): unknown =>
   existing && getRevision(existing.object)?.data;
-
-function listOrigins({ self }: PlannedInstance): ReadonlySet<unknown> {
-  // The coordinator of a sharded run has no bindings. It needs only the batches, which do not depend on the origins.
-  const names = self.each === undefined ? null : getPath(self.each.value, at("origins"))!.data;
-  return new Set(isElements(names) ? names.map(({ data }) => data) : []);
-}
 
 /** Runs a shared handler for one host batch. A failure stops the handler's circuit, because all its hosts rely on it. */
 export async function applySharedHandler(context: ApplyContext, task: SharedHandlerTask): Promise<void> {

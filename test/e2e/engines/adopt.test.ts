@@ -16,7 +16,6 @@ const exhaustive = { tags: ["exhaustive"], timeout: 600_000 };
 const notify = "notify = [handler.restart]";
 const steps =
   renderStep("config", "file", 'path = "/etc/lab-web/config" ; content = "one\\n"', notify) +
-  renderStep("old", "absent", 'path = "/etc/lab-web/old"', notify) +
   renderStep("init", "command", 'run = "echo init >>/run/lab-web/log"') +
   renderStep("service", "service", 'name = "lab-web" ; running = true') +
   renderStep("restart", "service", 'name = "lab-web" ; action = "restart"', "", "handler");
@@ -32,7 +31,8 @@ for (const { name, program } of [{ name: "embedded", program: "embedded" }, ...f
       const [configured, outdated] = lab.hosts;
       await Promise.all([configured.must(start("one")), outdated.must(start("zero"))]);
       const reboot = renderStep("boot", "reboot", "", `when = host.name == "${configured.name}"`);
-      const fixture = createCircuitFixture(lab, steps + reboot);
+      const absent = renderStep("old", "absent", 'path = "/etc/lab-web/old"', notify);
+      const fixture = createCircuitFixture(lab, steps + absent + reboot);
       const run = (commandLine: string) => fixture.run(`${commandLine} -engine=${program}`);
       const readLogs = () => Promise.all(lab.hosts.map(async (host) => (await host.must(readLog)).trim()));
       expect(await run("apply -auto-approve -adopt")).toContain("Apply complete! 1 of 2 hosts changed.");

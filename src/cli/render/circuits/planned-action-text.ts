@@ -122,7 +122,8 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
 }
 
 function describeStateUpdate({ decision }: PlannedChange, why: string, { tense }: PlanRowContext): string {
-  const isUpToDate = decision.isIdle && decision.needsNoOperation;
+  const isUpToDate =
+    (decision.isIdle && decision.needsNoOperation) || decision.adoption?.outcome === "required";
   const cause = isUpToDate ? `the host ${tense === "past" ? "was" : "is"} already up to date, so ` : "";
   return `${why && `${why}; `}${cause}only the state ${verbs[tense].be} updated`;
 }

@@ -1,14 +1,35 @@
 /** @module Applies the rules of `-adopt` to the plan of OpenTofu or Terraform (rule C18). */
 import type { AdoptionDecision } from "../../../revision/adoption-decision.ts";
-import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import { memoize } from "../../../values/memoize.ts";
+import type { LoadedResource } from "../../evaluate/load-configuration.ts";
+import { expandResource } from "../../evaluate/resources/instance-expansion.ts";
 import { decideAdoptions } from "../../plan/adoption/decide-adoptions.ts";
+import { listSharedHandlerOrigins } from "../../plan/shared-handler-origins.ts";
 import type { Plan } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
+import type { StaticallyKnownConfiguration } from "./static-configuration.ts";
 
 /** Returns the plan with its adoption decisions, and passes them to the provider. */
-export function withAdoptions(plan: Plan, loaded: LoadedConfiguration, log: ProviderSideChannel): Plan {
-  const inputs = plan.changes.map((change) => ({ ...change, resource: getResourceAddress(change) }));
+export function withAdoptions(
+  plan: Plan,
+  { loaded, scope }: StaticallyKnownConfiguration,
+  log: ProviderSideChannel,
+): Plan {
+  const expand = memoize(
+    ({ resource, module }: LoadedResource) =>
+      expandResource(
+        resource,
+        scope(() => {}, module),
+      ).expansion,
+  );
+  const inputs = plan.changes.map((change) => {
+    const resource = getResourceAddress(change);
+    const handler = change.isShared && loaded.resources.get(resource);
+    const targets = handler && expand(handler);
+    const each = targets?.kind === "each" ? targets.entries.get(String(change.key)) : undefined;
+    return { ...change, resource, origins: listSharedHandlerOrigins(each) };
+  });
   const decided = addDecisions(plan, decideAdoptions(inputs, loaded));
   log.adoptions.register(decided.changes);
   return decided;

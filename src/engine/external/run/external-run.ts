@@ -7,7 +7,6 @@ import { type Configuration, findSettingsIgnoredByExternalEngines } from "../../
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
-import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { checkMaintenance } from "../../maintenance-warnings.ts";
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
@@ -134,7 +133,7 @@ async function planInSession(
       ...warnings,
       ...checkSkippedReplacements(skipped),
     ]);
-  const { plan, taken, refusals } = await checkAndNarrowPlan(fullPlan, selection, options, known.loaded, log);
+  const { plan, taken, refusals } = await checkAndNarrowPlan(fullPlan, selection, options, known, log);
   if (plan === undefined) return createRunWithoutPlan([...diagnostics, ...refusals], session);
   const { loaded, scope } = known;
   const inventory = selection.inventory ?? (await loadEngineInventory(engine, loaded, options));
@@ -175,9 +174,10 @@ async function checkAndNarrowPlan(
   fullPlan: Plan,
   { targets, fullPlan: everything }: ResolvedTargetSelection,
   options: ExternalRunOptions,
-  loaded: LoadedConfiguration,
+  known: StaticallyKnownConfiguration,
   log: ProviderSideChannel,
 ) {
+  const { loaded } = known;
   const selectionErrors = targets === undefined ? [] : checkPlanWithinSelection(fullPlan, options, targets);
   if (hasErrors(selectionErrors)) return { refusals: selectionErrors };
   const changes = [...fullPlan.changes, ...listUnselectedInstances(fullPlan, everything)];
@@ -194,7 +194,7 @@ async function checkAndNarrowPlan(
     ? handleGoneHosts(shared, loaded, log, (change) => isHostListed(loaded, change))
     : shared;
   const { plan: whole, errors } = applyExternalForecasts(
-    options.adopts ? withAdoptions(reachable, loaded, log) : reachable,
+    options.adopts ? withAdoptions(reachable, known, log) : reachable,
     log,
     loaded,
   );

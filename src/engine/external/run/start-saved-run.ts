@@ -53,14 +53,15 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     // A refresh-only plan is shown and analyzed without its resource changes, but the engine would still apply them.
     if (known.mode === "refresh-only" && changesResources(json))
       return createRunWithoutPlan([modeMismatchError(path)], session);
-    const { loaded } = loadKnownConfiguration(options.configuration, options.inputs);
+    const configured = loadKnownConfiguration(options.configuration, options.inputs);
+    const { loaded } = configured;
     const saved = await withConfiguredDrift(convertEnginePlan(json, known, log, loaded), loaded);
     // Encrypted plans and plans from plain `tofu plan` have no Conn3x metadata. For them, work out again which objects
     // must not be deleted because another instance still manages them.
     const kept =
       facts === undefined ? keepRetainedObjects(keepSharedObjects(saved, log), loaded, log) : saved;
     const { plan } = applyExternalForecasts(
-      facts?.adopts ? withAdoptions(kept, loaded, log) : kept,
+      facts?.adopts ? withAdoptions(kept, configured, log) : kept,
       log,
       loaded,
     );

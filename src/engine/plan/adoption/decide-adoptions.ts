@@ -2,6 +2,7 @@
  * @module Decides which handlers and commands a run with `-adopt` records without running them (rule C18). It works on
  * the finished plan of any engine.
  */
+
 import { amendsFile, getAdoptionRole } from "../../../core/index.ts";
 import { hasOnlyAdoptedRevisions, isAdoptedRevision } from "../../../revision/adopted-revision.ts";
 import type { AdoptionDecision, AdoptionObstacle } from "../../../revision/adoption-decision.ts";
@@ -10,6 +11,7 @@ import { getActionPhase } from "../../../revision/maintenance-change.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { memoize } from "../../../values/memoize.ts";
 import { isNull, isUnknown } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { PlannedChange } from "../../plan.ts";
@@ -25,6 +27,10 @@ export interface AdoptionInput
   readonly resource: string;
   /** Whether an earlier apply began to create the instance. */
   readonly isInterrupted?: boolean;
+  /** Set for an instance of another shard. Its decision lacks the content that was found on the host. */
+  readonly isForeign?: true;
+  /** The hosts that notify a shared handler. The default is all hosts. */
+  readonly origins?: readonly string[] | undefined;
 }
 
 /**
@@ -89,6 +95,8 @@ function findOwnObstacle(step: AdoptionInput): AdoptionObstacle | undefined {
     return isAdoptedRevision(getRevision(before)?.data) ? undefined : { kind: "applied", address };
   if (!isNew(step)) return { kind: "changes", address };
   if (isSkipped(step) || isUpToDate(step)) return undefined;
+  if (step.isForeign)
+    return { kind: decision.adoption?.outcome === "unchanged" ? "uncertain" : "changes", address };
   // The ID is unknown if `when` or an identifying setting is.
   const isUncertain =
     (decision.found !== undefined && decision.existing === undefined) ||
@@ -107,8 +115,9 @@ class AdoptionPlanner {
   readonly #usedResults: ReadonlySet<string>;
   readonly #decisions = new Map<AdoptionInput, AdoptionDecision | undefined>();
   readonly #locationObstacles = new Map<string, AdoptionObstacle | undefined>();
-  readonly #resourceObstacles = new Map<string, AdoptionObstacle | undefined>();
-  readonly #active = new Map<string, readonly AdoptionInput[]>();
+  readonly #active = new Map<string, ReadonlyMap<string | undefined, readonly AdoptionInput[]>>();
+  /** The position of each resource in the order of the apply. */
+  readonly #positions: ReadonlyMap<string, number>;
 
   constructor(
     changes: readonly AdoptionInput[],
@@ -125,12 +134,12 @@ class AdoptionPlanner {
       (address) => this.#getOrigin(address)!.circuit,
     );
     this.#usedResults = findUsedResults(loaded);
+    this.#positions = new Map([...loaded.resources.keys()].map((address, i) => [address, i]));
   }
 
   decide(change: AdoptionInput): AdoptionDecision | undefined {
+    if (change.isForeign) return change.decision.adoption;
     if (change.circuit === undefined || (change.role !== "handler" && !isNew(change))) return undefined;
-    // The shard that owns an instance has decided on it.
-    if (change.decision.adoption !== undefined) return change.decision.adoption;
     if (!this.#decisions.has(change))
       this.#decisions.set(
         change,
@@ -150,12 +159,11 @@ class AdoptionPlanner {
     if (this.#findObstacle(step)?.kind === "changes")
       return role === "guarded" ? toDecision([{ kind: "guard" }], step) : undefined;
     if (role === "once" || role === "guarded") return isUpToDate(step) ? { outcome: "guarded" } : unchanged;
-    const earlier = this.#listEarlierSteps(step);
-    const command = this.#listNeighbours(step).find(isFirstRun);
+    const [command] = this.#listFirstRuns(step);
     const isRequired =
       command !== undefined &&
       this.#findLocationObstacle(command) === undefined &&
-      [...earlier, step].every((one) => this.#findNotification(one) === undefined);
+      !this.#precedes(this.#listNotifying(step)[0], step);
     return isRequired ? { outcome: "required" } : unchanged;
   }
 
@@ -163,9 +171,9 @@ class AdoptionPlanner {
     if (this.#usedResults.has(command.resource)) return [{ kind: "output_used" }];
     const obstacle = this.#findLocationObstacle(command);
     if (obstacle !== undefined) return [obstacle];
-    return this.#listEarlierSteps(command).flatMap((step) =>
-      isFirstRun(step) ? [] : (findOwnObstacle(step) ?? []),
-    );
+    return this.#listUncertain(command)
+      .filter((step) => this.#precedes(step, command))
+      .map(({ address }) => ({ kind: "uncertain", address }));
   }
 
   #decideHandler(handler: AdoptionInput): AdoptionDecision | undefined {
@@ -176,7 +184,7 @@ class AdoptionPlanner {
     // A removed step is no longer among the notifiers, but it may have left the handler pending.
     const removed = handler.isShared
       ? this.#deletionsByCircuit.get(handler.circuit)?.[0]
-      : this.#listNeighbours(handler).find(isDeletedStep);
+      : this.#listDeleted(handler)[0];
     const obstacles = [...notifiers, ...(removed ? [removed] : [])].flatMap(
       (step): AdoptionObstacle | readonly [] =>
         this.#findNotification(step) ??
@@ -187,30 +195,64 @@ class AdoptionPlanner {
 
   /** Checks whether a step is up to date now, but follows a change with wide effects, such as a package installation. */
   #mayBeUndone(step: AdoptionInput): boolean {
-    const hasWideEffects = (one: AdoptionInput) =>
-      getRole(one) !== "evidence" && this.#findNotification(one)?.kind === "changes";
-    return isUpToDate(step) && getRole(step) !== "read" && this.#listEarlierSteps(step).some(hasWideEffects);
+    return (
+      isUpToDate(step) && getRole(step) !== "read" && this.#precedes(this.#listWideChanges(step)[0], step)
+    );
   }
 
-  /** Returns the steps that precede a step on its host, including the other instances of its own resource. */
-  #listEarlierSteps(step: AdoptionInput): readonly AdoptionInput[] {
-    const neighbours = this.#listNeighbours(step);
-    const end = neighbours.findLastIndex(({ resource }) => resource === step.resource) + 1;
-    return neighbours.slice(0, end).filter(({ role }) => role === "step");
+  /** Checks whether a step may be applied before another one. A removed step and a sibling instance may be. */
+  #precedes(first: AdoptionInput | undefined, second: AdoptionInput): boolean {
+    const locate = ({ resource }: AdoptionInput) => this.#positions.get(resource) ?? -1;
+    return first !== undefined && locate(first) <= locate(second);
   }
+
+  /** Returns a function that lists the matching steps in the circuit and on the host of an instance. */
+  #selectSteps(matches: (step: AdoptionInput) => boolean) {
+    const select = memoize((all: readonly AdoptionInput[]) =>
+      all.filter((one) => one.role === "step" && matches(one)),
+    );
+    return (change: AdoptionInput): readonly AdoptionInput[] => select(this.#listNeighbours(change));
+  }
+
+  readonly #listFirstRuns = this.#selectSteps(isFirstRun);
+  readonly #listDeleted = this.#selectSteps(isDeletedStep);
+  readonly #listUncertain = this.#selectSteps(
+    (one) => !isFirstRun(one) && findOwnObstacle(one)?.kind === "uncertain",
+  );
+  readonly #listNotifying = this.#selectSteps((one) => this.#findNotification(one) !== undefined);
+  readonly #listDeliveries = this.#selectSteps(
+    (one) => getRole(one) === "evidence" && findOwnObstacle(one)?.kind === "changes",
+  );
+  readonly #listWideChanges = this.#selectSteps(
+    (one) => getRole(one) !== "evidence" && this.#findNotification(one)?.kind === "changes",
+  );
 
   #listNeighbours(change: AdoptionInput): readonly AdoptionInput[] {
     return this.#byLocation.get(getLocation(change)) ?? [];
   }
 
-  #listInstances(resource: string): readonly AdoptionInput[] {
-    return [...(this.#byResource.get(resource) ?? []), ...this.#listForeign(resource)];
+  /** Returns the instances of a resource in all shards by host, without the new ones that are skipped. */
+  #indexActive(resource: string): ReadonlyMap<string | undefined, readonly AdoptionInput[]> {
+    if (!this.#active.has(resource)) {
+      const all = [...(this.#byResource.get(resource) ?? []), ...this.#listForeign(resource)];
+      this.#active.set(
+        resource,
+        groupBy(
+          all.filter((one) => !isNew(one) || !isSkipped(one)),
+          ({ host }) => host,
+        ),
+      );
+    }
+    return this.#active.get(resource)!;
   }
 
   #listNotifiers(handler: AdoptionInput): readonly AdoptionInput[] {
     const resources = new Set(this.#loaded.resources.get(handler.resource)?.notifiers);
     const instances = handler.isShared
-      ? [...resources].flatMap((resource) => this.#listInstances(resource))
+      ? [...resources].flatMap((resource) => {
+          const byHost = this.#indexActive(resource);
+          return (handler.origins ?? [...byHost.keys()]).flatMap((host) => byHost.get(host) ?? []);
+        })
       : this.#listNeighbours(handler).filter(({ resource }) => resources.has(resource));
     return instances.filter((one) => mayCause(one, { role: "handler", planned: handler.after }));
   }
@@ -231,9 +273,7 @@ class AdoptionPlanner {
   #findObstacle(step: AdoptionInput): AdoptionObstacle | undefined {
     const obstacle = findOwnObstacle(step);
     if (obstacle?.kind !== "uncertain" || !amendsFile(step.type)) return obstacle;
-    const mayDeliver = (one: AdoptionInput) =>
-      getRole(one) === "evidence" && findOwnObstacle(one)?.kind === "changes";
-    return this.#listEarlierSteps(step).some(mayDeliver) ? { ...obstacle, kind: "changes" } : obstacle;
+    return this.#precedes(this.#listDeliveries(step)[0], step) ? { ...obstacle, kind: "changes" } : obstacle;
   }
 
   /** Returns the reason why the commands of a circuit cannot be recorded on the host of one of them. */
@@ -254,45 +294,37 @@ class AdoptionPlanner {
 
   #checkLocation(command: AdoptionInput): AdoptionObstacle | undefined {
     const steps = this.#listNeighbours(command).filter(({ role }) => role === "step");
-    const firstRuns = new Set(steps.filter(isFirstRun));
+    const firstRuns = new Set(this.#listFirstRuns(command));
     for (const step of steps) {
       if (firstRuns.has(step) && this.#usedResults.has(step.resource))
         return { kind: "changes", address: step.address };
       const obstacle = firstRuns.has(step) ? undefined : findOwnObstacle(step);
       if (obstacle !== undefined && obstacle.kind !== "uncertain") return obstacle;
+      // A failed command is not stored, so a step such as `assert` may be the only trace of its apply.
+      const revision = getRevision(step.before)?.data;
+      if (typeof revision === "string" && !isAdoptedRevision(revision))
+        return { kind: "applied", address: step.address };
     }
     if (!steps.some((step) => isNew(step) && isUpToDate(step) && getRole(step) === "evidence"))
       return { kind: "no_evidence" };
-    for (const resource of this.#runOnceByCircuit.get(command.circuit) ?? [])
-      for (const step of this.#listActive(resource)) {
-        const obstacle = step.host === command.host ? undefined : this.#findNotification(step);
-        if (obstacle !== undefined) return obstacle;
-      }
-    for (const { resource } of firstRuns)
-      for (const used of this.#loaded.resources.get(resource)?.uses ?? []) {
-        const isLocal = this.#getOrigin(used)?.circuit === command.circuit;
-        const obstacle = isLocal ? undefined : this.#findResourceObstacle(used);
-        if (obstacle !== undefined) return obstacle;
-      }
-    return undefined;
+    const foreign = [...firstRuns]
+      .flatMap(({ resource }) => this.#loaded.resources.get(resource)?.uses ?? [])
+      .filter((used) => this.#getOrigin(used)?.circuit !== command.circuit);
+    const runOnce = (this.#runOnceByCircuit.get(command.circuit) ?? []).filter(
+      (resource) => !steps.some((step) => step.resource === resource && !isSkipped(step)),
+    );
+    return [...runOnce, ...foreign].flatMap((resource) =>
+      this.#listFirstObstacle(this.#indexActive(resource)),
+    )[0];
   }
 
-  #listActive(resource: string): readonly AdoptionInput[] {
-    if (!this.#active.has(resource))
-      this.#active.set(
-        resource,
-        this.#listInstances(resource).filter((one) => !isSkipped(one)),
-      );
-    return this.#active.get(resource)!;
-  }
-
-  #findResourceObstacle(resource: string): AdoptionObstacle | undefined {
-    if (!this.#resourceObstacles.has(resource)) {
-      const step = this.#listActive(resource).find((one) => this.#findNotification(one) !== undefined);
-      this.#resourceObstacles.set(resource, step && this.#findNotification(step));
-    }
-    return this.#resourceObstacles.get(resource);
-  }
+  /** Lists the first obstacle among the instances of a resource, if there is one. */
+  readonly #listFirstObstacle = memoize((byHost: ReadonlyMap<unknown, readonly AdoptionInput[]>) =>
+    [...byHost.values()]
+      .flat()
+      .flatMap((step) => (isSkipped(step) ? [] : (this.#findNotification(step) ?? [])))
+      .slice(0, 1),
+  );
 }
 
 const isDeletedStep = ({ role, decision }: AdoptionInput): boolean =>

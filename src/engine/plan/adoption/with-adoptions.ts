@@ -1,6 +1,8 @@
 /** @module Adds the decisions of `-adopt` to the instances that the embedded engine has planned. */
+
 import { type PlannedInstance, toActionChange } from "../planned-instance.ts";
 import type { PlannerWorkingState } from "../planning-state.ts";
+import { listSharedHandlerOrigins } from "../shared-handler-origins.ts";
 import { type AdoptionInput, decideAdoptions } from "./decide-adoptions.ts";
 
 /** Returns the configured instances with their adoption decisions. Without `-adopt`, it returns them unchanged. */
@@ -11,7 +13,7 @@ export function withAdoptions(
 ): readonly PlannedInstance[] {
   if (!adopts) return configured;
   const decisions = decideAdoptions([...deletions, ...configured].map(toInput), loaded, (resource) =>
-    (shard?.importResource(resource) ?? []).map(toInput),
+    (shard?.importResource(resource) ?? []).map((instance) => ({ ...toInput(instance), isForeign: true })),
   );
   return configured.map((instance) => {
     const adoption = decisions.get(instance.subject.address);
@@ -23,5 +25,6 @@ const toInput = (instance: PlannedInstance): AdoptionInput => ({
   ...instance.subject,
   ...toActionChange(instance),
   resource: instance.resource,
+  origins: instance.subject.isShared && listSharedHandlerOrigins(instance.self.each?.value),
   isInterrupted: instance.hasInterruptedCreate === true,
 });
