@@ -168,7 +168,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
         block("handler", "reload", "command", log("reload", ""), 'run_on = "lb"'),
     );
 
-  test("records a shared handler across batches and across runs with -limit", options, async () => {
+  test("records a shared handler across batches and across runs with -limit", exhaustive, async () => {
     const { run, apply } = setUp(shared("rollout {\nbatch = 1\n}"), "a/config b/config c/config");
     expect(await apply("-auto-approve -adopt -limit=a,b")).toBe("");
     expect(await apply("-auto-approve -adopt -limit=c")).toBe("");
@@ -199,7 +199,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("reload");
   });
 
-  test("records the handlers and commands of modules", options, async () => {
+  test("records the handlers and commands of modules", exhaustive, async () => {
     const call = (name: string) =>
       `module "${name}" {\nsource = "./role"\nname = "${name}"\n${notify()}\n}\n`;
     const { write, run, apply } = setUp(

@@ -20,7 +20,8 @@ const steps =
   renderStep("service", "service", 'name = "lab-web" ; running = true') +
   renderStep("restart", "service", 'name = "lab-web" ; action = "restart"', "", "handler");
 
-const start = (content: string): string => `echo ${content} >/etc/lab-web/config; systemctl start lab-web`;
+const start = (content: string): string =>
+  `systemctl stop lab-web; rm -f /run/lab-web/log; echo ${content} >/etc/lab-web/config; systemctl start lab-web`;
 const readLog = "xargs </run/lab-web/log";
 
 for (const { name, program } of [{ name: "embedded", program: "embedded" }, ...findEngines()])
