@@ -8,7 +8,7 @@ const maxUnits = 80_000_000;
 const maxStringLength = 32 * 1024 * 1024;
 const maxListLength = 2_000_000;
 const maxDepth = 64;
-/** Catches operations that cost much more than they are charged. The units normally run out after a few seconds. */
+/** Catches operations that cost much more than they are charged. The units normally run out within about ten seconds. */
 const maxCpuMicroseconds = 60_000_000;
 
 /** The cost of one interpreted operation, such as evaluating a node or visiting an item. */

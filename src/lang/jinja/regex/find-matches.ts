@@ -3,7 +3,7 @@
  * so a pattern with exponential run time ends with an error. RE2 lacks look-around and back-references, and
  * JavaScript's engine cannot be interrupted and resets groups in repetitions.
  */
-import { spend } from "../python/budget.ts";
+import { failLimit, spend } from "../python/budget.ts";
 import { toCharacters } from "../python/value.ts";
 import type { Pattern, PatternNode } from "./parse-pattern.ts";
 
@@ -14,8 +14,13 @@ export interface Match {
   readonly groups: readonly (string | undefined)[];
 }
 
-/** Continues a match at a position, and returns whether the rest of the pattern matched. */
-type Continuation = (index: number) => boolean;
+/** True if the pattern has matched, false to backtrack, or the next step. Returning steps keeps the call stack flat. */
+type Step = boolean | (() => Step);
+
+/** Continues with the rest of the pattern at a position. */
+type Continuation = (index: number) => Step;
+
+const maxAlternatives = 1_000_000;
 
 /**
  * Yields the matches that do not overlap, from left to right.
@@ -27,7 +32,7 @@ export function* findMatches(pattern: Pattern, subject: string, mode = "search")
   let mustAdvance = false;
   for (let start = 0; start <= (mode === "search" ? matcher.text.length : 0); ) {
     let end = start;
-    const isMatch = matcher.match(pattern.root, start, (index) => {
+    const isMatch = matcher.run(pattern.root, start, (index) => {
       end = index;
       return mode === "fullmatch" ? index === matcher.text.length : !(mustAdvance && index === start);
     });
@@ -50,6 +55,9 @@ class Matcher {
   readonly text: string | string[];
   spans: (readonly [number, number] | undefined)[] = [];
 
+  /** The steps to backtrack to, with the latest one last. */
+  private readonly alternatives: Step[] = [];
+
   constructor(subject: string) {
     this.text = toCharacters(subject);
   }
@@ -65,7 +73,26 @@ class Matcher {
     return span && this.slice(...span);
   }
 
-  match(node: PatternNode, index: number, next: Continuation): boolean {
+  /** Returns whether a node and its continuation match. Afterwards, nothing can backtrack into the node. */
+  run(node: PatternNode, index: number, next: Continuation): boolean {
+    const { alternatives } = this;
+    const base = alternatives.length;
+    let step = this.match(node, index, next);
+    while (step !== true && (step || alternatives.length > base)) {
+      if (alternatives.length > maxAlternatives) failLimit("A regular expression needs too much memory.");
+      step = step ? step() : alternatives.pop()!;
+    }
+    alternatives.length = base;
+    return step;
+  }
+
+  /** Returns the first step, and keeps the second one for backtracking. */
+  private branch(first: Step, second: Step): Step {
+    this.alternatives.push(second);
+    return first;
+  }
+
+  private match(node: PatternNode, index: number, next: Continuation): Step {
     spend(4);
     switch (node.kind) {
       case "character":
@@ -73,21 +100,26 @@ class Matcher {
       case "assertion":
         return node.holds(this.text, index) && next(index);
       case "sequence": {
-        const from = (item: number, at: number): boolean =>
+        const from = (item: number, at: number): Step =>
           item === node.items.length
             ? next(at)
-            : this.match(node.items[item]!, at, (end) => from(item + 1, end));
+            : this.match(node.items[item]!, at, (end) => () => from(item + 1, end));
         return from(0, index);
       }
-      case "choice":
-        return node.items.some((item) => this.match(item, index, next));
+      case "choice": {
+        const from = (item: number): Step =>
+          item < node.items.length &&
+          this.branch(
+            () => this.match(node.items[item]!, index, next),
+            () => from(item + 1),
+          );
+        return from(0);
+      }
       case "group":
         return this.match(node.body, index, (end) => {
-          const previous = this.spans[node.index];
+          const undo = this.createUndo();
           this.spans[node.index] = [index, end];
-          if (next(end)) return true;
-          this.spans[node.index] = previous;
-          return false;
+          return this.branch(() => next(end), undo);
         });
       case "reference": {
         const [start, end] = this.spans[node.index] ?? [];
@@ -98,56 +130,57 @@ class Matcher {
         );
       }
       case "atomic":
-      case "look":
-        return this.matchOnce(node, index, next);
+      case "look": {
+        this.alternatives.push(this.createUndo());
+        const start = node.kind === "look" ? index - node.distance : index;
+        let end = index;
+        const finish = (at: number): boolean => {
+          if (node.kind === "atomic") end = at;
+          return true;
+        };
+        const isMatch = start >= 0 && this.run(node.body, start, finish);
+        return isMatch !== (node.kind === "look" && node.isNegated) && next(end);
+      }
       case "repeat":
         return this.matchRepeat(node, index, next);
     }
   }
 
-  /** Matches a node into which the rest of the pattern cannot backtrack. */
-  private matchOnce(
-    node: Extract<PatternNode, { kind: "atomic" | "look" }>,
-    index: number,
-    next: Continuation,
-  ): boolean {
+  /** Returns a step that restores the current groups and then backtracks further. */
+  private createUndo(): Step {
     spend(this.spans.length);
     const saved = [...this.spans];
-    const start = node.kind === "look" ? index - node.distance : index;
-    let end = index;
-    const isMatch =
-      start >= 0 &&
-      this.match(node.body, start, (at) => {
-        if (node.kind === "atomic") end = at;
-        return true;
-      });
-    if (isMatch !== (node.kind === "look" && node.isNegated) && next(end)) return true;
-    this.spans = saved;
-    return false;
+    return () => {
+      this.spans = saved;
+      return false;
+    };
   }
 
   private matchRepeat(
     node: Extract<PatternNode, { kind: "repeat" }>,
     index: number,
     next: Continuation,
-  ): boolean {
+  ): Step {
     const { body, min, max, isLazy } = node;
-    if (body.kind === "character") {
-      // This common case needs no recursion, so it works for long strings.
-      const accepts = (count: number) => count < max && this.match(body, index + count, () => true);
-      let count = 0;
-      for (; ; count++) {
-        if (isLazy && count >= min && next(index + count)) return true;
-        if (!accepts(count)) break;
-      }
-      for (; !isLazy && count >= min; count--) if (next(index + count)) return true;
-      return false;
+    if (body.kind === "character" && !isLazy) {
+      // This common case keeps one alternative instead of one for each character.
+      let longest = 0;
+      while (longest < max && this.match(body, index + longest, () => true)) longest++;
+      const from = (count: number): Step =>
+        count >= min &&
+        this.branch(
+          () => next(index + count),
+          () => from(count - 1),
+        );
+      return from(longest);
     }
-    const iterate = (count: number, at: number, previous: number): boolean => {
-      if (count < min) return this.match(body, at, (end) => iterate(count + 1, end, previous));
+    const iterate = (count: number, at: number, previous: number): Step => {
+      if (count < min) return () => this.match(body, at, (end) => iterate(count + 1, end, previous));
+      // Python allows one iteration that matches nothing, and then leaves the repetition.
       const again = () =>
         count < max && at !== previous && this.match(body, at, (end) => iterate(count + 1, end, at));
-      return isLazy ? next(at) || again() : again() || next(at);
+      const leave = () => next(at);
+      return isLazy ? this.branch(leave, again) : this.branch(again, leave);
     };
     return iterate(0, index, -1);
   }

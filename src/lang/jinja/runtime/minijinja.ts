@@ -122,11 +122,11 @@ export class Engine {
       }
       if (failure) throw failure.error;
       // MiniJinja sees only handles and generated names, so its message contains no values.
-      const cause = (error as Error).message
-        .trim()
-        .split("\n")
-        .at(-1)!
-        .replace(/^caused by: | \(in .*$/g, "");
+      const lines = (error as Error).message.split("\n");
+      const cause = (lines.findLast((line) => line.startsWith("caused by")) ?? lines[0]!).replace(
+        /^caused by: | \(in .*$/g,
+        "",
+      );
       throw new Marker("limit", `The template engine stopped: ${cause}.`);
     }
   }
