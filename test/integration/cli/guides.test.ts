@@ -162,6 +162,7 @@ test.each(examples)(
     write(join(directory, "inventory"), "web1\n");
     cpSync(join(sopsFixture, "secrets.yaml"), join(directory, "secrets.yaml"));
     for (const name of ["tls.key.age", "krb5.keytab.enc", "vars/vault.yml"]) write(join(directory, name), "");
+    write(join(directory, "templates/haproxy.cfg.j2"), "{{ groups.all }}\n");
     write(join(directory, "ssh_config"), "Host web1\n");
     write(join(directory, "keys/backup.pub"), `${host.hostKey}\n`);
     const { status, stdout, stderr } = await program.run(["validate"], { cwd: directory });

@@ -61,10 +61,6 @@ export function getFactName(variable: string): string | undefined {
   return isOther ? undefined : variable.slice("ansible_".length);
 }
 
-/** Checks whether Ansible may define a variable only while a play runs, so that an inventory cannot know its value. */
-export const isRunTimeVariable = (name: string): boolean =>
-  name.startsWith("ansible_") || controllerVariables.has(name);
-
 /** The fact that holds the facts of each network interface. Ansible has one fact for each interface instead. */
 export const interfacesFact = "network_interfaces";
 

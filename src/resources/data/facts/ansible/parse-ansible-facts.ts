@@ -4,9 +4,16 @@
  * with that of Ansible.
  */
 
-import type { Plain, PlainObject } from "../../../framework/index.ts";
+import type { Plain } from "../../../framework/index.ts";
 import { isAddress, isName } from "../validate-facts.ts";
-import { type FactLines, type OptionalFacts, omitMissing, validName, validText } from "./fact-lines.ts";
+import {
+  type FactLines,
+  type FactValues,
+  type OptionalFacts,
+  omitMissing,
+  validName,
+  validText,
+} from "./fact-lines.ts";
 import { parseDistribution } from "./parse-distribution.ts";
 import { parseInterfaces } from "./parse-interfaces.ts";
 import { parseVirtualization } from "./parse-virtualization.ts";
@@ -16,7 +23,7 @@ import { parseVirtualization } from "./parse-virtualization.ts";
  *
  * @param osRelease the variables of os-release(5)
  */
-export function parseAnsibleFacts(getLines: FactLines, osRelease: ReadonlyMap<string, string>): PlainObject {
+export function parseAnsibleFacts(getLines: FactLines, osRelease: ReadonlyMap<string, string>): FactValues {
   const text = (tag: string) => getLines(tag)[0] ?? "";
   const exists = (path: string) => getLines("exists").some((line) => line.endsWith(path));
   const [nodename = "", kernel, machine = ""] = text("uname").split(" ");
@@ -122,7 +129,7 @@ function parseServiceManager(process: string, initSystem: string): string | unde
   return initSystem === "sysv" ? "sysvinit" : ["systemd", "openrc"].find((name) => name === initSystem);
 }
 
-function parseSelinux(getLines: FactLines): PlainObject {
+function parseSelinux(getLines: FactLines): FactValues {
   const [enforce] = getLines("selinux");
   if (enforce === undefined) return { status: "disabled" };
   const setting = (name: string) =>
@@ -140,7 +147,7 @@ function parseSelinux(getLines: FactLines): PlainObject {
 }
 
 /** Unlike the `dns` fact, this keeps the address of the systemd-resolved stub. */
-function parseResolver(lines: readonly string[]): PlainObject | undefined {
+function parseResolver(lines: readonly string[]): FactValues | undefined {
   const dns: Record<string, Plain> = {};
   const nameservers: string[] = [];
   for (const [keyword, ...words] of lines.map((line) => line.split(/\s+/))) {
@@ -161,7 +168,7 @@ function parseResolver(lines: readonly string[]): PlainObject | undefined {
 }
 
 /** Parses the output of `lsb_release -a` or the content of `/etc/lsb-release`. */
-function parseLsb(lines: readonly string[]): PlainObject | undefined {
+function parseLsb(lines: readonly string[]): FactValues | undefined {
   const pattern = /^(?:Distributor |DISTRIB_)?(id|description|release|codename)[:=]\s*"?([^"]*)"?$/i;
   const entries = lines.flatMap((line) => {
     const [, name, value = ""] = pattern.exec(line) ?? [];

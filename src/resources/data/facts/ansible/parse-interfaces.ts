@@ -1,9 +1,9 @@
 /** @module Derives Ansible's network facts, such as `default_ipv4` and `eth0`. */
 
-import { groupBy, type PlainObject } from "../../../framework/index.ts";
+import { groupBy } from "../../../framework/index.ts";
 import { omittedInterfacePattern } from "../network.ts";
 import { isAddress, isName } from "../validate-facts.ts";
-import { type FactLines, type OptionalFacts, omitMissing } from "./fact-lines.ts";
+import { type FactLines, type FactValues, type OptionalFacts, omitMissing } from "./fact-lines.ts";
 
 /** An address of an interface, as `ip -o addr` prints it. */
 interface AssignedAddress {
@@ -11,7 +11,7 @@ interface AssignedAddress {
   readonly address: string;
   readonly isIPv4: boolean;
   /** The attributes that Ansible reports for the address. */
-  readonly attributes: PlainObject;
+  readonly attributes: FactValues;
   /** The label of an IPv4 address, such as `eth0:1`. Ansible treats a label as another interface. */
   readonly label: string | undefined;
 }
@@ -34,7 +34,7 @@ export function parseInterfaces(getLines: FactLines): OptionalFacts {
     name !== "lo" && omittedInterfacePattern.test(name) && !getAddresses(name).some(({ isIPv4 }) => isIPv4);
   const hasShortLived = names.some(isShortLived);
   const hasLabels = all.some(({ device, label = device }) => label !== device);
-  const describeRoute = (tag: string): PlainObject => {
+  const describeRoute = (tag: string): FactValues => {
     const [route = ""] = getLines(tag);
     const after = (word: string) => new RegExp(` ${word} (\\S+)`).exec(route)?.[1];
     const [device = "", gateway = "", address = ""] = ["dev", "via", "src"].map(after);
@@ -103,7 +103,7 @@ function parseAddress(line: string): readonly AssignedAddress[] {
   return [{ device, address, isIPv4, attributes, label: isIPv4 ? label : undefined }];
 }
 
-function describeSubnet(address: string, prefix: number): PlainObject {
+function describeSubnet(address: string, prefix: number): FactValues {
   const mask = [0, 8, 16, 24].map((start) => 256 - 2 ** (8 - Math.min(8, Math.max(0, prefix - start))));
   const network = address.split(".").map((byte, index) => Number(byte) & mask[index]!);
   return { netmask: mask.join("."), network: network.join(".") };
