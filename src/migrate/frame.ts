@@ -13,7 +13,7 @@ import type { Outcomes } from "./report/outcomes.ts";
 /**
  * Evaluates HCL source. The result is undefined if it depends on a host, or on a reference without a definition.
  *
- * @param define returns the source of `var.NAME` or `local.NAME`
+ * @param define returns the source of `var.NAME`, `local.NAME` or `host.NAME`
  */
 export type HclEvaluator = (
   source: string,
@@ -32,6 +32,8 @@ export interface Decisions {
   readonly untyped: Set<string>;
   /** The variables that receive encrypted values. */
   readonly secret: Set<string>;
+  /** The variables whose values the user must supply, because Ansible looks them up on the controller. */
+  readonly supplied: Set<string>;
   /** The variables that inventory templates use, but that the plays may override. */
   readonly deferred: Set<string>;
 }
@@ -148,6 +150,10 @@ export interface Binding {
   readonly mayFail?: boolean | undefined;
   /** Whether evaluating the value certainly fails if `defined` is false. */
   readonly failsIfUndefined?: boolean | undefined;
+  /** Whether the value is null if `defined` is false. */
+  readonly isNullIfUndefined?: boolean | undefined;
+  /** The comments of the task that has assigned the value. */
+  readonly comments?: readonly string[] | undefined;
   /** The type of the default of a variable that accepts any type. */
   readonly presumed?: StaticType | undefined;
   /** For a registered result or a part of one, the condition under which its task has run. */

@@ -77,6 +77,7 @@ async function translateUntilValid(project: Project, options: MigrationOptions, 
     conditional: new Set(),
     untyped: new Set(),
     secret: new Set(),
+    supplied: new Set(),
     deferred: new Set(),
   };
   for (let check = 1; ; check++) {

@@ -27,7 +27,7 @@ export function createHclEvaluator(): HclEvaluator {
       lookup: () => unknown,
       resolve(root, [first]) {
         const text =
-          (root === "var" || root === "local") && first && "attribute" in first
+          ["var", "local", "host"].includes(root) && first && "attribute" in first
             ? define(root, first.attribute)
             : undefined;
         if (text === undefined) return undefined;

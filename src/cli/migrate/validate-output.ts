@@ -1,5 +1,6 @@
 import { loadConfiguration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
+import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { buildStaticPlan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import type { OutputError } from "../../migrate/index.ts";
@@ -18,8 +19,12 @@ export async function validateOutput(directory: string): Promise<readonly Output
       ...(await compileProcedures(root)),
     ];
     const provider = createProvider({ sessions: createSessionPool() });
-    return all
-      .flatMap((one) => [...one.diagnostics, ...buildStaticPlan({ ...one, provider }).diagnostics])
+    const compiled = all.flatMap(({ diagnostics }) => diagnostics);
+    // A module that fails to compile causes further errors in steps that are valid.
+    const found = hasErrors(compiled)
+      ? compiled
+      : all.flatMap((one) => buildStaticPlan({ ...one, provider }).diagnostics);
+    return found
       .filter(({ severity }) => severity === "error")
       .map(({ summary, detail, range }) => ({
         file: range?.file.name.replace(/^\.\//, ""),

@@ -91,6 +91,8 @@ export function conditional(condition: Expr, yesOperand: Operand, noOperand: Ope
   const value = literalValue(condition);
   if (value !== undefined) return value ? yes : no;
   if (yes.source === no.source) return yes;
+  if (no.shape?.kind === "conditional" && no.shape.condition.source === not(condition).source)
+    return conditional(condition, yes, no.shape.yes);
   const result = describeChoice([yes, no]);
   if (result.type === "bool" && !result.nullable) {
     if (literalValue(no) !== undefined)
@@ -108,9 +110,22 @@ export function conditional(condition: Expr, yesOperand: Operand, noOperand: Ope
     ? hcl("any")`${condition} ? ${yes} : ${no}`
     : cannotFail(yes) && cannotFail(no)
       ? hcl("any")`[${yes}, ${no}][${condition} ? 0 : 1]`
-      : hcl("any")`jsondecode(${condition} ? jsonencode(${yes}) : jsonencode(${no}))`;
+      : hcl("any")`jsondecode(${condition} ? ${encode(yes)} : ${encode(no)})`;
   return { ...result, source, shape: { kind: "conditional", condition, yes, no } };
 }
+
+const encode = (value: Expr): Expr =>
+  value.shape?.kind === "conditional" && value.source.startsWith("jsondecode(")
+    ? { source: value.source.slice("jsondecode".length), type: "string" }
+    : call("string", "jsonencode", value);
+
+/** Returns the values among which an expression chooses. */
+export const listBranches = (value: Expr): readonly Expr[] =>
+  value.shape?.kind === "conditional"
+    ? [value.shape.yes, value.shape.no].flatMap(listBranches)
+    : value.shape?.kind === "try"
+      ? value.shape.options.flatMap(listBranches)
+      : [value];
 
 /** Builds `try(…)`, which returns the first value that can be evaluated. */
 export function firstValid(...operands: readonly Operand[]): Expr {

@@ -21,7 +21,10 @@ export interface DirectoryContent {
 const leadingOptions = ["source", "for_each", "when", "sequential", "run_once", "run_on"];
 
 const printComments = (comments: readonly string[] = []): string =>
-  comments.map((text) => `#${sanitizeLine(text.replaceAll("\t", "  ")).trimEnd()}\n`).join("");
+  comments
+    .filter((text, at) => text.trim() === "" || text !== comments[at - 1])
+    .map((text) => `#${sanitizeLine(text.replaceAll("\t", "  ")).trimEnd()}\n`)
+    .join("");
 
 const printType = ({ type }: Input): string =>
   type === "list" ? "list(string)" : type === "map" ? "any" : type;

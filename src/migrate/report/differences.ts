@@ -32,6 +32,10 @@ export const keywordDifferences = {
     "The task runs at the end of the procedure: `on_error` after a failure of any step, which it does not cancel, and `finally` in every case.",
   "end-of-play":
     "The remaining tasks of this module or play are skipped, but later modules and pending handlers still run.",
+  "value-required":
+    "Ansible gets a value from a lookup on the controller, such as `password`, `env` or `pipe`. It became an input variable that you must set.",
+  "temporary-path":
+    "The temporary file or directory has a fixed path below `/var/cache/conn3x`, and stays on the host for later runs.",
   "never-tag": "Conn3x has no tag `never`. The step runs if an input variable is true.",
   "message-omitted":
     "Conn3x does not print messages during an apply, so the task became a comment. Use an `output` block to show a value.",

@@ -58,7 +58,11 @@ function buildForEach(context: TaskContext, draft: StepDraft, filter: Expr, byPo
     named !== undefined && dependsOnItem(named) && !named.nullable && !frame.body.unit.dependsOnSteps(named);
   const samples = isStable ? (sampleValues(frame, named, filter) ?? []) : [];
   const condition = literalValue(filter) === true ? "" : ` if ${replaceItem(filter, "item").source}`;
-  if (byPosition || !isStable || new Set(samples).size < samples.length)
+  if (
+    byPosition ||
+    !isStable ||
+    (new Set(samples).size < samples.length && !frame.body.unit.mentions(items, /\bhost\./))
+  )
     return reference(`{ for index, item in ${items.source} : format("%03d", index) => item${condition} }`);
   const isItself = items.element === "string" || named.source === itemPlaceholder;
   if (isItself && condition === "") return call("any", "toset", items);
@@ -122,7 +126,12 @@ export function buildStep(
       ? hcl("bool")`length(${frame.loop!.items}) > 0`
       : hcl("bool")`anytrue([for item in ${frame.loop!.items} : ${replaceItem(condition, "item")}])`;
   const isNonEmpty = frame.loop?.items.shape?.kind === "list" && literalValue(filter) === true;
-  const when = and(...rest, frame.loop && !hasLoop && !isNonEmpty ? anyItem(filter) : undefined);
+  const when = and(
+    ...rest,
+    frame.loop && !hasLoop && !isNonEmpty && !(context.isCollected && draft.when)
+      ? anyItem(filter)
+      : undefined,
+  );
   const options = new Map<string, Expr | undefined>();
   if (hasLoop) {
     options.set("for_each", buildForEach(context, draft, filter, needsResults || draft.isOrdered === true));
@@ -197,11 +206,18 @@ export function buildStep(
     ...(requirements.length > 0 ? [{ type: "lifecycle", settings: new Map(), blocks: requirements }] : []),
   ];
   const place = hasLoop ? inStep : (one: Expr) => one;
+  // A long expression that is also the key need not be repeated.
+  const isKey = (value: Expr) =>
+    hasLoop &&
+    value.source.length > 60 &&
+    options.get("for_each")!.source.includes(` : ${replaceItem(value, "item").source} => item`);
   return finish(context, {
     type: frame.section,
     name,
     kind: draft.kind,
-    settings: new Map([...settings].map(([key, value]) => [key, place(value)])),
+    settings: new Map(
+      [...settings].map(([key, value]) => [key, isKey(value) ? reference("each.key") : place(value)]),
+    ),
     when: place(when),
     options: new Map([...options].flatMap(([key, value]) => (value ? [[key, place(value)]] : []))),
     blocks: hasLoop ? blocks.map(inBlock) : blocks,

@@ -19,6 +19,7 @@ import { getScalar, listItems } from "../project/yaml-node.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { convertConditions } from "../variables/convert-value.ts";
+import { isSecret } from "../variables/secret-values.ts";
 import { createScope } from "../variables/variable-scope.ts";
 import { getResultName, readKinds } from "./results.ts";
 import { buildEnvironment } from "./step-keywords.ts";
@@ -68,15 +69,6 @@ function findChangePattern({ task }: TaskContext): Expr | undefined {
   const [, , text] =
     new RegExp(String.raw`^(["'])([^"'\\]+)\1 in ${getResultName(task)}\.stdout$`).exec(only ?? "") ?? [];
   return text === undefined || others.length > 0 ? undefined : literal(escapeRegExp(text));
-}
-
-/** Checks whether a value is derived from encrypted data. */
-export function isSecret({ body, run }: TaskContext["frame"], value: Expr): boolean {
-  const names = [...run.decisions.secret].map(escapeRegExp).join("|") || "(?!)";
-  return body.unit.mentions(
-    value,
-    new RegExp(String.raw`ansible_vault\(|(?:\bvar\.|\(host\.vars\)\.|"\{\{ )(?:${names})\b`),
-  );
 }
 
 /** Returns a draft with the settings that the task's keywords require. A command that only reads becomes a query. */

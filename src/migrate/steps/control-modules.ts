@@ -4,6 +4,8 @@ import { attempt, MigrationError } from "../migration-error.ts";
 import type { StepDraft } from "../modules/module-translator.ts";
 import { getScalar, listItems } from "../project/yaml-node.ts";
 import { convertConditions } from "../variables/convert-value.ts";
+import { nameTask } from "./add-member.ts";
+import { temporaryDirectory } from "./resolve-conflicts.ts";
 import type { TaskContext } from "./task-context.ts";
 
 /** Takes an error message. One that cannot be translated is kept as it is written. */
@@ -23,7 +25,10 @@ function skipSetup(task: TaskContext): readonly StepDraft[] {
   return [];
 }
 
-export const controlModules: ReadonlyMap<string, (task: TaskContext) => readonly StepDraft[]> = new Map([
+export const controlModules: ReadonlyMap<string, (task: TaskContext) => readonly StepDraft[]> = new Map<
+  string,
+  (task: TaskContext) => readonly StepDraft[]
+>([
   [
     "assert",
     (task) => {
@@ -69,6 +74,28 @@ export const controlModules: ReadonlyMap<string, (task: TaskContext) => readonly
           kind: "command",
           settings: { run: seconds ? template("sleep ", seconds) : template("sleep ", minutes!, "m") },
         },
+      ];
+    },
+  ],
+  [
+    "tempfile",
+    (task) => {
+      const kind = literalValue(task.take("state") ?? literal("file"));
+      const [prefix = "", suffix = ""] = ["prefix", "suffix"].map((name) => task.takeString(name));
+      const path = template(
+        `${temporaryDirectory}/`,
+        prefix,
+        `${task.frame.body.unit.name}_${nameTask(task.task.node)}`,
+        suffix,
+      );
+      if (task.hasLoop || kind === undefined)
+        task.manual("The temporary path is computed. Use a directory step with a fixed path.");
+      task.differ("temporary-path");
+      const result = () => ({ path });
+      if (kind === "directory") return [{ kind, settings: { path, mode: "0700" }, result }];
+      return [
+        { kind: "directory", suffix: "parent", isAuxiliary: true, settings: { path: temporaryDirectory } },
+        { kind: "file", settings: { path, content: "", mode: "0600" }, ignoreDrift: ["content"], result },
       ];
     },
   ],

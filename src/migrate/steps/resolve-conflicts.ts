@@ -3,10 +3,13 @@
  * would undo each other.
  */
 import { type Expr, literal, literalValue } from "../expression/expr.ts";
-import { and, conditional, not } from "../expression/logic.ts";
+import { and, conditional, implies, not } from "../expression/logic.ts";
 import type { Frame } from "../frame.ts";
 import type { Member } from "../output/unit.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
+
+/** The directory that holds the replacements for temporary files. */
+export const temporaryDirectory = "/var/cache/conn3x";
 
 const pathKinds = new Set(["file", "template", "directory", "link", "absent", "permissions", "download"]);
 const namedKinds = new Set(["package", "service", "user", "group", "sysctl", "cron"]);
@@ -58,8 +61,12 @@ export function resolveConflicts(frame: Frame, later: Member): void {
       isRemoval(earlier) !== isRemoval(later) ||
       (![earlier.kind, later.kind].includes("permissions") &&
         (earlier.kind !== later.kind || writesContent(later)));
-    if (isRemoval(later) && !isRemoval(earlier) && /^\["path","\/(var\/)?tmp\//.test(identity)) {
-      later.when = and(later.when, not(earlier.when));
+    if (
+      isRemoval(later) &&
+      !isRemoval(earlier) &&
+      ["/tmp", "/var/tmp", temporaryDirectory].some((one) => identity.startsWith(`["path","${one}/`))
+    ) {
+      later.when = implies(later.when, earlier.when) ? literal(false) : and(later.when, not(earlier.when));
       frame.run.outcomes.differ(
         later.task,
         "final-state",

@@ -4,7 +4,7 @@ import { asBool, asString } from "../expression/parameter-types.ts";
 import { type Frame, findKeyword } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { NestedBlock } from "../output/unit.ts";
-import { getScalar, isConstant, listItems, type YamlEntries } from "../project/yaml-node.ts";
+import { getScalar, isConstant, listItems, type YamlEntries, type YamlNode } from "../project/yaml-node.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { requireValue } from "../variables/convert-value.ts";
@@ -84,14 +84,14 @@ export const buildTags = (tags: readonly string[]): Expr | undefined =>
 /** Returns the environment variables of a task and its parents. */
 export function buildEnvironment({ frame, scope }: TaskContext): Expr | undefined {
   const parts = frame.keywords.toReversed().flatMap((layer) => listItems(layer.get("environment")));
-  const entries = new Map<string, Expr>();
-  const computed = parts.flatMap((node) => {
-    if (node.kind !== "map")
-      return [object(new Map(entries)), (entries.clear(), requireValue(scope, node).value)];
-    for (const [name, value] of node.entries) entries.set(name, asString(requireValue(scope, value).value));
-    return [];
-  });
-  const all = [...computed, object(entries)].filter(({ source }) => source !== "{}");
+  const convert = (node: YamlNode) => requireValue(scope, node).value;
+  const all = parts
+    .map((node) =>
+      node.kind === "map"
+        ? object(new Map([...node.entries].map(([name, value]) => [name, asString(convert(value))])))
+        : convert(node),
+    )
+    .filter(({ source }) => source !== "{}");
   return all.length > 1 ? call("map", "merge", ...all) : all[0];
 }
 

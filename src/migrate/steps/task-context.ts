@@ -19,7 +19,7 @@ import { findFile, findTemplate } from "./task-files.ts";
 
 /** The parameters whose values are names or paths. */
 const nameParameter =
-  /^(name|pkg|path|dest|src|owner|group|user|chdir|creates|removes|url|repo|msg|fail_msg|db|home|state|mode)$/;
+  /^(name|pkg|path|dest|src|owner|group|user|chdir|creates|removes|url|repo|msg|fail_msg|db|home|state|mode|regexp)$/;
 
 export class TaskContext implements ModuleTask {
   readonly task: Task;

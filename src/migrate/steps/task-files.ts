@@ -2,7 +2,7 @@
 import { basename, join } from "node:path";
 import { scanTemplateFile } from "../../lang/jinja/index.ts";
 import { type Expr, hcl, list, literal, object, template } from "../expression/expr.ts";
-import { conditional } from "../expression/logic.ts";
+import { conditional, listBranches } from "../expression/logic.ts";
 import { type Frame, getProjectText, type Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { ModuleTask, Settings } from "../modules/module-translator.ts";
@@ -40,13 +40,13 @@ function copySources(frame: Frame, folder: "files" | "templates", name: Expr, gu
     ) ?? frame.directory,
     folder,
   );
-  const samples = (sampleValues(frame, name, guard) ?? sampleValues(frame, name) ?? []).flatMap((one) =>
-    typeof one === "string" && one !== "" ? [one] : [],
-  );
+  const samples = [name, ...listBranches(name)]
+    .flatMap((one) => sampleValues(frame, one, guard) ?? sampleValues(frame, one) ?? [])
+    .flatMap((one) => (typeof one === "string" && one !== "" ? [one] : []));
   const text = frame.roles.length > 0 ? frame.roles[0]!.yamlText : getProjectText(frame, []);
   // A template that another task names is not meant for this one.
   const possible = [...listCandidates(frame, [home], name)].filter(
-    ([one]) => folder === "files" || !text.includes(basename(one)),
+    ([one]) => folder === "files" || !text.includes(basename(one, ".j2")),
   );
   const base = frame.body.unit.directory;
   const prefix = toOutputPath(frame, home, "/");

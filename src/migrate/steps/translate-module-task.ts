@@ -6,6 +6,7 @@ import { type Assignment, type Frame, findKeyword, getOwner, withVariables } fro
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import type { StepDraft } from "../modules/module-translator.ts";
 import { moduleTranslators } from "../modules/module-translators.ts";
+import { listMemberValues } from "../output/print-directory.ts";
 import { claimName, type Member, toIdentifier } from "../output/unit.ts";
 import type { Task } from "../project/task.ts";
 import { computeGuard, convertFlag } from "../tasks/conditions.ts";
@@ -13,6 +14,7 @@ import { expandLoop, getLoopVariable } from "../tasks/loops.ts";
 import { bind, choose } from "../variables/binding.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { convertConditions, requireValue } from "../variables/convert-value.ts";
+import { usesVariables } from "../variables/secret-values.ts";
 import { createScope } from "../variables/variable-scope.ts";
 import { addAssertion, addMember, nameTask, notifyHandlers, resolveNotifications } from "./add-member.ts";
 import { buildHandler, buildStep, isServiceAction, toAction } from "./build-member.ts";
@@ -108,9 +110,24 @@ function draftLoop(frame: Frame, task: Task): readonly DraftedTask[] {
     );
   });
   const isLabelled = !labels.includes("") && new Set(labels).size === labels.length;
-  return unrolled.map((one, at) => ({
-    ...draftTask(one, task),
-    suffix: isLabelled ? labels[at]! : String(at + 1),
+  return dropRepeatedDrafts(
+    unrolled.map((one, at) => ({
+      ...draftTask(one, task),
+      suffix: isLabelled ? labels[at]! : String(at + 1),
+    })),
+  );
+}
+
+/** Keeps only the last of the identical `permissions` steps that the items of a loop have. */
+function dropRepeatedDrafts(items: readonly DraftedTask[]): readonly DraftedTask[] {
+  const describe = ({ context }: DraftedTask, { settings, when }: StepDraft) =>
+    [and(context.guard, when), ...Object.values(settings)].map((one) => toExpr(one ?? null).source).join();
+  const last = new Map(items.flatMap((item) => item.drafts.map((draft) => [describe(item, draft), draft])));
+  return items.map((item) => ({
+    ...item,
+    drafts: item.drafts.filter(
+      (draft) => draft.kind !== "permissions" || last.get(describe(item, draft)) === draft,
+    ),
   }));
 }
 
@@ -298,6 +315,8 @@ export function translateModuleTask(frame: Frame, task: Task): void {
     const member = addMember(frame, one.member, getOwner(frame));
     for (const source of one.sources) source.notify.add(member.name);
     resolveConflicts(frame, member);
+    if (listMemberValues(member).some((value) => usesVariables(frame, value, run.decisions.supplied)))
+      run.outcomes.differ(task.node, "value-required");
     return { ...one, member };
   });
   const changing = steps.filter(

@@ -8,27 +8,36 @@ import { abandon } from "../migration-error.ts";
 import { isYamlName } from "../project/role.ts";
 import type { Task } from "../project/task.ts";
 import { type Definition, readVariableFile } from "../project/variable-file.ts";
-import { getOriginalText, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
-import { addAssertion } from "../steps/add-member.ts";
-import { bind, bindOptional, choose, undefinedBinding } from "../variables/binding.ts";
+import { getComments, getOriginalText, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
+import { addAssertion, nameTask } from "../steps/add-member.ts";
+import { bind, bindOptional, choose, undefinedBinding, valueOrNull } from "../variables/binding.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { requirePath } from "../variables/controller-files.ts";
 import { convertValue, requireValue } from "../variables/convert-value.ts";
 import { callJinja } from "../variables/jinja-call.ts";
 import { adoptInputType, createScope } from "../variables/variable-scope.ts";
-import { computeGuard, convertFlag } from "./conditions.ts";
+import { computeGuard, computeSharedGuard, convertFlag } from "./conditions.ts";
 import { expandLoop, getLoopVariable } from "./loops.ts";
 import { type FileSelection, findFirstFoundTerms, selectFile, testSelection } from "./select-file.ts";
+
+/** Returns the value that a conditional assignment replaces. An input variable gets the type of the new value. */
+function findPrevious(frame: Frame, name: string, { value }: Binding, next: () => Binding): Binding {
+  // The first lookup declares the input variable.
+  next();
+  adoptInputType(frame, name, value);
+  return next();
+}
 
 function assignFacts(frame: Frame, guard: Expr, values: ReadonlyMap<string, Binding>, text: string): void {
   const layer = new Map<string, Assignment>();
   for (const [name, binding] of values) {
     const isDefault = new RegExp(`\\b${name} is (not defined|undefined)|not ${name} is defined`).test(text);
-    if (isDefault) adoptInputType(frame, name, binding.value);
-    else frame.body.overwritten.add(name);
+    if (!isDefault) frame.body.overwritten.add(name);
     // Ansible fails at this task if the value is undefined, so later tasks can rely on it.
     const value = { ...binding, defined: literal(true), mayFail: false };
-    layer.set(name, (_, next) => (literalValue(guard) === true ? value : choose(guard, value, next())));
+    layer.set(name, (_, next) =>
+      literalValue(guard) === true ? value : choose(guard, value, findPrevious(frame, name, value, next)),
+    );
   }
   frame.body.facts.unshift(layer);
 }
@@ -40,14 +49,18 @@ export function translateSetFact(frame: Frame, task: Task): void {
   if (frame.notifiers) abandon("A handler cannot set a variable. Use a local value.");
   const text = getOriginalText(task.node).join("\n");
   const loop = expandLoop(frame, task);
-  if (loop && !loop.unrolled) return accumulate(frame, task, entries, loop.general?.loop?.items, text);
-  for (const one of loop?.unrolled ?? [frame]) {
-    const guard = computeGuard(one);
+  if (loop && !loop.unrolled) accumulate(frame, task, entries, loop.general?.loop?.items, text);
+  const { source, previousLine, endLine } = task.node;
+  const comments = getComments(source, previousLine + 1, endLine);
+  const { pendingComments } = frame.body.unit;
+  pendingComments.length = Math.max(0, pendingComments.length - comments.length);
+  for (const one of loop ? (loop.unrolled ?? []) : [frame]) {
+    const guard = computeSharedGuard(one, nameTask(task.node));
     if (literalValue(guard) === false) continue;
     const values = new Map(
       entries.map(([name, node]) => [
         name,
-        requireValue(createScope(one, literalValue(guard) !== true), node),
+        { ...requireValue(createScope(one, literalValue(guard) !== true), node), comments },
       ]),
     );
     const isShared =
@@ -134,33 +147,32 @@ export function loadSelectedVariables(
   const applies = and(guard, isOptional ? exists : undefined);
   const names = new Set(files.flatMap(([, definitions]) => [...definitions.keys()]));
   const assign =
-    (definitions: readonly (readonly [string, Definition])[]): Assignment =>
+    (variable: string, definitions: readonly (readonly [string, Definition])[]): Assignment =>
     (scope, next) => {
       const inner = files.length > 1 || literalValue(applies) !== true ? scope.guarded() : scope;
       const bindings = definitions.map(([name, node]) => [name, convertValue(inner, node)] as const);
       const isEverywhere = definitions.length === files.length;
       const first = bindings[0]![1];
       if (isEverywhere && bindings.every(([, { value }]) => value.source === first.value.source))
-        return literalValue(applies) === true ? first : choose(applies, first, next());
+        return literalValue(applies) === true
+          ? first
+          : choose(applies, first, findPrevious(frame, variable, first, next));
       const values = bindings.map(
-        ([name, { value, defined, mayFail }]) =>
-          [
-            name,
-            mayFail ? firstValid(conditional(defined, value, null), null) : conditional(defined, value, null),
-          ] as const,
+        ([name, one]) => [name, one.mayFail ? firstValid(valueOrNull(one), null) : valueOrNull(one)] as const,
       );
       const table = object(new Map(values));
-      const fallback = isEverywhere && literalValue(applies) === true ? undefined : next();
+      const fallback =
+        isEverywhere && literalValue(applies) === true
+          ? undefined
+          : findPrevious(frame, variable, first, next);
       const described = {
         ...describeChoice([...values.map(([, value]) => value), ...(fallback ? [fallback.value] : [])]),
         nullable: bindings.some(([, { value }]) => value.nullable),
       };
       const value = {
         ...described,
-        source: (fallback
-          ? call("any", "lookup", table, file, conditional(fallback.defined, fallback.value, null))
-          : index(table, file)
-        ).source,
+        source: (fallback ? call("any", "lookup", table, file, valueOrNull(fallback)) : index(table, file))
+          .source,
       };
       const presumed = describeChoice(values.map(([, one]) => one)).type;
       return {
@@ -176,6 +188,7 @@ export function loadSelectedVariables(
     [...names].map((name) => [
       name,
       assign(
+        name,
         files.flatMap(([one, definitions]) =>
           definitions.has(name) ? [[one, definitions.get(name)!] as const] : [],
         ),
@@ -195,7 +208,7 @@ export function translateIncludeVars(frame: Frame, task: Task): void {
   const loop = terms ? undefined : expandLoop(frame, task);
   if (loop && !loop.unrolled) abandon("The task includes variables in a computed loop.");
   for (const one of loop?.unrolled ?? [frame]) {
-    const guard = computeGuard(one);
+    const guard = computeSharedGuard(one, nameTask(task.node));
     if (literalValue(guard) === false) continue;
     const isTolerant =
       literalValue(convertFlag(frame, "ignore_errors")) === true ||

@@ -1,6 +1,6 @@
 /** @module Translates the use of a role into a `module` block, or into steps of the caller if a module cannot express it. */
 import { join } from "node:path";
-import { type Expr, literal, literalValue } from "../expression/expr.ts";
+import { type Expr, literal, literalValue, reference } from "../expression/expr.ts";
 import { conditional, firstValid } from "../expression/logic.ts";
 import { dependsOnChange } from "../expression/placeholders.ts";
 import {
@@ -20,11 +20,11 @@ import type { Role } from "../project/role.ts";
 import { taskKeywords } from "../project/task.ts";
 import { getScalar, type YamlEntries, type YamlNode } from "../project/yaml-node.ts";
 import { addManualTask, addMember } from "../steps/add-member.ts";
-import { isSecret } from "../steps/command-settings.ts";
 import { buildTags, listTags } from "../steps/step-keywords.ts";
-import { bind, isUndefined, undefinedBinding } from "../variables/binding.ts";
+import { bind, isUndefined, undefinedBinding, valueOrNull } from "../variables/binding.ts";
 import { findPath } from "../variables/controller-files.ts";
 import { convertValue } from "../variables/convert-value.ts";
+import { isSecret, usesVariables } from "../variables/secret-values.ts";
 import { createScope, getInput, lookupPlayDefault } from "../variables/variable-scope.ts";
 import { computeGuard, isNeverRun } from "./conditions.ts";
 import { addRoleHandlers, describeValue, type TaskListTranslator } from "./handlers.ts";
@@ -221,18 +221,18 @@ function findArgument(
   const bottom = (): Binding => {
     const provided = role.defaults.has(name) ? undefined : lookupPlayDefault(scope, name);
     if (provided || !input.isRequired) return provided ?? fallback;
-    Object.assign(getInput(frame, name), { isRequired: true });
-    return scope.lookup(name);
+    Object.assign(getInput(frame, name), { isRequired: true, isSensitive: input.isSensitive });
+    return bind(reference(`var.${getInput(frame, name).name}`));
   };
   const parameter = [...frame.parameters, ...frame.vars].find((layer) => layer.has(name))?.get(name);
   const isDirect =
     typeof parameter === "object" && !body.facts.concat(body.included).some((layer) => layer.has(name));
   const binding = isDirect ? convertValue(scope, parameter) : scope.lookupAbove(name, bottom, false);
   if (isUndefined(binding) || binding === fallback) return undefined;
-  const isNullable =
-    literalValue(fallback.value) === null &&
-    (/^(var|local)\.\w+$/.test(binding.value.source) || binding.value.shape?.kind === "try");
-  const total = isNullable ? binding.value : conditional(binding.defined, binding.value, fallback.value);
+  const total =
+    literalValue(fallback.value) === null
+      ? valueOrNull(binding)
+      : conditional(binding.defined, binding.value, fallback.value);
   const value =
     binding.mayFail && scope.isGuarded && binding.value.shape?.kind !== "try"
       ? firstValid(total, fallback.value)
@@ -245,6 +245,7 @@ function findArgument(
       (value.type === "list" && value.element !== "string" && value.source !== "[]"))
   )
     run.decisions.untyped.add(name);
+  if (usesVariables(frame, value, run.decisions.supplied)) run.decisions.supplied.add(name);
   if (isSecret(frame, value)) run.decisions.secret.add(name);
   if (
     [...inner.computedFolders].some((folder) =>

@@ -1,6 +1,6 @@
 /** @module Evaluates the conditions and the flags of a task. */
-import { type Expr, literal, literalValue, object } from "../expression/expr.ts";
-import { and } from "../expression/logic.ts";
+import { type Expr, literal, literalValue, object, reference } from "../expression/expr.ts";
+import { and, not } from "../expression/logic.ts";
 import { asBool } from "../expression/parameter-types.ts";
 import { type Frame, findKeyword } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
@@ -20,6 +20,20 @@ export function computeGuard(frame: Frame): Expr {
     guard = and(guard, isNode(condition) ? convertConditions(scope, condition) : condition);
   }
   return guard;
+}
+
+/** Like {@link computeGuard}, for a condition that is repeated in several places. One that needs Jinja gets a name. */
+export function computeSharedGuard(frame: Frame, name: string): Expr {
+  const guard = computeGuard(frame);
+  if (!guard.source.includes("jinja_value(")) return guard;
+  const isNegated = guard.source.startsWith("!") && guard.shape?.kind === "negatable";
+  const { unit } = frame.body;
+  const positive = isNegated ? not(guard) : guard;
+  const existing = [...unit.locals].find(([, { value }]) => value.source === positive.source)?.[0];
+  const named = existing
+    ? reference(`local.${existing}`, "bool")
+    : unit.defineLocal(`${isNegated ? "skip" : "should"}_${name}`, positive);
+  return isNegated ? not(named) : named;
 }
 
 /** Checks whether one of the conditions is always false, even if others cannot be translated. */

@@ -2,7 +2,7 @@
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { escapeRegExp } from "../../lang/regexp/escape-regexp.ts";
 import { call, type Expr, hcl, index, list, literal, literalValue, object } from "../expression/expr.ts";
-import { conditional, firstValid } from "../expression/logic.ts";
+import { conditional, firstValid, listBranches } from "../expression/logic.ts";
 import { asBool } from "../expression/parameter-types.ts";
 import { itemPlaceholder } from "../expression/placeholders.ts";
 import { type Frame, type Loop, withVariables } from "../frame.ts";
@@ -44,11 +44,21 @@ export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
   );
   if (unknown) abandon(`loop_control.${unknown} has no equivalent.`);
   const node = task.keywords.get(keyword)!;
+  const { unit } = frame.body;
+  const orders = new Set(unit.keyOrders);
   const terms =
     keyword === "with_first_found"
       ? undefined
       : requireValue(createScope(frame, frame.conditions.length > 0), node);
   const loop = terms ? convertItems(frame, task, keyword, terms.value) : selectFirstFound(frame, task, node);
+  // Only a template can iterate over the keys of a literal item.
+  if (node.kind === "list" && task.module !== "template")
+    for (const order of unit.keyOrders)
+      if (
+        !orders.has(order) &&
+        listItems(node).some((one) => one.kind === "map" && list([...one.entries.keys()]).source === order)
+      )
+        unit.keyOrders.delete(order);
   const indexVariable = getScalar(control.get("index_var"));
   const enter = (item: Expr, position: Expr): Frame => {
     const inner = withVariables(frame, {
@@ -81,13 +91,45 @@ export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
         loop: { ...loop, items: hcl("list")`[for index, item in ${items} : { index = index, item = item }]` },
       }
     : { ...enter(entry(itemPlaceholder), literal(0)), loop };
+  const bound =
+    terms && /^(loop|with_items|with_list)$/.test(keyword) ? findLengthBound(frame, terms.value) : undefined;
+  const position: Expr = { source: itemPlaceholder, type: "number" };
+  const bounded = bound && {
+    ...enter(index(items, position), position),
+    loop: { items: call("list", "range", bound) },
+    conditions: [hcl("bool")`${position} < length(${items})`, ...frame.conditions],
+  };
   const { shape } = items;
   const known = shape?.kind === "list" ? shape.items : evaluateConstant(frame, items);
   const unrolled =
     Array.isArray(known) && known.length <= maximumUnrolledItems
       ? known.map((_, at) => enter(index(items, at), literal(at)))
       : undefined;
-  return { general: frame.loop ? undefined : general, unrolled, defined: terms?.defined ?? literal(true) };
+  return {
+    general: frame.loop ? undefined : (bounded ?? general),
+    unrolled,
+    defined: terms?.defined ?? literal(true),
+  };
+}
+
+/**
+ * Returns the greatest length of a list that a read selects from other lists. The keys of `for_each` must be known during
+ * the plan, when the read may not be possible yet.
+ */
+function findLengthBound({ body: { unit } }: Frame, items: Expr): Expr | undefined {
+  const branches = listBranches(unit.expand(items)).filter((one) => literalValue(one) !== null);
+  if (
+    !unit.dependsOnSteps(items) ||
+    branches.some((one) => one.shape?.kind !== "list" && unit.dependsOnSteps(one))
+  )
+    return undefined;
+  return call(
+    "number",
+    "max",
+    ...branches.map((one) =>
+      one.shape?.kind === "list" ? one.shape.items.length : hcl("number")`length(flatten([${one}]))`,
+    ),
+  );
 }
 
 function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): Loop {
@@ -155,6 +197,15 @@ function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): L
         )`concat([], [for parent in ${parents} : [for child in ${literalValue(skips) ? firstValid(children, list([])) : children} : [parent, child]]]...)`,
       };
     }
+    case "with_nested":
+    case "with_cartesian":
+      return {
+        items: evaluate(
+          "{{ terms[0] | product(*terms[1:]) | map('flatten', levels=1, skip_nulls=false) | list }}",
+        ),
+      };
+    case "with_together":
+      return { items: evaluate("{{ terms[0] | zip_longest(*terms[1:]) | map('list') | list }}") };
     case "with_fileglob":
       return { items: list((parts ?? [terms]).flatMap((pattern) => matchFiles(frame, pattern))) };
   }

@@ -1,13 +1,18 @@
 /** @module Finds the files that a computed include, or `first_found`, can select. */
 import { resolve } from "node:path";
-import { call, type Expr, hcl, list, literal, literalValue } from "../expression/expr.ts";
+import { call, type Expr, hcl, list, literal, literalValue, template } from "../expression/expr.ts";
 import { asBool } from "../expression/parameter-types.ts";
 import type { Frame } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { Task } from "../project/task.ts";
 import { getEntries, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
-import { type Folder, listCandidates, listSearchDirectories } from "../variables/controller-files.ts";
+import {
+  type Folder,
+  listBaseDirectories,
+  listCandidates,
+  listSearchDirectories,
+} from "../variables/controller-files.ts";
 import { requireValue } from "../variables/convert-value.ts";
 import { createScope, listUpperLayers } from "../variables/variable-scope.ts";
 
@@ -22,7 +27,16 @@ export interface FileSelection {
   readonly isCertain: boolean;
 }
 
-const rolePathPrefix = /^\{\{\s*role_path\s*\}\}\//;
+/** Splits a name that starts with `role_path` or `playbook_dir`, so that no path of the controller reaches the output. */
+function splitBaseDirectory(frame: Frame, name: Expr): readonly [string, Expr] | undefined {
+  const expanded = frame.body.unit.expand(name);
+  const [start, ...rest] =
+    expanded.shape?.kind === "template" ? expanded.shape.parts : [String(literalValue(expanded))];
+  const base = listBaseDirectories(frame).find(
+    (one) => typeof start === "string" && start.startsWith(`${one}/`),
+  );
+  return base === undefined ? undefined : [base, template(String(start).slice(base.length + 1), ...rest)];
+}
 
 /** Returns the terms of a task's `first_found` lookup, or undefined if it has none. */
 export function findFirstFoundTerms(
@@ -66,11 +80,10 @@ export function selectFile(frame: Frame, folder: Folder, terms: YamlNode): FileS
     );
     for (const node of listItems(options.get("files"))) {
       if (isCertain) break;
-      const text = String(getScalar(node));
-      const isInRole = node.kind === "scalar" && frame.roles.length > 0 && rolePathPrefix.test(text);
-      const name = convert(isInRole ? { ...node, value: text.replace(rolePathPrefix, "") } : node);
+      const written = convert(node);
+      const [base, name] = splitBaseDirectory(frame, written) ?? [undefined, written];
       if (name.type === "list") abandon("The files of first_found are computed. List them in the task.");
-      const found = listCandidates(frame, isInRole ? [frame.roles[0]!.directory] : directories, name);
+      const found = listCandidates(frame, base ? [base] : directories, name);
       if (found.size === 0) continue;
       const known = evaluateConstant(frame, name);
       isCertain = known !== undefined;

@@ -1,8 +1,8 @@
 /** @module Walks through a list of tasks, and follows its blocks, includes and roles. */
 import { dirname } from "node:path";
-import { literal, literalValue, template } from "../expression/expr.ts";
+import { literal, literalValue, object, template } from "../expression/expr.ts";
 import { and, equals, not, or } from "../expression/logic.ts";
-import { dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
+import { changePlaceholder, dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
 import { type Assignment, enterFrame, type Frame, getOwner } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import { isYamlName } from "../project/role.ts";
@@ -16,15 +16,22 @@ import {
   type YamlEntries,
   type YamlNode,
 } from "../project/yaml-node.ts";
-import { addAssertion, addManualTask, notifyHandlers, resolveNotifications } from "../steps/add-member.ts";
-import { getResultName } from "../steps/results.ts";
+import {
+  addAssertion,
+  addManualTask,
+  nameTask,
+  notifyHandlers,
+  resolveNotifications,
+} from "../steps/add-member.ts";
+import { getResultName, listUsedResults } from "../steps/results.ts";
 import { translateModuleTask } from "../steps/translate-module-task.ts";
+import { bind } from "../variables/binding.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { requireValue } from "../variables/convert-value.ts";
 import { createScope } from "../variables/variable-scope.ts";
 import { translateIncludeVars, translateSetFact } from "./assignments.ts";
 import { callRole } from "./call-role.ts";
-import { computeGuard, isNeverRun, skippedResult } from "./conditions.ts";
+import { computeGuard, computeSharedGuard, isNeverRun, skippedResult } from "./conditions.ts";
 import { flushHandlers } from "./handlers.ts";
 import { expandLoop, findLoopKeyword, getLoopVariable } from "./loops.ts";
 import { markTasks, taskIncludes } from "./mark-tasks.ts";
@@ -70,15 +77,21 @@ function abandonTask(frame: Frame, node: YamlNode, reason: string): void {
       frame.notifiers ?? [member],
     ),
   );
-  const names = [
-    getResultName(task) ?? [],
-    task.module === "set_fact" ? [...task.parameters.keys()] : [],
-  ].flat();
+  const names = task.module === "set_fact" ? [...task.parameters.keys()] : [];
   const missing =
     (name: string): Assignment =>
     () =>
       abandon(`It uses ${name}, which the manual task at ${locate(node)} sets.`);
-  frame.body.facts.unshift(new Map(names.map((name) => [name, missing(name)])));
+  const layer = new Map(names.map((name) => [name, missing(name)]));
+  const result = getResultName(task);
+  const isOnlyChange = listUsedResults(frame, task).every((one) => one === "changed");
+  const changed = changePlaceholder(frame.body.changes.push(frame.notifiers ?? [member]) - 1);
+  if (result)
+    layer.set(
+      result,
+      isOnlyChange ? () => ({ ...bind(object({ changed })), ran: literal(true) }) : missing(result),
+    );
+  frame.body.facts.unshift(layer);
 }
 
 function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
@@ -113,6 +126,18 @@ function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
   return undefined;
 }
 
+/** Checks whether the tasks of a `rescue` only collect information about the error, and then fail. */
+function reportsAndFails(rescue: readonly YamlNode[]): boolean {
+  const tasks = rescue.map((node) => attempt(() => parseTask(node)));
+  const isReport = (task: Task | MigrationError) =>
+    !(task instanceof MigrationError) &&
+    (/^(fail|debug|set_fact|stat|slurp)$/.test(task.module) ||
+      getScalar(task.keywords.get("changed_when")) === false);
+  return (
+    tasks.every(isReport) && tasks.some((task) => !(task instanceof MigrationError) && task.module === "fail")
+  );
+}
+
 function translateBlock(outer: Frame, node: YamlNode): undefined {
   const entries = getEntries(node);
   const unknown = [...entries.keys()].find(
@@ -130,26 +155,20 @@ function translateBlock(outer: Frame, node: YamlNode): undefined {
     translateTasks({ ...frame, section: "on_error", differences }, rescue);
     return void translateTasks({ ...frame, section: "finally", differences }, always);
   }
+  const isReport = reportsAndFails(rescue);
   for (const one of rescue) {
-    const task = attempt(() => parseTask(one));
-    if (
-      task instanceof MigrationError ||
-      !["fail", "debug"].includes(task.module) ||
-      !rescue.some((other) => [...getEntries(other).keys()].some((key) => /(^|\.)fail$/.test(key)))
-    )
+    if (!isReport)
       abandonTask(
         frame,
         one,
         "A circuit has no rescue. Use ignore_errors on the steps of the block, or make the play a procedure.",
       );
-    else {
-      frame.run.outcomes.record(one, getOwner(frame), "translated");
-      frame.run.outcomes.differ(
-        one,
-        "error-handling",
-        "The error of the failed step is reported instead of this message.",
-      );
-    }
+    else frame.run.outcomes.record(one, getOwner(frame), "translated");
+    frame.run.outcomes.differ(
+      one,
+      "error-handling",
+      "The error of the failed step is reported instead of this task's.",
+    );
   }
   return void translateTasks({ ...frame, differences: [...frame.differences, ["error-handling"]] }, always);
 }
@@ -171,7 +190,7 @@ function enterInclude(frame: Frame, task: Task, outer: Frame, ignoresLoop: boole
       ...one,
       vars: isStatic ? one.vars : outer.vars,
       parameters: isStatic ? one.parameters : [getEntries(task.keywords.get("vars")), ...one.parameters],
-      conditions: isStatic ? one.conditions : [computeGuard(one)],
+      conditions: isStatic ? one.conditions : [computeSharedGuard(one, nameTask(task.node))],
       keywords: [own, ...outer.keywords],
       differences:
         one.loop === outer.loop

@@ -13,7 +13,15 @@ export const isUndefined = ({ defined }: Binding): boolean => literalValue(defin
 export const bindOptional = (value: Expr): Binding => ({
   value,
   defined: not(equals(reference(value.source), null)),
+  isNullIfUndefined: true,
 });
+
+const isTotal = ({ defined, isNullIfUndefined }: Binding): boolean =>
+  isNullIfUndefined === true || literalValue(defined) !== undefined;
+
+/** Returns the value of a binding, or null if it is undefined. */
+export const valueOrNull = (binding: Binding): Expr =>
+  binding.isNullIfUndefined ? binding.value : conditional(binding.defined, binding.value, null);
 
 /** Binds a value that is computed from operands, all of which must be defined. */
 export const derive = (value: Expr, ...operands: readonly Binding[]): Binding => ({
@@ -35,6 +43,8 @@ export function choose(condition: Expr, yes: Binding, no: Binding): Binding {
     value: { ...value, nullable: [yes, no].some((one) => one.value.nullable && !isUndefined(one)) },
     defined,
     mayFail: yes.mayFail || no.mayFail,
+    isNullIfUndefined: isTotal(yes) && isTotal(no),
+    comments: yes.comments ?? no.comments,
     presumed:
       yes.presumed ?? no.presumed ?? [yes, no].map(({ value }) => value.type).find((type) => type !== "any"),
   };
@@ -59,20 +69,12 @@ export function nameBinding(
   scope: Scope,
   name: string,
   binding: Binding,
-  comments: readonly string[] = [],
+  comments: readonly string[] = binding.comments ?? [],
 ): Binding {
   const { unit } = scope.frame.body;
   const { value, defined, mayFail, presumed } = binding;
   if (binding.ran !== undefined || isUndefined(binding)) return binding;
-  const { shape } = value;
-  const isNullIfUndefined =
-    literalValue(defined) === true ||
-    defined.source === bindOptional(value).defined.source ||
-    /^(var|local)\.\w+$/.test(value.source) ||
-    (shape?.kind === "conditional" &&
-      literalValue(shape.no) === null &&
-      shape.condition.source === defined.source);
-  const total = isNullIfUndefined ? value : conditional(defined, value, null);
+  const total = valueOrNull(binding);
   const mustNotFail = mayFail && scope.isGuarded && !unit.hasLocal(name, total);
   const wanted = {
     ...(mustNotFail ? firstValid(binding.failsIfUndefined ? value : total, null) : total),
@@ -81,5 +83,8 @@ export function nameBinding(
   const named = unit.defineLocal(name, wanted, comments);
   if (named === wanted) return binding;
   const isOptional = mustNotFail || defined.source === bindOptional(value).defined.source;
-  return { ...(isOptional ? bindOptional(named) : { value: named, defined }), presumed };
+  return {
+    ...(isOptional ? bindOptional(named) : { value: named, defined, isNullIfUndefined: true }),
+    presumed,
+  };
 }

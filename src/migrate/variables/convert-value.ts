@@ -26,6 +26,7 @@ import { copyToOutput } from "./controller-files.ts";
 import { callJinja, withJinjaErrors } from "./jinja-call.ts";
 import { toText } from "./jinja-filters.ts";
 import { convertCondition, convertExpression, isBoolean } from "./jinja-to-hcl.ts";
+import { printJinja } from "./print-jinja.ts";
 
 /** The name under which a play provides the password for Ansible Vault. */
 export const vaultPasswordVariable = "the vault password";
@@ -48,6 +49,7 @@ function inferType(node: JinjaExpression): StaticType {
   if (isBoolean(node)) return "bool";
   if (node.kind === "literal" && typeof node.value === "string") return "string";
   if (node.kind === "list") return "list";
+  if (node.kind === "index" && /split(lines)?(\(.*\))?$/.test(printJinja(node.object))) return "string";
   if (node.kind === "binary" && node.operator === "~") return "string";
   if (node.kind === "binary" && node.operator === "+")
     return [node.left, node.right].map(inferType).find((type) => type !== "any") ?? "any";

@@ -15,7 +15,7 @@ import { conditional, firstValid } from "../expression/logic.ts";
 import type { Binding, Frame, Scope } from "../frame.ts";
 import { abandon, attempt } from "../migration-error.ts";
 import { keyOrderVariable } from "../output/print-expr.ts";
-import { bind, isUndefined } from "./binding.ts";
+import { bind, isUndefined, valueOrNull } from "./binding.ts";
 import { describeValues, evaluateConstant } from "./constant-values.ts";
 import {
   copyToOutput,
@@ -126,21 +126,14 @@ export function collectJinjaInputs(
           name === "ansible_os_family" ||
           name === "ansible_system";
     if (isUndefined(binding) || (isTemplateStep && isProvided)) continue;
-    const total = binding.ran
-      ? selectResult(binding, name, text)
-      : /^(var|local)\.\w+$/.test(value.source)
-        ? value
-        : conditional(defined, value, null);
+    const total = binding.ran ? selectResult(binding, name, text) : valueOrNull(binding);
     variables.set(name, mayFail ? firstValid(total, null) : total);
     if (mayFail || literalValue(defined) !== true) optional.push(name);
   }
   const mayHoldDictionary = ({ type, element }: Expr) =>
     type === "any" || type === "map" || (type === "list" && element !== "string");
   const mayIterate =
-    isTemplateStep ||
-    /\bfor\b|items|keys|values|to_\w+|\|\s*(list|first|last|join|string|map|select|reject)|^\{\{ \w+ \}\}./.test(
-      text,
-    );
+    isTemplateStep || /\bfor\b|items\b|\.(keys|values)\(|\|\s*(to_\w+|list|first|last|string)\b/.test(text);
   if (mayIterate && [...variables.values()].some(mayHoldDictionary))
     variables.set(keyOrderVariable, reference("local.key_order", "list"));
   return {

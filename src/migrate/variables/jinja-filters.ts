@@ -139,7 +139,7 @@ const affixTest =
   ({ value }, affix, ...rest) =>
     rest.length === 0 && is("string", value, affix) ? call("bool", name, value, affix!) : undefined;
 
-export const methods: ReadonlyMap<string, Translation> = new Map<string, Translation>([
+const stringMethods = new Map<string, Translation>([
   ["lower", changeCase("lower")],
   ["upper", changeCase("upper")],
   ["replace", replace],
@@ -155,6 +155,18 @@ export const methods: ReadonlyMap<string, Translation> = new Map<string, Transla
         : undefined,
   ],
 ]);
+
+/** Only strings have these methods, so an operand of unknown type must be a string. */
+export const methods: ReadonlyMap<string, Translation> = new Map(
+  [...stringMethods].map(([name, translate]): [string, Translation] => [
+    name,
+    (operand, ...args) =>
+      translate(
+        operand.value.type === "any" ? { ...operand, value: { ...operand.value, type: "string" } } : operand,
+        ...args,
+      ),
+  ]),
+);
 
 const typeTest =
   (...types: readonly StaticType[]): Translation =>

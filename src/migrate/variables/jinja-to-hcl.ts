@@ -6,6 +6,7 @@ import type { Binding, Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import { bind, choose, derive, isUndefined, undefinedBinding, withFallback } from "./binding.ts";
 import { describeValues, evaluateConstant } from "./constant-values.ts";
+import { listCandidates } from "./controller-files.ts";
 import { callJinja } from "./jinja-call.ts";
 import {
   filters,
@@ -223,10 +224,31 @@ function convertResultTest(scope: Scope, node: Node<"filter" | "test">): Binding
 
 function convertTest(scope: Scope, node: Node<"filter" | "test">): Binding | undefined {
   const name = shortName(node.name);
+  if (/^(file|is_file|exists)$/.test(name)) return convertFileTest(scope, node.operand);
   if (name !== "defined" && name !== "undefined")
     return convertResultTest(scope, node) ?? applyTranslation(scope, tests.get(name), node.operand, node);
   const operand = convertExpression(scope.guarded(), node.operand);
   return operand && bind(name === "defined" ? isDefined(operand) : not(isDefined(operand)));
+}
+
+/** Translates a test for a file of the project. */
+function convertFileTest(scope: Scope, operand: JinjaExpression): Binding | undefined {
+  const { frame } = scope;
+  const path = convertExpression(scope, operand)?.value;
+  const { shape } = path ? frame.body.unit.expand(path) : {};
+  const [start, ...rest] = shape?.kind === "template" ? shape.parts : [];
+  const directory =
+    typeof start === "string"
+      ? start.replace(/[^/]*$/, "")
+      : String(path && evaluateConstant(frame, path)).replace(/[^/]*$/, "");
+  if (path === undefined || !directory.startsWith("/") || !frame.run.project.files.isAllowed(directory))
+    return undefined;
+  const name =
+    typeof start === "string"
+      ? template(start.slice(directory.length), ...rest)
+      : literal(String(evaluateConstant(frame, path)).slice(directory.length));
+  const names = [...listCandidates(frame, [directory], name).keys()];
+  return bind(names.length === 0 ? literal(false) : call("bool", "contains", list(names), name));
 }
 
 function convertBinary(scope: Scope, node: Node<"binary">): Binding | undefined {

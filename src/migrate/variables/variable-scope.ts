@@ -67,7 +67,7 @@ function bindInput(input: Input): Binding {
 /** Gives an optional variable of a module the type of the value that it overrides. */
 export function adoptInputType({ body: { role, unit }, run }: Frame, name: string, sample: Expr): void {
   const input = unit.inputs.get(name);
-  if (role && input && input.default === undefined && !run.decisions.untyped.has(name))
+  if (role && input?.type === "any" && input.default === undefined && !run.decisions.untyped.has(name))
     input.type = inferInputType(role, name, unit.expand(sample));
 }
 
@@ -119,7 +119,7 @@ class VariableScope implements Scope {
     const resolve = (position: number): Binding => {
       const entry: Definition | Assignment | undefined = entries[position];
       if (typeof entry === "function") return entry(scope, () => resolve(position + 1));
-      if (entry !== undefined) return convertValue(scope, entry);
+      if (entry !== undefined) return convertDefinition(scope, name, entry);
       return (
         (frame.body.role ? undefined : lookupInInventory(scope, name, bottom)) ??
         getSpecialVariable(frame, name) ??
@@ -137,7 +137,7 @@ class VariableScope implements Scope {
     const comments =
       typeof first === "object" && first.kind !== "encrypted"
         ? getComments(first.source, first.previousLine + 1, first.endLine)
-        : [];
+        : undefined;
     return isDirect || frame.parameters.some((layer) => typeof layer.get(name) === "function")
       ? binding
       : nameBinding(this, name, binding, comments);
@@ -146,13 +146,37 @@ class VariableScope implements Scope {
 
 export const createScope = (frame: Frame, isGuarded: boolean) => new VariableScope(frame, isGuarded, []);
 
+/** Matches the lookups that read the controller's environment, run programs or create passwords. */
+const controllerLookup = /\b(lookup|query|q)\(\s*["'](?:[\w.]+\.)?(password|env|pipe)["']/;
+
+/** Makes a variable a required input, because its value cannot be computed from the project. */
+function requireFromUser({ frame }: Scope, name: string, text: string): Binding {
+  const isSensitive = controllerLookup.exec(text)?.[2] !== "env";
+  const input: Input = {
+    name: toInputName(name),
+    type: "any",
+    isRequired: true,
+    isSensitive,
+    description: "Ansible looks this value up on the controller.",
+  };
+  frame.body.unit.inputs.set(name, input);
+  frame.run.decisions.supplied.add(name);
+  if (isSensitive) frame.run.decisions.secret.add(name);
+  return bindInput(input);
+}
+
+function convertDefinition(scope: Scope, name: string, node: Definition): Binding {
+  const text = node.kind === "scalar" && node.tag !== "unsafe" ? String(node.value) : "";
+  return controllerLookup.test(text) ? requireFromUser(scope, name, text) : convertValue(scope, node);
+}
+
 /** Returns the default of a variable from the first role that has one. */
 function lookupDefault(scope: Scope, name: string): Binding | undefined {
   const { roles, play, body, run } = scope.frame;
   const node = [...roles, ...(body.role ? [] : play.roles)]
     .find(({ defaults }) => defaults.has(name))
     ?.defaults.get(name);
-  if (node !== undefined) return convertValue(scope, node);
+  if (node !== undefined) return convertDefinition(scope, name, node);
   if (name !== "ansible_managed") return undefined;
   const configured = run.project.settings.get(name) ?? "Ansible managed";
   return /[{%]/.test(configured)
@@ -168,6 +192,7 @@ function lookupInModule(scope: Scope, name: string): Binding {
     frame.run.inventory?.hosts.size &&
     [...frame.run.inventory.hosts.values()].some(({ vars }) => name in vars);
   const fallback = lookupDefault(scope.guarded(), name);
+  if (fallback && frame.body.unit.inputs.get(name)?.isRequired) return bindInput(getInput(frame, name));
   if (
     name === "item" ||
     (name === "ansible_managed" && !isOverridden && !frame.play.vars.some((layer) => layer.has(name)))
@@ -176,7 +201,11 @@ function lookupInModule(scope: Scope, name: string): Binding {
   const input = getInput(frame, name);
   if (fallback === undefined || isUndefined(fallback)) return bindInput(input);
   adoptInputType(frame, name, fallback.value);
-  return withFallback(bindInput(input), fallback);
+  const isLong = fallback.value.type !== "string" && fallback.value.type !== "bool";
+  return withFallback(
+    bindInput(input),
+    isLong ? nameBinding(scope.guarded(), `default_${name}`, fallback) : fallback,
+  );
 }
 
 /** Looks up a variable that a play provides without defining it, or that only the default of a role defines. */
@@ -234,6 +263,9 @@ function lookupInInventory(scope: Scope, name: string, next: (scope: Scope) => B
   if (hosts.some(({ secrets }) => secrets.includes(name))) run.decisions.secret.add(name);
   const values: Plain[] = hosts.map(({ vars }) => vars[name]!);
   const templates = [...new Set(values.flatMap(listUnevaluated))];
+  const fromController = templates.find((text) => controllerLookup.test(text));
+  if (fromController && values.every((value) => isPlainObject(value) && "conn3x_unevaluated" in value))
+    return requireFromUser(scope, name, fromController);
   const direct = {
     ...index(reference("host.vars"), name),
     ...describeValues(values),
