@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import {
-  evaluateExpression,
   evaluateString,
   evaluateVariable,
   JinjaError,
@@ -131,7 +130,7 @@ describe("the sandbox", () => {
     "{{ '%999999999d' % 1 }}",
     "{{ range(9999) | product(range(9999)) }}",
     // The loop uses up most of the budget cheaply, which keeps the test short.
-"{% for i in range(5) %}{% set s = 'a' * 30000000 %}{% endfor %}{{ ('a' * 40 ~ '!') is match('(a+)+$') }}",
+    "{% for i in range(5) %}{% set s = 'a' * 30000000 %}{% endfor %}{{ ('a' * 40 ~ '!') is match('(a+)+$') }}",
     "{% set n = namespace(s='ab') %}{% for i in range(99) %}{% set n.s = n.s + n.s %}{% endfor %}",
     "{% set l = [] | list %}{{ l.append(l) }}{{ l }}.",
     "{% macro m() %}{{ m() }}{% endmacro %}{{ m() }}",
@@ -184,11 +183,11 @@ describe("lazy mappings", () => {
     "d | to_nice_json",
     "d | to_yaml",
   ])("does not need the order of the keys for %s", (source) =>
-    expect(evaluateExpression(source, { variables })).toBeDefined(),
+    expect(evaluateString(`{{ ${source} }}`, { variables })).toBeDefined(),
   );
 
   it.each(["d | list", "d | to_json", "d.items()"])("needs the order of the keys for %s", (source) =>
-    expect(() => evaluateExpression(source, { variables })).toThrow("The order is not known."),
+    expect(() => evaluateString(`{{ ${source} }}`, { variables })).toThrow("The order is not known."),
   );
 });
 

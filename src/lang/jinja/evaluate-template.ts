@@ -2,13 +2,18 @@
 import { JinjaError, type JinjaLocation } from "./jinja-error.ts";
 import { Marker } from "./python/marker.ts";
 import { toText } from "./python/to-text.ts";
-import { omit, type PythonObject, type Value } from "./python/value.ts";
+import { omit, type PythonObject, type Scalar, type Value } from "./python/value.ts";
 import { finalize, type JinjaData } from "./runtime/output.ts";
-import { guardEvaluation, type RenderRequest, render, type VariableResolver } from "./runtime/render.ts";
+import { guardEvaluation, render, type VariableResolver } from "./runtime/render.ts";
 import { type FileReader, SearchPath } from "./runtime/search-path.ts";
-import { parseExpression, unknownOrigin } from "./syntax/parse-string.ts";
+import { unknownOrigin } from "./syntax/parse-string.ts";
 import { defaultSyntax, type SyntaxOptions } from "./syntax/syntax-options.ts";
 import { type TemplateScan, TemplateScanner } from "./template-scanner.ts";
+
+/** The value of a variable. */
+export type JinjaValue = Value;
+/** A value that can be the key of a dictionary. */
+export type JinjaScalar = Scalar;
 
 export interface ScanOptions {
   /**
@@ -34,10 +39,17 @@ function getSyntax({ syntax }: ScanOptions, origin: JinjaLocation): SyntaxOption
   return { ...defaultSyntax, ...syntax };
 }
 
-function renderString(source: string, form: RenderRequest["form"], options: JinjaOptions): Value {
+function renderString(source: string, options: JinjaOptions): Value {
   const { variables, origin = unknownOrigin } = options;
   const searchPath = new SearchPath(options.searchPath ?? [], options.readFile);
-  return render({ source, form, origin, syntax: getSyntax(options, origin), variables, searchPath });
+  return render({
+    source,
+    form: "string",
+    origin,
+    syntax: getSyntax(options, origin),
+    variables,
+    searchPath,
+  });
 }
 
 /**
@@ -64,19 +76,9 @@ export function renderTemplateFile(path: string, options: JinjaOptions): string 
  */
 export function evaluateString(source: string, options: JinjaOptions): JinjaData | PythonObject {
   return guardEvaluation(options.origin ?? unknownOrigin, () => {
-    const value = renderString(source, "string", options);
+    const value = renderString(source, options);
     return value === omit ? omit : finalize(value);
   });
-}
-
-/**
- * Evaluates an expression without delimiters, such as a `when` condition.
- * @throws {JinjaError} if the expression cannot be evaluated
- */
-export function evaluateExpression(source: string, options: JinjaOptions): JinjaData {
-  return guardEvaluation(options.origin ?? unknownOrigin, () =>
-    finalize(renderString(source, "expression", options)),
-  );
 }
 
 /**
@@ -88,21 +90,13 @@ export function evaluateVariable(source: string, options: JinjaOptions): Value {
   const origin = options.origin ?? unknownOrigin;
   return guardEvaluation(origin, () => {
     try {
-      return renderString(source, "string", options);
+      return renderString(source, options);
     } catch (error) {
       if (error instanceof JinjaError && error.kind === "syntax")
         return new Marker("syntax", error.reason, error);
       throw error;
     }
   });
-}
-
-/**
- * Converts the result of {@link evaluateVariable} to plain data.
- * @throws {JinjaError} for the first marker in the value
- */
-export function toJinjaData(value: Value, origin = unknownOrigin): JinjaData {
-  return guardEvaluation(origin, () => finalize(value));
 }
 
 function scan(
@@ -132,16 +126,5 @@ export function scanString(source: string, options: ScanOptions = {}): TemplateS
   const { origin = unknownOrigin } = options;
   return scan(origin, new SearchPath(options.searchPath ?? [], options.readFile), (scanner) =>
     scanner.scanSource(source, origin, getSyntax(options, origin), true),
-  );
-}
-
-/** Like {@link scanTemplateFile}, but for an expression without delimiters. */
-export function scanExpression(source: string, options: ScanOptions = {}): TemplateScan {
-  const { origin = unknownOrigin } = options;
-  return scan(origin, new SearchPath(options.searchPath ?? [], options.readFile), (scanner) =>
-    scanner.scanExpression(parseExpression(source, origin), new Set(), {
-      file: origin.file,
-      syntax: defaultSyntax,
-    }),
   );
 }

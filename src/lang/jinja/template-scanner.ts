@@ -161,8 +161,7 @@ export class TemplateScanner {
     this.active.delete(path);
   }
 
-  /** Scans one expression. */
-  scanExpression(root: Expression, bound: ReadonlySet<string>, source: Source): void {
+  private scanExpression(root: Expression, bound: ReadonlySet<string>, source: Source): void {
     for (const node of flattenExpression(root)) {
       this.expressions.push(node);
       const location = { file: source.file, line: node.line };

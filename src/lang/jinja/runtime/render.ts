@@ -25,7 +25,7 @@ export type VariableResolver = (name: string) => Value | undefined;
 /** The source of a template, and everything that it can read. */
 export interface RenderRequest {
   readonly source: string;
-  readonly form: "file" | "string" | "expression";
+  readonly form: "file" | "string";
   readonly origin: JinjaLocation;
   readonly syntax: SyntaxOptions;
   readonly variables: VariableResolver;
@@ -63,7 +63,7 @@ const toMarker = (error: unknown): unknown =>
 export function render(request: RenderRequest): Value {
   const { source, form } = request;
   spend(8 * stepCost + source.length / 16);
-  if (form !== "expression" && !isTemplate(source, request.syntax)) return source;
+  if (!isTemplate(source, request.syntax)) return source;
   const { syntax, body, origin } = readHeader(source, request.syntax, request.origin);
   const variant: Variant = {
     origin,
@@ -73,9 +73,9 @@ export function render(request: RenderRequest): Value {
     context: "shared",
     seesVariables: true,
   };
-  const template = getTemplate(body, variant, form === "expression");
+  const template = getTemplate(body, variant);
   const result = capture(() => concatenate(new TemplateRun(request).execute(template)));
-  return form === "expression" ? result : restoreNewlines(result, source, request.syntax.newline_sequence);
+  return restoreNewlines(result, source, request.syntax.newline_sequence);
 }
 
 /** Thrown to start a run again. Rendering has no side effects, so this is invisible to the template. */

@@ -1,9 +1,7 @@
 /** @module Keeps parsed and compiled templates, because a template is usually rendered once for each host. */
 import { spend } from "../python/budget.ts";
-import { parseExpression } from "../syntax/parse-string.ts";
 import { parseTemplate } from "../syntax/parse-template.ts";
 import { defaultSyntax } from "../syntax/syntax-options.ts";
-import type { Statement } from "../syntax/syntax-tree.ts";
 import { compileTemplate } from "./compile-template.ts";
 import { Engine, type MiniJinjaTemplate } from "./minijinja.ts";
 import type { ConstantPool, ParsedTemplate, Variant } from "./program.ts";
@@ -24,18 +22,16 @@ const templates = new Map<string, Map<string, CachedTemplate>>();
 let size = 0;
 let nextName = 0;
 
-/** Returns the parsed form of a template, or of an expression without delimiters. */
-export function getTemplate(source: string, variant: Variant, isExpression = false): CachedTemplate {
+/** Returns the parsed form of a template. */
+export function getTemplate(source: string, variant: Variant): CachedTemplate {
   const { origin, syntax, literalBackslashes, inherited, context, seesVariables } = variant;
   const settings = syntax === defaultSyntax ? "" : JSON.stringify(syntax);
-  const key = `${isExpression} ${literalBackslashes} ${context} ${seesVariables} ${inherited} ${settings} ${origin.line} ${origin.file}`;
+  const key = `${literalBackslashes} ${context} ${seesVariables} ${inherited} ${settings} ${origin.line} ${origin.file}`;
   spend(key.length / 4);
   let template = templates.get(source)?.get(key);
   if (template) return template;
   spend(source.length * 8);
-  const body: Statement[] = isExpression
-    ? [{ kind: "output", expression: parseExpression(source, origin), line: origin.line }]
-    : parseTemplate(source, variant);
+  const body = parseTemplate(source, variant);
   template = { body, variant, isPlain: body.every(({ kind }) => kind === "text" || kind === "output") };
   templates.set(source, (templates.get(source) ?? new Map()).set(key, template));
   size += source.length + 200;

@@ -1,9 +1,8 @@
 /** @module Parses the strings of a YAML file, for programs that translate them instead of evaluating them. */
 import type { JinjaLocation } from "../jinja-error.ts";
 import { ExpressionParser } from "./expression-parser.ts";
-import { parseTemplate } from "./parse-template.ts";
 import { defaultSyntax, isTemplate, readHeader } from "./syntax-options.ts";
-import type { Expression, Statement } from "./syntax-tree.ts";
+import type { Expression } from "./syntax-tree.ts";
 import { type Token, tokenize, tokenizeExpression } from "./tokenize.ts";
 
 /** The location of a string whose file is not known. */
@@ -39,16 +38,6 @@ export function splitTemplate(source: string, start = unknownOrigin): TemplatePa
     if (kind === "statement") return { kind, source, line };
     return { kind, source, expression: parseTokens(segment.tokens, origin), line };
   });
-}
-
-/**
- * Parses a string into a tree of statements. Final newlines are treated as in {@link splitTemplate}.
- * @throws {JinjaError} for invalid syntax
- */
-export function parseString(source: string, start = unknownOrigin): Statement[] {
-  if (!isTemplate(source)) return source ? [{ kind: "text", text: source, line: start.line }] : [];
-  const { syntax, body, origin } = readHeader(source, defaultSyntax, start);
-  return parseTemplate(body, { syntax, origin, literalBackslashes: true });
 }
 
 function parseTokens(tokens: readonly Token[], { file }: JinjaLocation): Expression {
