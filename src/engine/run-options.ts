@@ -78,7 +78,7 @@ export function withSavedOptions(
   const planned = { mode, refresh, replace, adopts, ...normalizeSelection(options) };
   // The caller only displays the plan, so the values of ephemeral variables are not required.
   if (current.operation === "OperationTypePlan")
-    return { ...current, ...planned, variables: getInputsForDisplay(options) };
+    return { ...current, ...planned, variables: getInputsForDisplay(options, current.variables) };
   const merged = mergeEphemeralInputs(options, current.variables, current.configuration);
   problems.reportAll(merged.problems);
   return { ...current, ...planned, variables: merged.inputs };

@@ -54,14 +54,17 @@ export function mergeEphemeralInputs(
 
 /**
  * Returns the variable values to use when displaying a saved plan. Ephemeral variables are not saved, so they are
- * treated as unknown.
+ * unknown unless they are set again. The plan needs one only if the hosts depend on it, as on a vault password.
  */
-export const getInputsForDisplay = ({
-  variables,
-  ephemeral,
-}: SavedPlanVariables): readonly VariableInput[] => [
+export const getInputsForDisplay = (
+  { variables, ephemeral }: SavedPlanVariables,
+  current: readonly VariableInput[] = [],
+): readonly VariableInput[] => [
   ...variables,
-  ...ephemeral.map((name): VariableInput => ({ name, text: "", form: "broken", source: "" })),
+  ...ephemeral.map(
+    (name): VariableInput =>
+      current.findLast((input) => input.name === name) ?? { name, text: "", form: "broken", source: "" },
+  ),
 ];
 
 const variableLocation = (name: string, { variables }: VariableDeclarations) => ({

@@ -215,7 +215,7 @@ function withStoredCodes(answer: unknown): unknown {
 }
 
 const changedInputError = stalePlanError(
-  "A file or other input that the configuration reads has changed since the plan was created.",
+  "A file or other input that the configuration reads has changed since the plan was created, or the vault password of an inventory is not set.",
 );
 
 const readKey = ({ type, current, private: privateData, login }: ReadRequest): string =>

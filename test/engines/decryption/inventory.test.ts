@@ -89,6 +89,7 @@ for (const [index, [title, engine]] of allEngines.entries()) {
   }, async () => {
     const { conn3x, expectDeployed } = await openCircuit(engine);
     expect(await conn3x(withPassword, "plan", "-out=saved")).toEqual(success);
+    expect(await conn3x(withPassword, "show", "-json", "saved")).toEqual(success);
     expect(await conn3x(withPassword, "apply", "-log=log", "saved")).toEqual(success);
     expectDeployed();
   });
