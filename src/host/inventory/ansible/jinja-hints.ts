@@ -4,7 +4,7 @@
  */
 
 import { JinjaError, type JinjaScalar, scanString, toPythonString } from "../../../lang/jinja/index.ts";
-import { memoize, memoizeByString } from "../../../values/memoize.ts";
+import { memoize } from "../../../values/memoize.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { InventoryHost } from "./inventory-host.ts";
@@ -38,6 +38,7 @@ export function createJinjaHints(
       .filter(([, hosts]) => !isSorted(hosts))
       .map(([name, hosts]) => [name, new Map(hosts.map((host, index) => [host, BigInt(index)]))]),
   );
+  const findNeededNames = shareNeededNames();
   return (host, variables) => {
     const ordered = ["all", ...host.groupNames].filter((name) => positions.has(name));
     const hints = {
@@ -45,9 +46,11 @@ export function createJinjaHints(
       conn3x_group_order: new Map(ordered.map((name) => [name, positions.get(name)!.get(host.name)!])),
       conn3x_key_order: listKeyOrders(variables),
       conn3x_jinja_vars: listJinjaValues(host, variables),
-      conn3x_unevaluated_names: listNeededNames(host, variables),
+      conn3x_unevaluated_names: findNeededNames(host, variables),
     };
-    return new Map(Object.entries(hints).filter(([, value]) => listChildren(value).length > 0));
+    return new Map(
+      Object.entries(hints).filter(([, value]) => ("size" in value ? value.size : value.length) > 0),
+    );
   };
 }
 
@@ -146,15 +149,11 @@ function listNeededNames(host: InventoryHost, variables: Variables): Variables {
       : all;
     return isComplete ? names : [...names, ...variables.keys()];
   };
-  const direct: [string, readonly string[]][] = [];
-  for (const [variable, value] of variables)
-    if (containsUnevaluated(value)) direct.push([variable, listTemplates(value).flatMap(listNames)]);
-  return followNames(JSON.stringify(direct));
-}
-
-/** Adds the indirect names to the direct ones. These are passed as JSON, so that similar hosts share the result. */
-const followNames = memoizeByString(100, (json): Variables => {
-  const direct = new Map<string, readonly string[]>(JSON.parse(json));
+  const direct = new Map(
+    [...variables]
+      .filter(([, value]) => containsUnevaluated(value))
+      .map(([name, value]) => [name, listTemplates(value).flatMap(listNames)]),
+  );
   return new Map(
     [...direct].map(([variable, own]) => {
       const names = new Set(own);
@@ -162,7 +161,22 @@ const followNames = memoizeByString(100, (json): Variables => {
       return [variable, [...names]];
     }),
   );
-});
+}
+
+/** Creates a version of {@link listNeededNames} that hosts with the same names and unevaluated values share. */
+function shareNeededNames(): typeof listNeededNames {
+  const results = new Map<string, Variables>();
+  let count = 0;
+  const identify = memoize((_: InventoryTemplate) => count++);
+  return (host, variables) => {
+    if (![...variables.values()].some(containsUnevaluated)) return new Map();
+    let key = "";
+    for (const name of host.variables.keys())
+      key += `${name}=${listTemplates(variables.get(name) ?? null).map(identify)};`;
+    if (!results.has(key)) results.set(key, listNeededNames(host, variables));
+    return results.get(key)!;
+  };
+}
 
 const listTemplates = (value: EvaluatedValue): readonly InventoryTemplate[] =>
   containsUnevaluated(value) ? findTemplates(value as EvaluatedValue & object) : [];
