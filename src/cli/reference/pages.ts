@@ -123,7 +123,7 @@ const functionsPage = (): string =>
     "# Provider functions",
     "These functions work the same way in the embedded engine, in OpenTofu 1.7 or later, and in Terraform 1.8 or later. Relative paths are resolved from the root module's directory.",
     "`sops`, `age`, `ansible_vault` and their `_base64` variants [decrypt files](../guides/secrets.md). Their results are sensitive in circuit files. In a `.tf` file, wrap the call in `sensitive`, because OpenTofu and Terraform would otherwise show the result in plans.",
-    "`ansible_inventory` and `ssh_config_hosts` return a map of hosts that you can assign to the `hosts` argument of a circuit. You can combine or filter these maps with `merge` and `for` expressions. You cannot set per-host passwords or other login secrets for these hosts, because OpenTofu configures the provider before it calls any provider function. Set the secrets in the circuit's `ssh` block instead.",
+    "`ansible_inventory` and `ssh_config_hosts` return a map of hosts that you can assign to the `hosts` argument of a circuit. You can combine or filter these maps with `merge` and `for` expressions. These hosts can have their own passwords or other login secrets only if they come from a call of `ansible_inventory` with `vault_password`. Otherwise, set one secret for all hosts in the circuit's `ssh` block.",
     ...providerFunctions.flatMap(section),
   );
 
