@@ -4,7 +4,10 @@
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
+import type { Kind } from "../../../resources/framework/kind.ts";
 import { kinds } from "../../../resources/index.ts";
+import { getFields } from "../../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
 import type { PlainObject } from "../../../values/plain-data.ts";
@@ -20,13 +23,25 @@ export function objectTitle({ type, before, after, deposed, decision }: PlannedC
   const name = kind?.name ?? type.replace(/^[^_]*_/, "");
   // In a drift report, `after` holds the actual values, but the title should use the expected ones.
   const isDriftReport = decision.action === "none" && decision.drift.length > 0;
-  const object = toRedactedObject(isNull(after) || isDriftReport ? before : after);
+  const isDisabled = wasSkipped(getFields(after)) && !isNull(before) && !wasSkipped(getFields(before));
+  const object = toRedactedObject(isNull(after) || isDriftReport || isDisabled ? before : after);
   // Build the title from the resource's settings. Fall back to the ID if the settings are unavailable because the
   // resource is gone from both the host and the configuration.
   const hasSettings = Object.keys(object).length > 0;
-  const id = kind !== undefined && hasSettings ? (kind.title ?? kind.id.of)(object) : String(object.id ?? "");
+  const id = kind !== undefined && hasSettings ? formatSettings(kind, object) : String(object.id ?? "");
   const text = id === name || id === "" ? name : `${name} ${id}`;
   return `${text}${deposed === undefined ? "" : " (deposed object)"}`;
+}
+
+/** Returns the title that a kind derives from settings. Those of a skipped step may be null or invalid (rule L4). */
+function formatSettings(kind: Kind, object: PlainObject): string {
+  const format = () => (kind.title ?? kind.id.of)(object);
+  if (object.skipped !== true) return format();
+  try {
+    return object.id === "" ? "" : (format() ?? "");
+  } catch {
+    return "";
+  }
 }
 
 /** Converts an object to plain values, and replaces each sensitive or unknown setting with a placeholder. */
