@@ -151,7 +151,7 @@ function listNamedPaths(
   return [
     ...read.map((path): FilePathArgument => [path, "read", "file"]),
     ...["state", "findings", "plan-json"].map((name): FilePathArgument => [value(name), "write", "file"]),
-    [value("out"), "write", command === "compile" || command === "fetch" ? "directory" : "file"],
+    [value("out"), "write", ["compile", "fetch", "migrate ansible"].includes(command) ? "directory" : "file"],
     [
       command.startsWith("workspace ") && !untrustedCommands.includes(command) ? dataDirectory : undefined,
       "write",

@@ -1,8 +1,8 @@
 /** @module Defines the state of a translation: of the whole run, of one circuit, and of the position of one task. */
-import type { Plain } from "../values/plain-data.ts";
+
 import type { Expr, StaticType } from "./expression/expr.ts";
 import type { Member, Unit } from "./output/unit.ts";
-import type { InventorySummary } from "./project/inventory-summary.ts";
+import type { EvaluationResult, InventorySummary } from "./project/inventory-summary.ts";
 import type { Play, Project } from "./project/project.ts";
 import type { Role } from "./project/role.ts";
 import type { Definition } from "./project/variable-file.ts";
@@ -18,7 +18,7 @@ import type { Outcomes } from "./report/outcomes.ts";
 export type HclEvaluator = (
   source: string,
   define: (root: string, name: string) => string | undefined,
-) => { readonly value: Plain } | { readonly error: string } | undefined;
+) => EvaluationResult;
 
 /** Findings that affect code which has already been generated. A new one makes the translation start again. */
 export interface Decisions {

@@ -13,7 +13,6 @@ import { formatMarkdownReport, formatTerminalReport, reportFile } from "./report
 import { type Translation, type TranslationOptions, translateProject } from "./translate-project.ts";
 
 export type { HclEvaluator } from "./frame.ts";
-export { keywordDifferences } from "./report/differences.ts";
 
 /** An error that the validation has found in the output. */
 export interface OutputError {

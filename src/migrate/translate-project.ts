@@ -149,6 +149,10 @@ function addProjectNotes({ project, inventory, outcomes: { notes } }: Run): void
     notes.add(
       "The variables in group_vars and host_vars were not read. To use them, run the migration with -inventory.",
     );
+  if (inventory && project.roles.length > 0)
+    notes.add(
+      "Each module receives the variables that the inventory defines now. If you add one to the inventory later, also pass it in the module block.",
+    );
   if (settings.get("hash_behaviour") === "merge")
     notes.add(
       "ansible.cfg sets hash_behaviour = merge, but a dictionary replaces those of lower precedence in the translation.",

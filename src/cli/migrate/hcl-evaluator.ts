@@ -7,7 +7,24 @@ import type { HclEvaluator } from "../../migrate/index.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import { dynamicType } from "../../values/type.ts";
-import { unknownValue, type Value } from "../../values/value.ts";
+import { isMarked, unknownValue, type Value } from "../../values/value.ts";
+
+/** Checks whether the value below some attributes is sensitive, or contains a sensitive value. */
+function isSensitiveAt(value: Value, [first, ...rest]: readonly string[]): boolean {
+  const { data } = value;
+  const children: readonly (Value | undefined)[] =
+    data instanceof Map
+      ? first === undefined
+        ? [...data.values()]
+        : [data.get(first)]
+      : Array.isArray(data)
+        ? data
+        : [];
+  return (
+    isMarked(value, "sensitive") ||
+    children.some((child) => child !== undefined && isSensitiveAt(child, rest))
+  );
+}
 
 /** Creates the function with which the translator evaluates the expressions that it generates. */
 export function createHclEvaluator(): HclEvaluator {
@@ -38,6 +55,8 @@ export function createHclEvaluator(): HclEvaluator {
     };
     const { value, diagnostics } = run(source);
     if (diagnostics[0]) return { error: diagnostics[0].detail };
-    return isWhollyKnown(value) ? { value: toPlain(value) } : undefined;
+    return isWhollyKnown(value)
+      ? { value: toPlain(value), isSensitive: (attributes) => isSensitiveAt(value, attributes) }
+      : undefined;
   };
 }

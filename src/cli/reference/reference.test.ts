@@ -21,6 +21,7 @@ const handwrittenPages = [
   "hosts.md",
   "language.md",
   "opentofu-settings.md",
+  "ansible.md",
 ];
 
 const listCommittedPages = (): string[] =>

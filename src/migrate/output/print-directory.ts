@@ -93,8 +93,14 @@ export const listUsedInputs = (unit: Unit): ReadonlySet<string> => listUsed("var
 
 function printUnit(unit: Unit, hasHostKeyOrder: boolean, isForCheck: boolean): string {
   const hasKeyOrder = hasHostKeyOrder || unit.keyOrders.size > 0;
+  // A template step reads the key order of the host's variables by itself.
   const printSettings = (settings: Iterable<readonly [string, Pick<Expr, "source">]>): string =>
-    [...settings].map(([name, { source }]) => `${name} = ${printExpr(source, hasKeyOrder)}\n`).join("");
+    [...settings]
+      .map(
+        ([name, { source }]) =>
+          `${name} = ${printExpr(source, name === "vars" && !source.includes("jinja_value(") ? unit.keyOrders.size > 0 : hasKeyOrder)}\n`,
+      )
+      .join("");
   const printBlock = ({ type, settings, blocks = [] }: NestedBlock): string =>
     `${type} {\n${printSettings(settings)}${blocks.map(printBlock).join("")}}\n`;
   const printMember = (member: Member): string => {
@@ -123,7 +129,8 @@ function printUnit(unit: Unit, hasHostKeyOrder: boolean, isForCheck: boolean): s
   const locals = [...unit.locals]
     .filter(([name]) => used.has(name))
     .map(([name, { value, comments }]) => printComments(comments) + printSettings([[name, value]]));
-  if (hasKeyOrder && used.has("key_order")) {
+  const members = new Map(unit.members.map((member) => [member, printMember(member)]));
+  if ([...locals, ...members.values()].some((text) => text.includes("local.key_order"))) {
     const [own, inherited] = [`[${[...unit.keyOrders].join(", ")}]`, "try(host.vars.conn3x_key_order, [])"];
     const source = !hasHostKeyOrder
       ? own
@@ -135,7 +142,7 @@ function printUnit(unit: Unit, hasHostKeyOrder: boolean, isForCheck: boolean): s
     );
   }
   const ofType = (...types: readonly Member["type"][]) =>
-    unit.members.filter(({ type }) => types.includes(type)).map(printMember);
+    unit.members.filter(({ type }) => types.includes(type)).map((member) => members.get(member)!);
   const sections = [
     printSettings(unit.options),
     ...unit.blocks.map(printBlock),

@@ -1,11 +1,17 @@
 /** @module Reads an inventory to find out which variables it defines. Its values never reach the output. */
 import { dirname, join } from "node:path";
-import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { call, type Expr, object, reference } from "../expression/expr.ts";
 import { abandon } from "../migration-error.ts";
 import { findRealPath, ProjectFiles } from "./project-files.ts";
 
-export interface InventoryHost {
+/** The result of evaluating HCL. `isSensitive` checks the part of the value below some attributes. */
+export type EvaluationResult =
+  | { readonly value: Plain; isSensitive(attributes: readonly string[]): boolean }
+  | { readonly error: string }
+  | undefined;
+
+interface InventoryHost {
   readonly groups: readonly string[];
   readonly vars: PlainObject;
   /** The variables that contain vaulted data. */
@@ -35,7 +41,7 @@ export function summarizeInventory(
   given: string,
   playbookDirectory: string,
   deferred: ReadonlySet<string>,
-  evaluate: (source: string) => { readonly value: Plain } | { readonly error: string } | undefined,
+  evaluate: (source: string) => EvaluationResult,
 ): InventorySummary {
   const path = findRealPath(given) ?? abandon(`The inventory ${given} does not exist.`);
   const files = new ProjectFiles(dirname(path), [playbookDirectory], undefined);
@@ -62,18 +68,23 @@ export function summarizeInventory(
     });
     return call("map", "provider::conn3x::ansible_inventory", convertPath(path), options);
   };
-  const result = evaluate(
-    `{ for name, one in ${toCall((one) => one).source} : name => { groups = one.groups, vars = one.vars, secrets = [for key, value in one.vars : key if issensitive(try(jsonencode(value), ""))] } }`,
-  );
+  const result = evaluate(toCall((one) => one).source);
   if (result === undefined)
     abandon(
       "The inventory contains data that is encrypted with Ansible Vault. Pass -vault-password-file, so that the names of its variables can be read.",
     );
   if ("error" in result) abandon(`Failed to read the inventory. ${result.error}`);
-  const hosts = Object.entries(isPlainObject(result.value) ? result.value : {}) as unknown as [
-    string,
-    InventoryHost,
-  ][];
+  const hosts = Object.entries(result.value as PlainObject).map(([name, host]): [string, InventoryHost] => {
+    const { groups, vars } = host as unknown as InventoryHost;
+    return [
+      name,
+      {
+        groups,
+        vars,
+        secrets: Object.keys(vars).filter((key) => needsPassword && result.isSensitive([name, "vars", key])),
+      },
+    ];
+  });
   const templates = text.match(/\{[{%].*?[}%]\}/gs) ?? [];
   return {
     hosts: new Map(hosts),

@@ -36,6 +36,8 @@ export const keywordDifferences = {
     "Ansible gets a value from a lookup on the controller, such as `password`, `env` or `pipe`. It became an input variable that you must set.",
   "temporary-path":
     "The temporary file or directory has a fixed path below `/var/cache/conn3x`, and stays on the host for later runs.",
+  "unplanned-change":
+    "The task runs only after a change, so it became a handler with a command. The later steps are planned before it runs. If it changes their objects, a second apply is needed.",
   "never-tag": "Conn3x has no tag `never`. The step runs if an input variable is true.",
   "message-omitted":
     "Conn3x does not print messages during an apply, so the task became a comment. Use an `output` block to show a value.",

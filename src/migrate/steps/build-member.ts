@@ -17,6 +17,7 @@ import { dependsOnChange, dependsOnItem, itemPlaceholder, replaceItem } from "..
 import { findKeyword } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { Settings, StepDraft } from "../modules/module-translator.ts";
+import { quoteWords } from "../modules/parameters/shell-words.ts";
 import { listMemberValues } from "../output/print-directory.ts";
 import type { Member, NestedBlock } from "../output/unit.ts";
 import { convertFlag } from "../tasks/conditions.ts";
@@ -231,12 +232,21 @@ const describeRevision = ({ name, options }: Member): Expr =>
       : `step.${name}.revision`,
   );
 
+function buildRemoval({ kind, settings }: StepDraft): Expr | undefined {
+  if (kind !== "package" || literalValue(toExpr(settings.state ?? null)) !== "absent") return undefined;
+  return template(
+    "DEBIAN_FRONTEND=noninteractive apt-get remove -y -- ",
+    quoteWords(settings.names ? toExpr(settings.names) : list([settings.name ?? null])),
+  );
+}
+
 /** Returns a draft that a handler can contain, or undefined if there is none. */
 export function toAction(
-  { frame, guard, isCollected }: TaskContext,
+  { frame, guard, isCollected, module }: TaskContext,
   draft: StepDraft,
 ): StepDraft | undefined {
-  const { kind, settings, shell, when } = draft;
+  const { kind, settings, when } = draft;
+  const shell = draft.shell ?? (module === "apt" ? buildRemoval(draft) : undefined);
   const { creates, unless, only_if, changed_when: _, ...plain } = settings;
   const hasLoop = frame.loop !== undefined && !isCollected;
   if (!hasLoop && (isServiceAction(draft) || kind === "wait_for")) return draft;

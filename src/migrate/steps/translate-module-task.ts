@@ -168,6 +168,8 @@ function placeDraft(context: TaskContext, draft: StepDraft, name: string): Place
     sources && frame.section === "step" && !(needsResult && draft.kind === "command")
       ? toAction(context, draft)
       : undefined;
+  if (action && frame.notifiers === undefined && action.kind !== draft.kind && !isServiceAction(draft))
+    context.differ("unplanned-change");
   if (action) return { context, draft, sources: sources!, member: buildHandler(context, action, name, rest) };
   const step = isServiceAction(draft) ? { ...draft, kind: "command", settings: { run: draft.shell } } : draft;
   const triggers = sources && step.kind === "command" ? sources.filter(({ type }) => type === "step") : [];

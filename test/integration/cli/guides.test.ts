@@ -145,7 +145,6 @@ const examples = [
   "change-ssh-access",
   "inventory",
   "jinja-templates",
-  "migrate-from-ansible",
   "modules",
   "secrets",
   "select-hosts-and-steps",

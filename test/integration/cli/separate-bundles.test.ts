@@ -24,6 +24,7 @@ test.each([
   ["conn3x-protobuf.cjs", "BinaryReader"],
   ["conn3x-certificate.cjs", "SubjectPublicKeyInfo"],
   ["conn3x-tar.cjs", "ReadEntry"],
+  ["conn3x-migrate.cjs", "TaskContext"],
   ["conn3x-aws.cjs", "S3Client"],
 ])("the library in %s is not part of the main bundle", (name, className) => {
   // The main bundle may use a class of a separate bundle, but must not define it.

@@ -1,0 +1,102 @@
+/** A project that uses each construct of the translator. Its tasks write files below the directory in the variable `root`. */
+export const project: Readonly<Record<string, string>> = {
+  "inventory/hosts": "[web]\nweb1 ansible_connection=local\n",
+  "inventory/group_vars/web.yml": `
+from_inventory: inventory
+from_play: inventory
+flag: yes
+zones: { west: 1, east: 2 }
+needs_role: "{{ app_name }}!"
+`,
+  "site.yml": `
+- hosts: web
+  vars:
+    from_play: play
+  roles:
+    - role: app
+      from_parameter: parameter
+  tasks:
+    - name: Late
+      copy: { dest: "{{ root }}/late", content: "{{ app_name }} {{ needs_role }}" }
+      notify: first
+`,
+  "roles/base/tasks/main.yml": `
+- file: path={{ root }}/base state=directory mode=0750
+- set_fact: { from_base: "{{ ansible_system | lower }}" }
+`,
+  "roles/app/meta/main.yml": "dependencies: [base]\n",
+  "roles/app/defaults/main.yml": `
+app_name: shop
+from_inventory: default
+from_play: default
+from_parameter: default
+derived: "{{ app_name }}-{{ from_play }}"
+flag: "no"
+zones: {}
+entries:
+  - { name: b, mode: "0600" }
+  - { name: a }
+  - { name: c, state: absent }
+words: [zulu, alpha]
+`,
+  "roles/app/vars/Linux.yml": "from_file: linux {{ app_name }}\n",
+  "roles/app/vars/other.yml": "from_file: other\n",
+  "roles/app/templates/zones.j2":
+    "{% for name, id in zones.items() %}{{ name }}={{ id }}\n{% endfor %}{{ missing | default('unset') }}\n",
+  "roles/app/handlers/main.yml": `
+- name: first
+  shell: touch {{ root }}/first
+  notify: second
+- name: second
+  shell: touch {{ root }}/second
+- name: listener
+  listen: topic
+  file: { path: "{{ root }}/listener", state: directory }
+- name: unused
+  shell: touch {{ root }}/unused
+`,
+  "roles/app/tasks/each.yml": `- copy: { dest: "{{ root }}/each-{{ word }}", content: "{{ word | upper }}" }\n`,
+  "roles/app/tasks/main.yml": `
+- include_vars: "{{ item }}"
+  with_first_found: ["{{ ansible_distribution }}-none.yml", "{{ ansible_system }}.yml", other.yml]
+- set_fact: { chosen: fallback }
+  when: chosen is not defined
+- set_fact: { chosen: "{{ chosen }}+" }
+  when: flag | bool
+- set_fact: { names: "{{ names | default([]) + [item.name] }}" }
+  loop: "{{ entries }}"
+- name: Precedence
+  copy:
+    dest: "{{ root }}/precedence"
+    content: "{{ from_inventory }} {{ from_play }} {{ from_parameter }} {{ derived }} {{ from_file }} {{ from_base }} {{ chosen }} {{ flag }} {{ names }}"
+  register: written
+  notify: [first, topic]
+- name: After a change
+  shell: touch {{ root }}/changed
+  when: written is changed
+- meta: flush_handlers
+- stat: { path: "{{ root }}/second" }
+  register: second
+- copy: { dest: "{{ root }}/flushed", content: "{{ second.stat.exists }}" }
+- template: { src: zones.j2, dest: "{{ root }}/zones" }
+- copy: { dest: "{{ root }}/entry-{{ item.name }}", content: "x", mode: "{{ item.mode | default(omit) }}" }
+  with_items: "{{ entries }}"
+  when: item.state | default('present') == 'present'
+- lineinfile: { path: "{{ root }}/ordered", line: "{{ item }}", create: true }
+  loop: [zulu, alpha]
+- include_tasks: each.yml
+  loop: "{{ words }}"
+  loop_control: { loop_var: word }
+- shell: echo one; echo two; exit 3
+  register: probe
+  changed_when: false
+  failed_when: probe.rc not in [0, 3]
+- block:
+    - copy: { dest: "{{ root }}/probe", content: "{{ probe.stdout_lines[1] }} {{ probe.rc }}", mode: "0644" }
+    - file: { path: "{{ root }}/skipped", state: directory }
+      when: probe.rc == 0
+  when: app_name == 'shop'
+- file: { path: "{{ root }}/twice", state: directory, mode: "0755" }
+- file: { path: "{{ root }}/twice", mode: "0700" }
+`,
+};

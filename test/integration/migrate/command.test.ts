@@ -1,0 +1,108 @@
+/** Tests the report of `conn3x migrate ansible`, its manual tasks and its handling of hostile projects. */
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { keywordDifferences } from "../../../src/migrate/report/differences.ts";
+import { bundleProgram } from "../../support/program.ts";
+
+const workspace = mkdtempSync(join(tmpdir(), "conn3x-migrate-"));
+afterAll(() => rmSync(workspace, { recursive: true }));
+
+async function createProject(files: Readonly<Record<string, string>>) {
+  const [cwd, program] = [mkdtempSync(join(workspace, "project-")), await bundleProgram()];
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(cwd, name)), { recursive: true });
+    writeFileSync(join(cwd, name), text);
+  }
+  const read = (name: string) => readFileSync(join(cwd, "conn3x", name), "utf8");
+  const listResults = () =>
+    Object.fromEntries(
+      [...read("MIGRATION.md").matchAll(/^\| \S+:\d+ \| (.*?) \| (.*?) \|/gm)].map(([, name, result]) => [
+        name,
+        result,
+      ]),
+    );
+  return { cwd, read, listResults, run: (...args: string[]) => program.run(args, { cwd }) };
+}
+
+test("classifies every task, and fails validation for the manual ones", async () => {
+  const { run, read, listResults } = await createProject({
+    "shop/defaults/main.yml": "# The port.\nshop_port: 80\n",
+    "shop/tasks/main.yml": `
+- { name: plain, copy: { dest: /etc/shop, content: "{{ shop_port }}" } }
+- { name: command, command: /bin/true }
+- { name: other family, yum: { name: httpd }, when: ansible_os_family == 'RedHat' }
+- { name: unknown module, acme.tools.copy: { dest: /x } }
+- { name: unknown parameter, copy: { dest: /x, content: x, colour: red } }
+- { name: unknown filter, copy: { dest: /y, content: "{{ shop_port | acme }}" } }
+- { name: invalid step, user: { name: "{{ 'a b' ~ shop_port }}" } }
+`,
+  });
+  expect((await run("migrate", "ansible", "shop", "-os-family", "Debian")).status).toBe(2);
+  expect(listResults()).toEqual({
+    plain: "translated",
+    command: "different",
+    "other family": "left out",
+    "unknown module": "manual",
+    "unknown parameter": "manual",
+    "unknown filter": "manual",
+    "invalid step": "manual",
+  });
+  const module = read("modules/shop/shop.circuit.hcl");
+  expect(module).toContain("# - { name: unknown module, acme.tools.copy: { dest: /x } }");
+  expect(module).toMatch(/description = "The port."\s+type += number\s+default += 80/);
+  const { diagnostics } = JSON.parse((await run("-chdir=conn3x", "validate", "-json")).stdout);
+  expect(diagnostics.map(({ code }: { code: string }) => code)).toEqual(Array(4).fill("manual-task"));
+});
+
+test("reads nothing outside the project, and survives recursive includes", async () => {
+  writeFileSync(join(workspace, "private.yml"), "token: planted\n");
+  const { cwd, run, listResults } = await createProject({
+    "again.yml": "- { name: again, include_tasks: again.yml }\n",
+    "site.yml": `
+- hosts: all
+  tasks:
+    - { name: relative, copy: { src: ../private.yml, dest: /a } }
+    - { name: link, template: { src: link.j2, dest: /b } }
+    - { name: variables, include_vars: ../private.yml }
+    - include_tasks: again.yml
+`,
+  });
+  symlinkSync(join(workspace, "private.yml"), join(cwd, "link.j2"));
+  await run("migrate", "ansible", "site.yml");
+  expect(listResults()).toMatchObject({
+    relative: "manual",
+    link: "manual",
+    variables: "manual",
+    again: "manual",
+  });
+  expect(readdirSync(join(cwd, "conn3x")).sort()).toEqual(["MIGRATION.md", "main.circuit.hcl"]);
+});
+
+test("turns a play of actions into a procedure, and never overwrites the result", async () => {
+  const { cwd, run, read } = await createProject({
+    "site.yml": "- hosts: all\n  tasks: [{ command: /bin/true }]\n",
+    "bad.yml": "- [",
+  });
+  expect((await run("migrate", "ansible", "site.yml")).status).toBe(0);
+  expect((await run("migrate", "ansible", "site.yml", "-plays", "circuits")).status).toBe(1);
+  expect(read("main.circuit.hcl")).toContain('procedure "site"');
+  expect((await run("migrate", "ansible", "bad.yml", "-out", "other")).status).toBe(1);
+  expect(existsSync(join(cwd, "other"))).toBe(false);
+});
+
+test("the reference lists every named difference", () => {
+  const page = readFileSync(join(import.meta.dirname, "../../../docs/reference/ansible.md"), "utf8");
+  for (const [name, text] of Object.entries(keywordDifferences))
+    expect(page).toContain(`| \`${name}\` | ${text} |`);
+});
