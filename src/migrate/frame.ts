@@ -87,8 +87,8 @@ export interface Body {
   readonly notified: Map<HandlerDefinition, Set<Member>>;
   /** The handlers that each notification has reached. */
   readonly topics: Map<string, readonly HandlerDefinition[]>;
-  /** The directories, such as `templates`, in which tasks look up computed names. */
-  readonly computedFolders: Set<string>;
+  /** The input variables from which tasks compute the names of files, with the folder, such as `templates`. */
+  readonly fileInputs: Map<string, "files" | "templates">;
   /** The conditions under which `meta: end_play` has not ended the circuit. */
   readonly continues: Expr[];
 }
@@ -184,7 +184,7 @@ export const createBody = (unit: Unit, role: Role | undefined, keywords: readonl
   changes: [],
   notified: new Map(),
   topics: new Map(),
-  computedFolders: new Set(),
+  fileInputs: new Map(),
   continues: [],
 });
 

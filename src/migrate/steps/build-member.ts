@@ -141,6 +141,13 @@ export function buildStep(
       context.differ("loop-order", "The keys of the dictionary are sorted.");
     if (unit.dependsOnSteps(frame.loop!.items)) context.differ("loop-over-read");
   }
+  const names =
+    draft.kind === "package" && !hasLoop && !frame.run.inventory ? settings.get("names") : undefined;
+  // While the hosts are unknown, the validation ignores `when` and would reject an empty list.
+  if (names && sampleValues(frame, names)?.some((one) => Array.isArray(one) && one.length === 0)) {
+    options.set("for_each", hcl("map")`{ for names in [${names}] : "all" => names if length(names) > 0 }`);
+    settings.set("names", reference("each.value"));
+  }
   if (triggers.length > 0)
     settings.set("triggers", object(new Map(triggers.map((one) => [one.name, describeRevision(one)]))));
   const runsOnce =

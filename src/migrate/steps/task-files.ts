@@ -6,6 +6,7 @@ import { conditional, listBranches } from "../expression/logic.ts";
 import { type Frame, getProjectText, type Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { ModuleTask, Settings } from "../modules/module-translator.ts";
+import { findReferences } from "../output/unit.ts";
 import type { DifferenceName } from "../report/differences.ts";
 import { evaluateConstant, sampleValues } from "../variables/constant-values.ts";
 import {
@@ -33,7 +34,8 @@ function copySources(frame: Frame, folder: "files" | "templates", name: Expr, gu
     return { path: copyToOutput(frame, original), originals: [original] };
   }
   const { files } = frame.run.project;
-  frame.body.computedFolders.add(folder);
+  for (const source of frame.body.unit.withDependencies(name.source, frame.loop?.items.source ?? ""))
+    for (const input of findReferences("var", source)) frame.body.fileInputs.set(input, folder);
   const home = join(
     listBaseDirectories(frame).find(
       (base) => files.typeOf(join(base, folder)) === "directory" || frame.roles.length > 0,

@@ -100,7 +100,7 @@ function accumulate(
   };
   const guard = computeGuard(outer);
   const body = `{% set ${name} = state.value %}{% if ${conditions.join(" and ") || "true"} %}{% set state.value = ${expression.trim()} %}{% endif %}`;
-  const source = `{% set state = namespace(value=${name}) %}{% for ${getLoopVariable(task)} in loop_items %}${body}{% endfor %}{{ state.value | default(none) }}`;
+  const source = `{% set state = namespace() %}{% if ${name} is defined %}{% set state.value = ${name} %}{% endif %}{% for ${getLoopVariable(task)} in loop_items %}${body}{% endfor %}{{ state.value | default(none) }}`;
   const { value } = callJinja(
     createScope(withVariables(outer, { loop_items: bind(items) }), literalValue(guard) !== true),
     source,
@@ -124,14 +124,14 @@ export function loadSelectedVariables(
   selection: FileSelection,
   guard: Expr,
 ): Layer {
-  const { candidates, isOptional, isCertain } = selection;
+  const { candidates, isOptional } = selection;
   if (dependsOnItem(and(guard, selection.name)) || dependsOnChange(guard))
     abandon("The file of variables depends on a loop or on a change.");
   if (candidates.size === 0 && !isOptional && literalValue(guard) === true)
     abandon("The file of variables was not found inside the project.");
-  const files = [...candidates]
-    .filter(([, path]) => isCertain || isYamlName(path))
-    .map(([name, path]) => [name, readVariableFile(frame.run.project.files, path)] as const);
+  const files = [...candidates].map(
+    ([name, path]) => [name, readVariableFile(frame.run.project.files, path)] as const,
+  );
   const file =
     literalValue(selection.name) === undefined
       ? frame.body.unit.defineLocal("vars_file", conditional(guard, selection.name, ""))

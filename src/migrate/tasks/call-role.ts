@@ -22,7 +22,7 @@ import { getScalar, type YamlEntries, type YamlNode } from "../project/yaml-node
 import { addManualTask, addMember } from "../steps/add-member.ts";
 import { buildTags, listTags } from "../steps/step-keywords.ts";
 import { bind, isUndefined, undefinedBinding, valueOrNull } from "../variables/binding.ts";
-import { findPath } from "../variables/controller-files.ts";
+import { type Folder, findPath } from "../variables/controller-files.ts";
 import { convertValue } from "../variables/convert-value.ts";
 import { isSecret, usesVariables } from "../variables/secret-values.ts";
 import { createScope, getInput, lookupPlayDefault } from "../variables/variable-scope.ts";
@@ -113,7 +113,8 @@ function findObstacle(frame: Frame): string | undefined {
   if (frame.body.role) return "Another role includes it.";
   if (frame.loop || frame.notifiers || frame.section !== "step" || findKeyword(frame, "notify"))
     return "It runs in a loop, in a handler or after an error, or its caller sets notify.";
-  const guard = computeGuard(frame);
+  const guard = attempt(() => computeGuard(frame));
+  if (guard instanceof MigrationError) return "Its condition has no translation.";
   if (dependsOnChange(guard) || frame.body.unit.dependsOnSteps(guard))
     return "Its condition uses the result of a task.";
   return listTags(frame.keywords).includes("never") ? "It has the tag never." : undefined;
@@ -247,11 +248,8 @@ function findArgument(
     run.decisions.untyped.add(name);
   if (usesVariables(frame, value, run.decisions.supplied)) run.decisions.supplied.add(name);
   if (isSecret(frame, value)) run.decisions.secret.add(name);
-  if (
-    [...inner.computedFolders].some((folder) =>
-      listStrings(frame, name, value).some((text) => isOutsideRole(caller, role, folder, text)),
-    )
-  )
+  const folder = inner.fileInputs.get(input.name);
+  if (folder && listStrings(frame, name, value).some((text) => isOutsideRole(caller, role, folder, text)))
     abandon(`Its variable ${name} names a file of the playbook.`);
   return value;
 }
@@ -265,8 +263,8 @@ function listStrings({ body, run }: Frame, name: string, value: Expr): readonly 
   return [...texts].flatMap((text) => [...text.matchAll(/"([^"\\]+)"/g)].map(([, one]) => one!));
 }
 
-function isOutsideRole(frame: Frame, role: Role, folder: string, name: string): boolean {
-  const path = /^[./]*$/.test(name) ? undefined : findPath(frame, folder as "files", name);
+function isOutsideRole(frame: Frame, role: Role, folder: Folder, name: string): boolean {
+  const path = /^[./]*$/.test(name) ? undefined : findPath(frame, folder, name);
   return (
     path !== undefined && !path.startsWith(`${role.directory}/`) && (name.includes("/") || name.includes("."))
   );

@@ -28,8 +28,12 @@ export function listHandlers(
     const [, file] =
       [...node.entries].find(([name]) => /^(ansible\.builtin\.)?(import_tasks|include)$/.test(name)) ?? [];
     const name = file && String(getScalar(file.kind === "map" ? file.entries.get("file") : file));
-    const path = name && enclosing.length < 20 ? resolve(directory, name) : undefined;
-    return path && files.typeOf(path) === "file"
+    const bases = [directory, ...(role ? [join(role.directory, "tasks")] : [])];
+    const path =
+      name && enclosing.length < 20
+        ? bases.map((base) => resolve(base, name)).find((one) => files.typeOf(one) === "file")
+        : undefined;
+    return path
       ? listHandlers(files, listItems(files.readYaml(path)), role, dirname(path), inner)
       : [{ node, role, directory, enclosing }];
   });

@@ -3,7 +3,8 @@ import { resolve } from "node:path";
 import { call, type Expr, hcl, list, literal, literalValue, template } from "../expression/expr.ts";
 import { asBool } from "../expression/parameter-types.ts";
 import type { Frame } from "../frame.ts";
-import { abandon } from "../migration-error.ts";
+import { abandon, attempt, MigrationError } from "../migration-error.ts";
+import { isYamlName } from "../project/role.ts";
 import type { Task } from "../project/task.ts";
 import { getEntries, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
@@ -63,6 +64,14 @@ export function findFirstFoundTerms(
   };
 }
 
+/** Checks whether a file that a computed name matches contains variables or tasks, as the folder requires. */
+function hasExpectedContent({ run: { project } }: Frame, folder: Folder, path: string): boolean {
+  if (folder !== "vars" && folder !== "tasks") return true;
+  if (!isYamlName(path)) return false;
+  const root = attempt(() => project.files.readYaml(path));
+  return root instanceof MigrationError || root.kind !== (folder === "vars" ? "list" : "map");
+}
+
 /** @param terms the name of a file, or the terms of `first_found` */
 export function selectFile(frame: Frame, folder: Folder, terms: YamlNode): FileSelection {
   const scope = createScope(frame, false);
@@ -83,9 +92,11 @@ export function selectFile(frame: Frame, folder: Folder, terms: YamlNode): FileS
       const written = convert(node);
       const [base, name] = splitBaseDirectory(frame, written) ?? [undefined, written];
       if (name.type === "list") abandon("The files of first_found are computed. List them in the task.");
-      const found = listCandidates(frame, base ? [base] : directories, name);
-      if (found.size === 0) continue;
+      const found = new Map(listCandidates(frame, base ? [base] : directories, name));
       const known = evaluateConstant(frame, name);
+      if (known === undefined)
+        for (const [one, path] of found) if (!hasExpectedContent(frame, folder, path)) found.delete(one);
+      if (found.size === 0) continue;
       isCertain = known !== undefined;
       names.push(isCertain ? literal(String(known)) : name);
       for (const [one, path] of found) if (!candidates.has(one)) candidates.set(one, path);

@@ -5,7 +5,7 @@ import { and, equals, not, or } from "../expression/logic.ts";
 import { changePlaceholder, dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
 import { type Assignment, enterFrame, type Frame, getOwner } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
-import { isYamlName } from "../project/role.ts";
+
 import { isBlock, parseTask, type Task, taskKeywords } from "../project/task.ts";
 import {
   getComments,
@@ -230,11 +230,7 @@ function includeTasks(frame: Frame, task: Task, outer: Frame): void {
     addAssertion(inner, task.node, exists, template("There is no file of tasks named ", selection.name, "."));
     for (const [one, path] of selection.candidates) {
       // A computed name often also matches the file that contains the include.
-      if (
-        !selection.isCertain &&
-        (!isYamlName(path) || frame.run.project.files.name(path) === task.node.source.name)
-      )
-        continue;
+      if (!selection.isCertain && frame.run.project.files.name(path) === task.node.source.name) continue;
       const conditions = [...inner.conditions, equals(selection.name, one)];
       translateTasks(
         { ...inner, conditions, directory: dirname(path), parameters: [variables, ...inner.parameters] },

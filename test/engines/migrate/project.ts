@@ -77,7 +77,7 @@ words: [zulu, alpha]
 - meta: flush_handlers
 - stat: { path: "{{ root }}/second" }
   register: second
-- copy: { dest: "{{ root }}/flushed", content: "{{ second.stat.exists }}" }
+- copy: { dest: "{{ root }}/flushed", content: "exists: {{ second.stat.exists }}" }
 - template: { src: zones.j2, dest: "{{ root }}/zones" }
 - copy: { dest: "{{ root }}/entry-{{ item.name }}", content: "x", mode: "{{ item.mode | default(omit) }}" }
   with_items: "{{ entries }}"
