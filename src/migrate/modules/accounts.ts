@@ -116,9 +116,19 @@ const user: ModuleTranslator = {
       move_home: task.takeBool("move_home"),
       remove_home: task.takeBool("remove"),
     };
-    const ignoreDrift = setsPasswordOnce(task) && isPossible(isSet(hash)) ? ["password_hash"] : undefined;
     const result = (step: Expr) => ({ name, uid: index(step, "uid"), home: index(step, "home") });
-    return [{ kind: "user", settings, ignoreDrift, result }, ...sshKeySteps(task, name, isPresent)];
+    const keySteps = sshKeySteps(task, name, isPresent);
+    if (!setsPasswordOnce(task) || !isPossible(isSet(hash)))
+      return [{ kind: "user", settings, result }, ...keySteps];
+    // The password is part of a step that applies only while the account is missing.
+    const isMissing = (read: Expr) => hcl("bool")`try(length(${index(read, "entries")}), 1) == 0`;
+    const lasting = { ...settings, password_hash: undefined, locked: task.takeBool("password_lock") };
+    return [
+      { kind: "getent", suffix: "existing", key: name, settings: { database: "passwd", key: name } },
+      { kind: "user", suffix: "initial", settings, whenRead: isMissing },
+      { kind: "user", settings: lasting, result },
+      ...keySteps,
+    ];
   },
 };
 

@@ -8,6 +8,7 @@ import {
   demand,
   hasSample,
   isOneOf,
+  isPossible,
   isSet,
   onlyIf,
   restrict,
@@ -100,22 +101,27 @@ const postgresqlUser: ModuleTranslator = {
     const attributes = Object.fromEntries(
       Object.entries(roleFlags).map(([name, flag]) => [name, readRoleFlag(flags, flag)]),
     );
+    const password = task.takeString("password");
+    // Ansible lets every new role log in, and Conn3x only one with a password.
+    const needsLogin = and(not(isSet(attributes.login)), not(isSet(password)));
+    if (isPossible(needsLogin))
+      task.differ("initial-value", "A role without a password and without NOLOGIN gets LOGIN.");
     const settings = {
       name: takeRequired(task, "name", "user"),
-      password: task.takeString("password"),
+      password,
       ...attributes,
-      login: orElse(attributes.login, true),
+      login: orElse(attributes.login, onlyIf(not(isSet(password)), true)),
       connection_limit: task.take("conn_limit"),
       valid_until: task.takeString("expires"),
       state: takePresence(task),
       ...takePostgresLogin(task),
     };
-    // Ansible lets a new role log in, but does not change an existing role unless a flag says so.
     return [
       {
         kind: "postgresql_role",
         settings,
-        ignoreDrift: literalValue(attributes.login) === null ? ["login"] : undefined,
+        ignoreDrift:
+          literalValue(attributes.login) === null && isPossible(needsLogin) ? ["login"] : undefined,
       },
     ];
   },
@@ -252,6 +258,8 @@ const mysqlUser: ModuleTranslator = {
       ...login,
     };
     const key = template(name, "@", orElse(host, "localhost"));
+    const isInitial = setsPasswordOnce(task) && password !== undefined;
+    if (isInitial) task.differ("initial-value", "It is the password.");
     const priv = task.take("priv");
     if (
       priv?.type === "map" ||
@@ -281,7 +289,7 @@ const mysqlUser: ModuleTranslator = {
         kind: "mysql_user",
         settings,
         key,
-        ignoreDrift: setsPasswordOnce(task) && password ? ["password"] : undefined,
+        ignoreDrift: isInitial ? ["password"] : undefined,
       },
       ...grants,
     ];

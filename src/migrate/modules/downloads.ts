@@ -46,7 +46,9 @@ const getUrl: ModuleTranslator = {
       takePath(task, "dest"),
       editOutline(url, (text) => text.replace(/\?[^\0]*$/, "")),
     );
-    const checksum = takeNonEmpty(task, "checksum");
+    const digest = takeNonEmpty(task, "sha256sum");
+    const checksum =
+      takeNonEmpty(task, "checksum") ?? (digest && mapValue(digest, (hex) => template("sha256:", hex)));
     if (
       !/^sha256:[^/]*$/.test(checksum ? outline(checksum) : "") &&
       !hasSample(task, checksum, /^sha256:\w+$/)

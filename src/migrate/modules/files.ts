@@ -1,6 +1,7 @@
 /** @module Translates the modules that manage whole files and directories. */
+
 import { posix } from "node:path";
-import { type Expr, hcl, literal, literalValue, template } from "../expression/expr.ts";
+import { type Expr, hcl, index, literal, literalValue, template } from "../expression/expr.ts";
 import { and, conditional, equals, not, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
 import {
@@ -41,11 +42,17 @@ function takeFileWriter(task: ModuleTask, attributes: FileAttributes) {
   };
   return (kind: string, path: Expr, body: Settings): readonly StepDraft[] => {
     const draft = { kind, settings: { path, ...body, ...shared }, result: () => ({ dest: path, path }) };
-    const initial = ["content", ...(["owner", "group", "mode"] as const).filter((name) => attributes[name])];
+    if (isPossible(not(force)) && attributes.symbolicMode)
+      task.manual("A relative mode cannot be limited to a new file. Write an octal mode.");
     return [
       ...branch(force, () => [draft]),
       ...branch(not(force), () => [
-        { ...draft, ignoreDrift: initial, suffix: isPossible(force) ? "initial" : undefined },
+        { kind: "stat", suffix: "existing", settings: { path } },
+        {
+          ...draft,
+          suffix: isPossible(force) ? "initial" : undefined,
+          whenRead: (stat) => equals(index(stat, "exists"), false),
+        },
       ]),
       ...symbolicModeStep(path, attributes),
     ];

@@ -20,11 +20,14 @@ export const moduleDifferences = {
     "An account is not removed while it has running processes, and an existing SSH key is not overwritten.",
   "ignored-parameter":
     "A parameter has no equivalent and was left out. It does not affect the resulting state of the host.",
+  "initial-value":
+    "A value that Ansible sets only for a new object is also set when Conn3x adopts an existing one.",
   "key-format":
     "The key is stored as a binary .gpg file if its URL ends in .gpg, and otherwise as an armored .asc file. Correct the extension if apt rejects the key.",
   "line-ending-match":
     "A pattern from a variable ends in \\s or \\n. Ansible also matches it against the line ending, and Conn3x does not.",
   "link-owner": "The link itself belongs to the user that creates it.",
+  "manual-selection": "The alternative is selected manually even if automatic mode already points to it.",
   "missing-object":
     "The read does not fail if the file or key is missing. A step that uses the missing value fails instead.",
   "no-password":

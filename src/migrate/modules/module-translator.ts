@@ -89,6 +89,8 @@ export interface StepDraft {
   readonly suffix?: string | undefined;
   /** A condition in addition to the task's, for example on a computed `state`. */
   readonly when?: Expr | undefined;
+  /** Like `when`, given a reference to the preceding step, which is a read with the same `when` and `key`. */
+  readonly whenRead?: (read: Expr) => Expr;
   /** A string that identifies the object among the items of a loop. The default is the `path` or `name` setting. */
   readonly key?: Expr | undefined;
   /** Whether the order of a loop's items affects the result, as for lines that are appended to a file. */

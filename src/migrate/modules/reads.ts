@@ -165,12 +165,18 @@ const packageFacts = factQuery(
 const serviceFacts = factQuery(
   "service_facts",
   "services",
-  `{ systemctl list-unit-files --type service --no-legend | awk '{ print $1, "inactive" }'; systemctl list-units --type service --all --plain --no-legend | awk '{ print $1, ($4 == "running" ? $4 : "stopped") }'; }`,
+  `{ systemctl list-units --type service --all --plain --no-legend; echo; systemctl list-unit-files --type service --no-legend; } | awk '
+  !NF { files = 1; next }
+  !files { state[$1] = $4 == "running" ? $4 : "stopped"; status[$1] = $2 == "loaded" ? $3 : $2; next }
+  !($1 in state) { state[$1] = "inactive" }
+  status[$1] !~ /^(not-found|masked|failed)$/ { status[$1] = $2 }
+  END { for (name in state) print name, state[name], status[name] }' | sort
+`,
   (output) =>
     hcl(
       "map",
-    )`merge([for row in regexall("(\\S+) (\\S+)", ${output}) : { (row[0]) = { name = row[0], state = row[1], source = "systemd" } }]...)`,
-  "Each systemd service has `name`, `state` and `source`.",
+    )`{ for row in regexall("(\\S+) (\\S+) (\\S+)", ${output}) : row[0] => { name = row[0], state = row[1], status = row[2], source = "systemd" } }`,
+  "Each systemd service has `name`, `state`, `status` and `source`.",
 );
 
 export const readTranslators: readonly ModuleTranslator[] = [

@@ -34,6 +34,7 @@ const renamed = [
   renaming("timezone", "timezone", (task) => ({ name: takeRequired(task, "name") })),
   renaming("alternatives", "alternatives", (task) => {
     takeDefaults(task, { state: "selected" });
+    task.differ("manual-selection");
     return {
       name: takeRequired(task, "name"),
       path: takePath(task, "path"),

@@ -152,6 +152,10 @@ function separateChanges({ guard, frame }: TaskContext): {
   };
 }
 
+/** Refers to a step of the same task, and in a loop to its instance for the same item. */
+const referToInstance = ({ name, options }: Member): Expr =>
+  reference(`step.${name}${options.has("for_each") ? "[each.key]" : ""}`);
+
 function placeDraft(context: TaskContext, draft: StepDraft, name: string): PlacedStep {
   const { frame } = context;
   const { unit } = frame.body;
@@ -218,17 +222,13 @@ export function translateModuleTask(frame: Frame, task: Task): void {
   const { body, run } = frame;
   const drafted = draftLoop(frame, task);
   const names = new Set(body.unit.memberNames);
-  const placed = drafted.flatMap(({ context, drafts, suffix }) =>
-    drafts
-      .filter((draft) => literalValue(draft.when) !== false)
-      .map((draft) =>
-        placeDraft(
-          context,
-          draft,
-          claimName(names, [nameTask(task.node), suffix, draft.suffix].filter(Boolean).join("_")),
-        ),
-      ),
-  );
+  const placed: PlacedStep[] = [];
+  for (const { context, drafts, suffix } of drafted)
+    for (const draft of drafts.filter(({ when }) => literalValue(when) !== false)) {
+      const name = claimName(names, [nameTask(task.node), suffix, draft.suffix].filter(Boolean).join("_"));
+      const read = draft.whenRead?.(referToInstance(placed.at(-1)!.member));
+      placed.push(placeDraft(context, read ? { ...draft, when: and(draft.when, read) } : draft, name));
+    }
   const evaluate = (node: Task["node"]) =>
     evaluateConstant(frame, requireValue(createScope(frame, false), node).value);
   const handlers = resolveNotifications(frame, findKeyword(frame, "notify"), evaluate);

@@ -1,0 +1,68 @@
+/** Configures one host with Ansible and another with the translation of the same playbook, and compares them. */
+import { execFile } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, onTestFinished, test } from "vitest";
+import { findTestProgram } from "../../engines/programs.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { conn3x as runCli } from "../conn3x.ts";
+
+const fixture = join(import.meta.dirname, "modules");
+const ansible = findTestProgram("ansible-playbook");
+const lab = labHosts(2);
+
+describeLab("translated modules", { tags: ["exhaustive"], timeout: 900_000 }, () => {
+  test.skipIf(ansible === undefined)(
+    "adopt Ansible's host, and give a bare host the same state",
+    async () => {
+      const home = mkdtempSync(join(tmpdir(), "conn3x-modules-"));
+      onTestFinished(() => rmSync(home, { recursive: true, force: true }));
+      cpSync(fixture, home, { recursive: true });
+      const login = `ansible_user=deploy ansible_ssh_private_key_file=${lab.lab.keyFile} ansible_python_interpreter=/usr/bin/python3`;
+      const names = ["configured", "bare"];
+      writeFileSync(
+        join(home, "hosts"),
+        lab.hosts.map(({ address }, at) => `${names[at]} ansible_host=${address} ${login}\n`).join(""),
+      );
+      const runOnHosts = (script: string) =>
+        Promise.all(lab.hosts.map((host) => host.must(readFileSync(join(fixture, script), "utf8"))));
+      const conn3x = async (directory: string, line: string) => {
+        const { status, output } = await runCli(join(home, directory), ...line.split(" "));
+        expect(status, output).toBe(0);
+        return output;
+      };
+
+      await runOnHosts("prepare.sh");
+      const sshArguments = `-F /dev/null -o UserKnownHostsFile=${lab.lab.knownHostsFile}`;
+      await promisify(execFile)("sh", ["-c", '"$0" -i hosts -l configured site.yml </dev/null', ansible!], {
+        cwd: home,
+        env: {
+          ...process.env,
+          HOME: home,
+          LC_ALL: "C.UTF-8",
+          ANSIBLE_PIPELINING: "1",
+          ANSIBLE_SSH_COMMON_ARGS: sshArguments,
+        },
+      });
+      const [expected] = await runOnHosts("describe.sh");
+
+      await conn3x(".", "migrate ansible site.yml -inventory hosts -out out");
+      writeFileSync(
+        join(home, "out/provider.tf"),
+        `provider "conn3x" {\n  ssh {\n    known_hosts_file = "${lab.lab.knownHostsFile}"\n  }\n}\n`,
+      );
+      const adoption = await conn3x("out", "plan -limit configured");
+      // An absent step is never adopted, and the content of `results` is computed from reads.
+      const changes = adoption.split("\n").filter((line) => /will be created|adopted and updated/.test(line));
+      expect(
+        changes.map((line) => line.trim().split(/\s+/)[1]),
+        adoption,
+      ).toEqual(["removed", "results"]);
+      await conn3x("out", "apply -auto-approve");
+      expect(await runOnHosts("describe.sh")).toEqual([expected, expected]);
+      await conn3x("out", "plan -detailed-exitcode");
+    },
+  );
+});
