@@ -1,5 +1,5 @@
 /** @module Translates the modules that manage accounts and their access. */
-import { type Expr, hcl, index, list, literal, literalValue, template } from "../expression/expr.ts";
+import { call, type Expr, hcl, index, list, literal, literalValue, template } from "../expression/expr.ts";
 import { and, conditional, equals, mapValue, not, orElse } from "../expression/logic.ts";
 import { asList } from "../expression/parameter-types.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
@@ -117,16 +117,24 @@ const user: ModuleTranslator = {
       remove_home: task.takeBool("remove"),
     };
     const result = (step: Expr) => ({ name, uid: index(step, "uid"), home: index(step, "home") });
+    // The host assigns IDs in the order in which the accounts are created.
+    const isOrdered = isPossible(and(isPresent, not(isSet(settings.uid))));
     const keySteps = sshKeySteps(task, name, isPresent);
     if (!setsPasswordOnce(task) || !isPossible(isSet(hash)))
-      return [{ kind: "user", settings, result }, ...keySteps];
+      return [{ kind: "user", isOrdered, settings, result }, ...keySteps];
     // The password is part of a step that applies only while the account is missing.
     const isMissing = (read: Expr) => hcl("bool")`try(length(${index(read, "entries")}), 1) == 0`;
     const lasting = { ...settings, password_hash: undefined, locked: task.takeBool("password_lock") };
     return [
-      { kind: "getent", suffix: "existing", key: name, settings: { database: "passwd", key: name } },
-      { kind: "user", suffix: "initial", settings, whenRead: isMissing },
-      { kind: "user", settings: lasting, result },
+      {
+        kind: "getent",
+        isOrdered,
+        suffix: "existing",
+        key: name,
+        settings: { database: "passwd", key: name },
+      },
+      { kind: "user", isOrdered, suffix: "initial", settings, whenRead: isMissing },
+      { kind: "user", isOrdered, settings: lasting, result },
       ...keySteps,
     ];
   },
@@ -150,7 +158,12 @@ const group: ModuleTranslator = {
       system: task.takeBool("system"),
     };
     return [
-      { kind: "group", settings, result: (step) => ({ name: settings.name, gid: index(step, "gid") }) },
+      {
+        kind: "group",
+        isOrdered: literalValue(settings.state) !== "absent" && isPossible(not(isSet(settings.gid))),
+        settings,
+        result: (step) => ({ name: settings.name, gid: index(step, "gid") }),
+      },
     ];
   },
 };
@@ -159,7 +172,7 @@ const authorizedKey: ModuleTranslator = {
   names: ["authorized_key"],
   becomes: "`authorized_key`. Keys from a URL are manual.",
   translate(task) {
-    task.ignore("validate_certs", "manage_dir", "follow");
+    task.ignore("validate_certs", "follow");
     takeDefaults(task, { comment: null });
     const [owner, key, options] = [
       takeRequired(task, "user"),
@@ -178,7 +191,30 @@ const authorizedKey: ModuleTranslator = {
       state: takePresence(task),
     };
     const digest = hcl("string")`substr(sha256(${key}), 0, 8)`;
-    return [{ kind: "authorized_key", settings, key: template(owner, ":", digest), isOrdered: true }];
+    const draft = { kind: "authorized_key", settings, key: template(owner, ":", digest), isOrdered: true };
+    const { path, state } = settings;
+    const isWritten = and(isSet(path), not(equals(orElse(state, "present"), "absent")));
+    // For a file in another place, the step does not set the owner and the modes as Ansible does.
+    const directory = branch(and(isWritten, orElse(task.takeBool("manage_dir"), true)), () => [
+      {
+        kind: "directory",
+        suffix: "directory",
+        isOrdered: true,
+        settings: { path: call("string", "dirname", path!), owner, mode: "0700" },
+      },
+    ]);
+    const permissions = branch(isWritten, () => {
+      task.differ("key-file-group");
+      return [
+        {
+          kind: "permissions",
+          suffix: "permissions",
+          isOrdered: true,
+          settings: { path, owner, mode: "0600" },
+        },
+      ];
+    });
+    return [...directory, draft, ...permissions];
   },
 };
 

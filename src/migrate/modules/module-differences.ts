@@ -22,6 +22,8 @@ export const moduleDifferences = {
     "A parameter has no equivalent and was left out. It does not affect the resulting state of the host.",
   "initial-value":
     "A value that Ansible sets only for a new object is also set when Conn3x adopts an existing one.",
+  "key-file-group":
+    "A new authorized keys file and its directory do not get the primary group of the user. Their modes give the group no access.",
   "key-format":
     "The key is stored as a binary .gpg file if its URL ends in .gpg, and otherwise as an armored .asc file. Correct the extension if apt rejects the key.",
   "line-ending-match":
