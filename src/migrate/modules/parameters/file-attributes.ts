@@ -64,10 +64,10 @@ export function takeMode(task: ModuleTask, name: string, isDirectory: boolean): 
       if (typeof known === "number") return literal(formatMode(known));
       if (known !== undefined) return literal(convertMode(String(known), isDirectory));
       const samples = listSamples(task, one);
-      const fromNumber = call("string", "format", "%04o", one);
+      const fromNumber = call("string", "format", "0%03o", one);
       if (one.type === "number") return fromNumber;
-      const text = samples.some((sample) => typeof sample === "string" && /^[1-5]\d\d$/.test(sample))
-        ? hcl("string")`format("%04o", parseint(${one}, 8))`
+      const text = samples.some((sample) => typeof sample === "string" && /^[1-5]\d{2,3}$/.test(sample))
+        ? hcl("string")`format("0%03o", parseint(${one}, 8))`
         : { ...one, type: "string" as const };
       if (!samples.some((sample) => typeof sample === "number")) return text;
       return conditional(hcl("bool")`${one} == tostring(${one})`, text, fromNumber);
@@ -75,7 +75,7 @@ export function takeMode(task: ModuleTask, name: string, isDirectory: boolean): 
   );
 }
 
-const formatMode = (bits: number): string => bits.toString(8).padStart(4, "0");
+const formatMode = (bits: number): string => `0${bits.toString(8).padStart(3, "0")}`;
 
 /** Converts a mode to octal, unless the result depends on the current permissions. */
 function convertMode(mode: string, isDirectory: boolean): string {

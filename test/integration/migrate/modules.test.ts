@@ -1,0 +1,110 @@
+/** Translates tasks for the modules that the lab does not cover. The translator makes a task manual if its steps do not validate. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { createHclEvaluator } from "../../../src/cli/migrate/hcl-evaluator.ts";
+import { validateOutput } from "../../../src/cli/migrate/validate-output.ts";
+import { migrateAnsible } from "../../../src/migrate/index.ts";
+
+/** Translates a play, and returns the report and the circuit with white space collapsed. */
+async function translate(tasks: readonly string[]) {
+  const directory = mkdtempSync(join(tmpdir(), "conn3x-modules-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const [path, out] = [join(directory, "site.yml"), join(directory, "out")];
+  writeFileSync(path, `- hosts: all\n  tasks:\n${tasks.map((task) => `    - ${task}\n`).join("")}`);
+  const defaults = {
+    inventory: undefined,
+    rolesPaths: [],
+    osFamily: "Debian",
+    vaultPassword: undefined,
+    width: 500,
+  };
+  const result = await migrateAnsible({
+    ...defaults,
+    path,
+    out,
+    plays: "auto",
+    evaluate: createHclEvaluator(),
+    validate: validateOutput,
+  });
+  if ("error" in result) throw new Error(result.error);
+  return { ...result, circuit: readFileSync(join(out, "main.circuit.hcl"), "utf8").replace(/\s+/g, " ") };
+}
+
+const translated: readonly (readonly [task: string, expected: string])[] = [
+  ["apt: { name: a, state: absent, purge: yes }", 'name = "a" state = "purged" allow_removal = ["*"]'],
+  ['apt: { name: "b={{ version }}", default_release: "" }', 'name = "b" version = '],
+  ["apt: upgrade=dist", 'package_upgrade { allow_removal = ["*"]'],
+  ["apt: deb=/tmp/c.deb", "dpkg-deb -f /tmp/c.deb Version"],
+  [
+    "apt_repository: { repo: 'deb [arch=amd64] https://u:p@get.example/a-b x main' }",
+    "sources.list.d/get_example_a_b.list",
+  ],
+  ["apt_repository: repo=ppa:team/stable", "add-apt-repository -y ppa:team/stable"],
+  ["apt_key: { id: '0xAB12CD34', keyserver: keys.example }", "apt-key adv --list-public-keys AB12CD34"],
+  [
+    "deb822_repository: { name: a b, uris: 'https://d.example', suites: [x], trusted: yes }",
+    "X-Repolib-Name: a b",
+  ],
+  ["yum_repository: { name: e, description: E, baseurl: 'https://e.example', gpgcheck: no }", "gpgcheck = 0"],
+  ["pip: { name: flask, version: '3.0', virtualenv: /srv/env }", 'packages = ["flask==3.0"]'],
+  ["pip: { name: 'a>=1', state: latest }", "pip3 install -U 'a>=1'"],
+  ["npm: name=yarn global=yes", "npm install --global yarn"],
+  ["file: { path: /srv/a, state: directory, mode: 'u=rwx,go=' }", 'path = "/srv/a" mode = "0700"'],
+  ["copy: { dest: /srv/b, content: b, mode: 644 }", 'mode = "01204"'],
+  ["ini_file: { path: /srv/c, section: s, option: o, value: v, no_extra_spaces: yes }", 'separator = "="'],
+  [
+    "get_url: { url: 'https://f.example/g?x=1', dest: /opt/, checksum: 'sha256:https://f.example/SUMS' }",
+    'path = "/opt/g"',
+  ],
+  [
+    "unarchive: { src: 'https://f.example/h.tgz', dest: /opt/h, remote_src: yes, extra_opts: [--strip-components=1] }",
+    "strip = 1",
+  ],
+  [
+    "git: { repo: 'https://f.example/i', dest: /srv/i, version: HEAD, force: yes }",
+    'url = "https://f.example/i" local_changes = "discard"',
+  ],
+  ['service: { name: j, state: "{{ j_state }}" }', "running = { started = true, stopped = false }["],
+  ["sysctl: { name: vm.k, value: yes }", 'value = "1" path = "/etc/sysctl.conf"'],
+  ["modprobe: { name: l, persistent: present }", "/etc/modules-load.d/l.conf"],
+  ["apache2_module: name=ssl", "test -e /etc/apache2/mods-enabled/ssl.load"],
+  ["ufw: state=enabled", "grep -qx 'Status: active'"],
+  [
+    "postgresql_user: { name: m, role_attr_flags: 'NOLOGIN,CREATEDB' }",
+    "login = false create_database = true",
+  ],
+  ["postgresql_privs: { db: n, roles: m, privs: SELECT, objs: ALL_IN_SCHEMA }", 'on = "all_tables"'],
+  [
+    "mysql_user: { name: o, password: p, priv: 'o.*:select,GRANT' }",
+    'privileges = ["SELECT"] grant_option = true',
+  ],
+  ["docker_container: { name: qq, image: q, state: stopped }", "running = false"],
+  ['authorized_key: { user: r, key: "{{ r_key }}", path: /srv/r/.ssh/keys }', 'owner = "r" mode = "0700"'],
+  ["command: ls a > b", String.raw`run = "ls a \\> b"`],
+  ["command: ls {{ ansible_hostname }}", "run = regex("],
+];
+
+test("translates the parameters of each module into valid steps", async () => {
+  const { report, manualTasks, isValid, circuit } = await translate(translated.map(([task]) => task));
+  expect({ manualTasks, isValid }, report).toEqual({ manualTasks: 0, isValid: true });
+  for (const [task, expected] of translated) expect.soft(circuit, task).toContain(expected);
+});
+
+const manual: readonly (readonly [task: string, reason: string])[] = [
+  ["apt: name=a state=build-dep", "supports state only"],
+  ["apt: name=a policy_rc_d=101", "policy_rc_d"],
+  ["file: path=relative state=directory", "The setting path of a directory step"],
+  ["lineinfile: { path: /a, regexp: '^(?!#)a', line: a }", "RE2"],
+  ['lineinfile: { path: /a, line: "a\\nb" }', "line break"],
+  ["user: name=a password=plain", "The setting password_hash of a user step"],
+  ["uri: url=http://a.example method=POST", "supports method only"],
+  ["mysql_db: name=a state=import", "The setting state of a mysql_database step"],
+];
+
+test("makes a task manual if a parameter cannot be honoured", async () => {
+  const { report, manualTasks } = await translate(manual.map(([task]) => task));
+  expect(manualTasks, report).toBe(manual.length);
+  for (const [, reason] of manual) expect.soft(report).toContain(reason);
+});
