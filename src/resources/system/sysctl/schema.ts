@@ -2,7 +2,16 @@
  * @module Settings of `conn3x_sysctl`.
  */
 
-import { bool, definiteValue, matching, onRemove, type Planned, string } from "../../framework/index.ts";
+import {
+  allOf,
+  bool,
+  checkAbsolutePath,
+  definiteValue,
+  matching,
+  onRemove,
+  type Planned,
+  string,
+} from "../../framework/index.ts";
 import { dottedName, normalizeValue } from "./syntax.ts";
 
 const defaultFile = "zz-conn3x.conf";
@@ -52,9 +61,12 @@ export const sysctlSettings = {
     oneOf: "file",
     description:
       "The full path of the file, instead of `file`. Use it for `/etc/sysctl.conf`, which is Ansible's default.",
-    check: matching(
-      /^\/etc\/sysctl(?:\.d\/\w[\w.+-]*)?\.conf$/,
-      '"/etc/sysctl.conf", or the path of a ".conf" file in /etc/sysctl.d',
+    check: allOf(
+      checkAbsolutePath,
+      matching(
+        /^\/etc\/sysctl(?:\.d\/\w[\w.+-]*)?\.conf$/,
+        '"/etc/sysctl.conf", or the path of a ".conf" file in /etc/sysctl.d',
+      ),
     ),
   }),
   live: bool({
