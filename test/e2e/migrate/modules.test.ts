@@ -46,7 +46,7 @@ describeLab("translated modules", { tags: ["exhaustive"], timeout: 900_000 }, ()
           ANSIBLE_SSH_COMMON_ARGS: sshArguments,
         },
       });
-      const [expected] = await runOnHosts("describe.sh");
+      const expected = await lab.hosts[0]!.must(readFileSync(join(fixture, "describe.sh"), "utf8"));
 
       await conn3x(".", "migrate ansible site.yml -inventory hosts -out out");
       writeFileSync(

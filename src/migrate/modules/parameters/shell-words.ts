@@ -7,7 +7,7 @@ import { editOutline, joinList, matchParts, outline, splitParts } from "./string
 const quoteText = (text: string): string => text.replaceAll("'", "'\\''");
 
 /** Quotes a string as one word. */
-export function quoteWord(value: Expr): Expr {
+function quoteWord(value: Expr): Expr {
   if (/^[\w./:=,@%+-]+$/.test(outline(value))) return template(value);
   const parts = splitParts(value).map((part) =>
     typeof part === "string"
