@@ -48,7 +48,6 @@ export { createNameResolver } from "./name-resolver.ts";
 // Functions that evaluate a configuration without reading the state or connecting to hosts.
 export {
   buildStaticPlan,
-  type RootModuleEvaluator,
   createRootEvaluator,
   listSecretVariableStrings,
 } from "./static-evaluation.ts";

@@ -71,7 +71,7 @@ export function buildStaticPlan(options: ValidateOptions): {
 }
 
 /** A function that evaluates an expression in the root module. Resource attributes evaluate to unknown values. */
-export type RootModuleEvaluator = (expression: Expression) => {
+type RootModuleEvaluator = (expression: Expression) => {
   readonly value: Value;
   readonly diagnostics: readonly Diagnostic[];
 };

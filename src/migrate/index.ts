@@ -35,6 +35,10 @@ export type MigrationResult =
 const printCircuits = ({ circuits }: Translation, isForCheck: boolean) =>
   new Map([...circuits].map(([path, content]) => [path, printDirectory(content, isForCheck)]));
 
+/** Prepares an error for the report, which must not name the staging directory. */
+const toOneLine = (text: string, { staging }: OutputDirectory): string =>
+  text.replaceAll(staging, ".").replace(/\s+/g, " ");
+
 /** The number of validations. An error can hide others, so one is not always enough. */
 const maximumChecks = 8;
 
@@ -83,7 +87,10 @@ async function translateUntilValid(project: Project, options: MigrationOptions, 
     const translation = translateProject(project, options, decisions);
     const texts = printCircuits(translation, true);
     output.stage(texts, translation.copies);
-    const errors = await options.validate(output.staging);
+    const errors = (await options.validate(output.staging)).map((error) => ({
+      ...error,
+      message: toOneLine(error.message, output),
+    }));
     const before = decisions.invalid.size;
     for (const { file = "", line, message } of errors) {
       const content = translation.circuits.get(file);

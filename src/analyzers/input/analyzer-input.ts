@@ -12,7 +12,6 @@ import {
   type Plan,
   type PlannedChange,
   planHasChanges,
-  type RootModuleEvaluator,
   type StreamedResourceChanges,
   type VariableInput,
 } from "../../engine/index.ts";
@@ -68,7 +67,7 @@ export class AnalyzerInputBuilder {
    * Evaluates an expression in the root module, and records sensitive parts of the result so that they are masked in
    * messages.
    */
-  readonly evaluate: RootModuleEvaluator;
+  readonly evaluate: ReturnType<typeof createRootEvaluator>;
   readonly #configuration: Configuration;
   readonly #context: Parameters<typeof changeJson>[1];
   readonly #redactor = new SecretRedactor();

@@ -29,7 +29,7 @@ export async function validateOutput(directory: string): Promise<readonly Output
       .map(({ summary, detail, range }) => ({
         file: range?.file.name.replace(/^\.\//, ""),
         line: range?.file.position(range.start).line ?? 0,
-        message: `${summary}: ${detail.replaceAll(directory, ".").replace(/\s+/g, " ")}`,
+        message: `${summary}: ${detail}`,
       }));
   } finally {
     process.chdir(previous);

@@ -24,7 +24,7 @@ export function readEntry({ run: { project } }: Frame, role: Role, entry: string
 }
 
 /** Returns the name of a role without its author. */
-export const nameRole = ({ name }: Role): string =>
+const nameRole = ({ name }: Role): string =>
   toIdentifier(name.replace(/^.*\.|^ansible[-_](role[-_])?/, ""), "role");
 
 /** Returns the module for a role, and translates it unless an equivalent call has already done so. */
