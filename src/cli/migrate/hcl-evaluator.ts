@@ -4,6 +4,7 @@ import { evaluate } from "../../lang/eval/evaluate.ts";
 import type { Scope } from "../../lang/eval/scope.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
 import type { HclEvaluator } from "../../migrate/index.ts";
+import { containsAnyMark } from "../../values/marks.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import { dynamicType } from "../../values/type.ts";
@@ -11,19 +12,9 @@ import { isMarked, unknownValue, type Value } from "../../values/value.ts";
 
 /** Checks whether the value below some attributes is sensitive, or contains a sensitive value. */
 function isSensitiveAt(value: Value, [first, ...rest]: readonly string[]): boolean {
-  const { data } = value;
-  const children: readonly (Value | undefined)[] =
-    data instanceof Map
-      ? first === undefined
-        ? [...data.values()]
-        : [data.get(first)]
-      : Array.isArray(data)
-        ? data
-        : [];
-  return (
-    isMarked(value, "sensitive") ||
-    children.some((child) => child !== undefined && isSensitiveAt(child, rest))
-  );
+  if (first === undefined) return containsAnyMark(value);
+  const child = (value.data as ReadonlyMap<string, Value>).get(first);
+  return isMarked(value, "sensitive") || (child !== undefined && isSensitiveAt(child, rest));
 }
 
 /** Creates the function with which the translator evaluates the expressions that it generates. */

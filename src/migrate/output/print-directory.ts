@@ -44,7 +44,14 @@ export function printDirectory(content: DirectoryContent, isForCheck: boolean): 
   const inputs = [...(units[0]?.inputs.values() ?? [])].filter(
     (input) => input.isDeclared || used.has(input.name),
   );
-  const variables = inputs.map((input) => printInput(input, inventory === undefined));
+  // Only the inventory can turn an ephemeral password into values that every setting accepts.
+  const usedByUnits = new Set(findReferences("var", bodies.join("\n")));
+  const variables = inputs.map((input) =>
+    printInput(
+      usedByUnits.has(input.name) ? { ...input, isEphemeral: false } : input,
+      inventory === undefined,
+    ),
+  );
   return formatPrinted(
     [printComments(header), preamble, ...variables, ...locals, ...bodies].filter(Boolean).join("\n"),
   );

@@ -1,5 +1,14 @@
 /** Runs a project with Ansible and its translation with Conn3x, and compares the files that both create. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -32,7 +41,13 @@ async function runAnsible(): Promise<Record<string, string>> {
     writeFileSync(join(cwd, name), text);
   }
   const root = mkdtempSync(join(cwd, "ansible-"));
-  const env = { HOME: cwd, LC_ALL: "C.UTF-8", ANSIBLE_REMOTE_TMP: join(cwd, "tmp"), ANSIBLE_PIPELINING: "1" };
+  const env = {
+    HOME: cwd,
+    LC_ALL: "C.UTF-8",
+    ANSIBLE_REMOTE_TMP: join(cwd, "tmp"),
+    ANSIBLE_PIPELINING: "1",
+    ANSIBLE_PYTHON_INTERPRETER: join(dirname(realpathSync(ansible!)), "python"),
+  };
   const { status, stdout, stderr } = await builtProgram.spawn(
     ansible!,
     ["-i", "inventory/hosts", "-e", `root=${root}`, "site.yml"],

@@ -11,15 +11,20 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { keywordDifferences } from "../../../src/migrate/report/differences.ts";
-import { bundleProgram } from "../../support/program.ts";
+import { bundleProgram, type Program } from "../../support/program.ts";
 
 const workspace = mkdtempSync(join(tmpdir(), "conn3x-migrate-"));
 afterAll(() => rmSync(workspace, { recursive: true }));
 
-async function createProject(files: Readonly<Record<string, string>>) {
-  const [cwd, program] = [mkdtempSync(join(workspace, "project-")), await bundleProgram()];
+let program: Program;
+beforeAll(async () => {
+  program = await bundleProgram();
+}, 180_000);
+
+function createProject(files: Readonly<Record<string, string>>) {
+  const cwd = mkdtempSync(join(workspace, "project-"));
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(cwd, name)), { recursive: true });
     writeFileSync(join(cwd, name), text);
@@ -36,7 +41,7 @@ async function createProject(files: Readonly<Record<string, string>>) {
 }
 
 test("classifies every task, and fails validation for the manual ones", async () => {
-  const { run, read, listResults } = await createProject({
+  const { run, read, listResults } = createProject({
     "shop/defaults/main.yml": "# The port.\nshop_port: 80\n",
     "shop/tasks/main.yml": `
 - { name: plain, copy: { dest: /etc/shop, content: "{{ shop_port }}" } }
@@ -67,7 +72,7 @@ test("classifies every task, and fails validation for the manual ones", async ()
 
 test("reads nothing outside the project, and survives recursive includes", async () => {
   writeFileSync(join(workspace, "private.yml"), "token: planted\n");
-  const { cwd, run, listResults } = await createProject({
+  const { cwd, run, listResults } = createProject({
     "again.yml": "- { name: again, include_tasks: again.yml }\n",
     "site.yml": `
 - hosts: all
@@ -90,7 +95,7 @@ test("reads nothing outside the project, and survives recursive includes", async
 });
 
 test("turns a play of actions into a procedure, and never overwrites the result", async () => {
-  const { cwd, run, read } = await createProject({
+  const { cwd, run, read } = createProject({
     "site.yml": "- hosts: all\n  tasks: [{ command: /bin/true }]\n",
     "bad.yml": "- [",
   });
