@@ -16,7 +16,7 @@ import { builtProgram } from "../../support/program.ts";
 import { findTestProgram } from "../programs.ts";
 import { project } from "./project.ts";
 
-const [ansible, tofu] = [findTestProgram("ansible-playbook"), findTestProgram("tofu")];
+const ansible = findTestProgram("ansible-playbook");
 const cwd = mkdtempSync(join(tmpdir(), "conn3x-migrate-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
@@ -27,10 +27,7 @@ function readTree(root: string): Record<string, string> {
 }
 
 async function conn3x(...args: readonly string[]): Promise<string> {
-  const { status, stdout, stderr } = await builtProgram.run(args, {
-    cwd,
-    env: { PATH: `${dirname(tofu ?? "")}:${process.env.PATH}` },
-  });
+  const { status, stdout, stderr } = await builtProgram.run(args, { cwd });
   expect(status, stdout + stderr).toBe(0);
   return stdout;
 }
@@ -76,6 +73,6 @@ test.skipIf(!ansible)(
   () => compareWithAnsible("embedded", []),
 );
 
-test.skipIf(!ansible || !tofu)("OpenTofu does the same", { timeout: 300_000, tags: ["exhaustive"] }, () =>
+test.skipIf(!ansible)("OpenTofu does the same", { timeout: 300_000, tags: ["exhaustive"] }, () =>
   compareWithAnsible("tofu", ["-engine=tofu"]),
 );
