@@ -132,6 +132,9 @@ describe("the sandbox", () => {
     // The loop uses up most of the budget cheaply, which keeps the test short.
     "{% for i in range(5) %}{% set s = 'a' * 30000000 %}{% endfor %}{{ ('a' * 40 ~ '!') is match('(a+)+$') }}",
     "{% set n = namespace(s='ab') %}{% for i in range(99) %}{% set n.s = n.s + n.s %}{% endfor %}",
+    "{{ ['a' * 30000000] * 1000 }}",
+    "{{ [{'a' * 30000000: 1}] * 1000 }}",
+    "{{ [[{}] * 2000] * 2000 }}",
     "{% set l = [] | list %}{{ l.append(l) }}{{ l }}.",
     "{% macro m() %}{{ m() }}{% endmacro %}{{ m() }}",
     `{{ ${"(".repeat(5000)}1${")".repeat(5000)} }}`,

@@ -13,6 +13,8 @@ const maxCpuMicroseconds = 60_000_000;
 
 /** The cost of one interpreted operation, such as evaluating a node or visiting an item. */
 export const stepCost = 8;
+/** The cost of a new list or dictionary without its items, which reflects its size in memory. */
+export const containerCost = 64;
 
 let remaining = Number.POSITIVE_INFINITY;
 let depth = 0;

@@ -1,5 +1,5 @@
 /** @module Combines the output of a template into its result, by the rules of ansible-core 2.19 and later. */
-import { joinStrings, spend } from "../python/budget.ts";
+import { containerCost, joinStrings, spend, stepCost } from "../python/budget.ts";
 import { capture, fail } from "../python/marker.ts";
 import { toText } from "../python/to-text.ts";
 import {
@@ -30,14 +30,16 @@ export function concatenate(output: readonly Value[]): Value {
  * @throws {Marker} the first marker in the value
  */
 export function finalize(value: Value): JinjaData {
-  spend(2);
+  // A value can contain the same part many times, as with YAML aliases. The caller converts each occurrence to HCL.
+  spend(2 * stepCost + (typeof value === "string" ? value.length / 4 : 0));
   if (isScalar(value)) return value;
+  spend(4 * containerCost);
   if (value === emptyUndefined) fail('An inline "if" without "else" has no value here.');
   if (Array.isArray(value) && !(value instanceof Range))
     return value.filter((item) => item !== omit).map(finalize);
   if (isMapping(value)) {
     const entries = listEntries(value).filter(([, item]) => item !== omit);
-    return new Map(entries.map(([key, item]) => [key, finalize(item)]));
+    return new Map(entries.map(([key, item]) => [finalize(key) as Scalar, finalize(item)]));
   }
   if (value === omit) return fail('The result is "omit", which is not a value.');
   const advice = value instanceof Range ? ' Add the filter "list".' : "";
