@@ -148,8 +148,12 @@ export class VariableEvaluator {
       const result = evaluateString(template.text, {
         origin: splitLocation(template.origin.location),
         searchPath: [this.#options.playbookDirectory],
-        variables: (name) =>
-          host.has(name) || !isJinjaGlobal(name) ? this.#read(name, host, trace, trace) : undefined,
+        variables: (name) => {
+          if (host.has(name) || !isJinjaGlobal(name)) return this.#read(name, host, trace, trace);
+          // Another host may have a variable with the name of this function, such as `namespace`.
+          trace.reads.set(name, host.getDefinition(name));
+          return undefined;
+        },
       });
       if (result === omit || containsNonFinite(result))
         return new Failure("has a result that HCL cannot represent");
