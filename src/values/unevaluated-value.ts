@@ -1,13 +1,33 @@
 /**
  * @module Recognises the object that replaces an inventory value whose Jinja template cannot be evaluated while the
- * inventory is read: `{ conn3x_unevaluated = { template, file, line, error } }`.
+ * inventory is read: `{ conn3x_unevaluated = { template, file, line, error, vaulted, seal } }`.
  */
+import { isEntries } from "./compact-entries.ts";
 import { memoize } from "./memoize.ts";
 import { children, getPath } from "./nested-values.ts";
-import type { Type } from "./type.ts";
-import type { Value } from "./value.ts";
+import { boolType, type Type } from "./type.ts";
+import { setValue, type Value } from "./value.ts";
 
 export const unevaluatedKey = "conn3x_unevaluated";
+
+/**
+ * The attribute `seal` of an unevaluated value. Decoding JSON, YAML or CSV never gives a set, and neither does a Jinja
+ * expression, so data from a host cannot imitate it.
+ */
+export const seal: Value = setValue(boolType, []);
+
+/** Checks whether a value contains, at any depth, an imitation of an unevaluated value, whose template must not run. */
+export function containsForgery(value: Value): boolean {
+  return isEntries(value.data) ? hasForgedEntry(value.data) : [...children(value)].some(containsForgery);
+}
+
+/** The result is cached, because every host's template can receive the same map of hosts. */
+const hasForgedEntry = memoize((entries: ReadonlyMap<string, Value>): boolean => {
+  const details = entries.get(unevaluatedKey);
+  if (details === undefined) return [...entries.values()].some(containsForgery);
+  const found = isEntries(details.data) ? details.data.get("seal") : undefined;
+  return found?.type.kind !== "set" || found.data === null;
+});
 
 /** Checks whether a value itself is an unevaluated inventory value. */
 export const isUnevaluated = ({ type }: Value): boolean =>

@@ -10,6 +10,7 @@ import { DecryptionError, decryptionFunctions } from "../../lang/decryption/inde
 import { JinjaError } from "../../lang/jinja/index.ts";
 import { fromPlain, toPlain } from "../../values/plain-data.ts";
 import { dynamicType, stringType } from "../../values/type.ts";
+import { containsForgery, unevaluatedKey } from "../../values/unevaluated-value.ts";
 import type { Value } from "../../values/value.ts";
 import { listConfiguredHosts, SshConfigError } from "../ssh/index.ts";
 import { expandHome, inventoryFunction } from "./ansible/inventory-function.ts";
@@ -54,11 +55,15 @@ export const providerFunctions: readonly ProviderFunction[] = [
  * @param decrypts whether to decrypt files. Otherwise, their secrets are unknown values.
  */
 export function callProviderFunction(
-  { call, preview = call, callWithMarks }: ProviderFunction,
+  { call, preview = call, callWithMarks, checkTemplate }: ProviderFunction,
   args: readonly Value[],
   directory: string,
   decrypts: boolean,
 ): Value | { readonly error: string } {
+  if (checkTemplate !== undefined && args.some(containsForgery))
+    return {
+      error: `an argument has an attribute "${unevaluatedKey}" that does not come from ansible_inventory. If it is decoded data from a host, that host may be compromised. Pass only the attributes that the template needs`,
+    };
   try {
     if (callWithMarks !== undefined) return callWithMarks(args.map(toPlain), directory, decrypts);
     return fromPlain((decrypts ? call : preview)?.(args.map(toPlain), directory), dynamicType);

@@ -39,6 +39,9 @@ const fail = (reason: string): never => {
   throw new JinjaMarker("unsupported", reason);
 };
 
+const vaultedReason =
+  "The value of this variable cannot be evaluated. The reason is not shown, because the file is encrypted. If the value is not a template, mark it with !unsafe.";
+
 /** The variables of the template's own host, or those of one entry of `hostvars`. */
 export class HostScope {
   readonly #inputs: TemplateInputs;
@@ -238,7 +241,7 @@ export class HostScope {
   }
 
   #evaluate(unevaluated: PlainObject): JinjaValue {
-    const { template, file, line, error } = unevaluated;
+    const { template, file, line, error, vaulted } = unevaluated;
     const origin = { file: typeof file === "string" ? file : "<variable>", line: Number(line ?? 1) };
     if (typeof template !== "string")
       return new JinjaMarker(
@@ -255,11 +258,16 @@ export class HostScope {
         origin,
       );
     this.#results.set(unevaluated, undefined);
-    const result = evaluateVariable(template, {
+    const value = evaluateVariable(template, {
       variables: this.resolve,
       origin,
       searchPath: this.#inputs.searchPath,
     });
+    // Any part of a vaulted template may be a secret, such as a password that happens to contain braces.
+    const result =
+      vaulted === true && value instanceof JinjaMarker
+        ? new JinjaMarker(value.kind, vaultedReason, origin)
+        : value;
     this.#results.set(unevaluated, result);
     return result;
   }

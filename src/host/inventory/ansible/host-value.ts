@@ -10,7 +10,7 @@ import { isElements } from "../../../values/nested-values.ts";
 import { fromPlain } from "../../../values/plain-data.ts";
 import { collectStrings, registerSecrets } from "../../../values/secrets/secret-registry.ts";
 import { dynamicType } from "../../../values/type.ts";
-import { unevaluatedKey } from "../../../values/unevaluated-value.ts";
+import { seal, unevaluatedKey } from "../../../values/unevaluated-value.ts";
 import {
   isMarked,
   objectValue,
@@ -49,8 +49,12 @@ function convert(value: EvaluatedValue & object, depth: number): Value {
   }
   if (value instanceof UnevaluatedTemplate) {
     const { template, error } = value;
-    const details = { template: template.text, ...splitLocation(template.origin.location), error };
-    return fromPlain({ [unevaluatedKey]: details }, dynamicType);
+    const { location, isVaulted } = template.origin;
+    const details = { template: template.text, ...splitLocation(location), error, vaulted: isVaulted };
+    const entries = Object.entries(details).map(
+      ([name, part]) => [name, fromPlain(part, dynamicType)] as const,
+    );
+    return objectValue({ [unevaluatedKey]: objectValue(new Map(entries).set("seal", seal)) });
   }
   if (value instanceof Unknown) return fromPlain(value, dynamicType);
   const convertChild = (child: EvaluatedValue): Value => toMarkedValue(child, Math.max(depth - 1, 0));

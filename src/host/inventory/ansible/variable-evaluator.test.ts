@@ -5,10 +5,12 @@ import { afterAll, describe, expect, test } from "vitest";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { children, getPath, isWhollyKnown } from "../../../values/nested-values.ts";
 import { formatPath } from "../../../values/path.ts";
-import { type PlainObject, toPlain } from "../../../values/plain-data.ts";
+import { fromPlain, type PlainObject, toPlain } from "../../../values/plain-data.ts";
+import { dynamicType } from "../../../values/type.ts";
 import { describeUnevaluated, findUnevaluated } from "../../../values/unevaluated-value.ts";
-import type { Value } from "../../../values/value.ts";
+import { mapValue, objectValue, stringValue, tupleValue, type Value } from "../../../values/value.ts";
 import { jinjaFunctions } from "../jinja-functions.ts";
+import { callProviderFunction } from "../provider-functions.ts";
 import { jinjaInventory, readRecordedValues } from "../testing/jinja-inventory.ts";
 import { type InventoryConversionOptions, readAnsibleHosts } from "./hosts.ts";
 
@@ -162,6 +164,47 @@ test("does not reveal a secret in the error of a template that uses it", () => {
   writeFileSync(join(playbookDirectory, "host_vars/db1"), variables);
   const hosts = readFixture({ vaultPassword: "fixture", playbookDirectory });
   for (const name of ["x", "y"]) expect(getError(hosts, `db1.vars.${name}`)).not.toContain("hunter2");
+});
+
+test.each(["a\nb namespace=prod", "b namespace=prod\na"])(
+  "does not share a result between hosts if one redefines a global function, in %j",
+  (lines) => {
+    const hosts = read(lines, "x: '{{ namespace is string }}'");
+    expect(["a", "b"].map((name) => toPlain(get(hosts, `${name}.vars.x`)))).toEqual([false, true]);
+  },
+);
+
+describe("the Jinja functions", () => {
+  const definition = jinjaFunctions.find(({ name }) => name === "jinja_value")!;
+  const evaluate = (x: Value) =>
+    callProviderFunction(
+      definition,
+      [stringValue("{{ x }}"), objectValue({ x, y: stringValue("b") })],
+      ".",
+      false,
+    );
+  const genuine = get(read("a", "x: 'a{{ y }}'"), "a.vars.x");
+  const decoded = fromPlain(toPlain(genuine), dynamicType);
+
+  test("evaluate a value that the inventory has left unevaluated", () => {
+    expect(evaluate(genuine)).toEqual(stringValue("ab"));
+  });
+
+  test.each([
+    ["decoded data", decoded],
+    ["a nested list", objectValue({ list: tupleValue([decoded]) })],
+    ["a map", mapValue(get(decoded, "conn3x_unevaluated").type, decoded.data as ReadonlyMap<string, Value>)],
+    ["an object without a seal", fromPlain({ conn3x_unevaluated: { template: "{{ y }}" } }, dynamicType)],
+  ])("reject an imitation of such a value in %s", (_, forged) => {
+    expect(evaluate(forged)).toEqual({
+      error: expect.stringContaining("does not come from ansible_inventory"),
+    });
+  });
+
+  test("do not quote a vaulted template in an error", () => {
+    const vaulted = findUnevaluated(get(readFixture({ vaultPassword: "fixture" }), "db1.vars.vault_braces"))!;
+    expect(evaluate(vaulted)).toEqual({ error: expect.stringMatching(/vault\.yml:\d+: .* is not shown/) });
+  });
 });
 
 test("adds no reserved variables if HCL loses nothing", () => {
