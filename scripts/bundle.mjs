@@ -93,7 +93,10 @@ const separateTarBundle = {
 const separateMigrateBundle = {
   name: "migrate-apart",
   setup: ({ onResolve }) =>
-    onResolve({ filter: /\/migrate\/index\.ts$/ }, () => ({ path: "./conn3x-migrate.cjs", external: true })),
+    onResolve({ filter: /^\.\/ansible\/index\.ts$/ }, () => ({
+      path: "./conn3x-migrate.cjs",
+      external: true,
+    })),
 };
 
 /** Embeds the bundle of the plug-in worker thread in a program as a string. */
@@ -275,7 +278,7 @@ export async function buildCli(directory, version, plugins = []) {
       outfile: join(directory, "conn3x-commands.cjs"),
     }),
     build({
-      ...programOptions("src/migrate/index.ts", version),
+      ...programOptions("src/cli/migrate/ansible/index.ts", version),
       plugins: [separateAgeBundle, separateMiniJinjaBundle, ...commands.plugins],
       outfile: join(directory, "conn3x-migrate.cjs"),
     }),

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { keywordDifferences } from "../../../src/migrate/report/differences.ts";
+import { keywordDifferences } from "../../../src/cli/migrate/ansible/report/differences.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 
 const workspace = mkdtempSync(join(tmpdir(), "conn3x-migrate-"));
