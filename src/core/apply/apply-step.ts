@@ -18,6 +18,7 @@ import { findDeclaredChange } from "../guards/perform-guarded.ts";
 import { protectChange } from "../guards/protect-change.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
+import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -183,7 +184,9 @@ export async function buildStepResponse(
     const [localRequest, data] = [dropPriorIfMoved(request, before.recreate), buildPrivateData(work, before)];
     const filled = fillUnknownValues(kind, request.planned, after);
     const revision = await findRevisionToKeep({ ...work, request: localRequest }, after, filled);
-    const isUnchanged = after.wasUpToDate === true || getAdoptionRole(kind.type, filled) === "read";
+    const isUnchanged =
+      (after.wasUpToDate === true && !editsDeliveredFile(context, kind, filled, "restored")) ||
+      getAdoptionRole(kind.type, filled) === "read";
     const state = assignRevision(filled, () => revision ?? createRevision(context, request, isUnchanged));
     const applied = plainObject(state);
     context.objects.recordWrite(getHostIdentity(session), kind, applied);

@@ -108,7 +108,8 @@ export async function converge(work: StepApplyContext, before: ReadResult<unknow
   return { ...verifiedResult(work, desired, responses, after), wasUpToDate };
 }
 
-const outdatedAdoptionError = (kind: AnyStepImplementation, desired: PlainObject): Diagnostic =>
+/** Returns the error for a step that `-adopt` required to be up to date, but that needs an operation. */
+export const outdatedAdoptionError = (kind: AnyStepImplementation, desired: PlainObject): Diagnostic =>
   errorDiagnostic(
     "host-changed-since-plan",
     "Host has changed since the plan",

@@ -10,7 +10,7 @@ import {
   parseLaterEdits,
 } from "../../resources/framework/later-edits.ts";
 import { groupBy } from "../../values/group-by.ts";
-import type { ConvergeResult, StepApplyContext } from "../apply/converge.ts";
+import { type ConvergeResult, outdatedAdoptionError, type StepApplyContext } from "../apply/converge.ts";
 import { beginWriting } from "../apply/preflight-check.ts";
 import { settle } from "../concurrency.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
@@ -34,6 +34,7 @@ export async function applyLaterEdits(
   const { before, after, records: old } = history;
   for (const path of findOutdatedFiles(before, after))
     if (old?.has(path)) context.deliveries.on(session).restored.add(path);
+  const changes = context.restarts.changeCount(getHostIdentity(session));
   const outcomes: { path: string; delivered: string; isComplete: boolean }[] = [];
   for (const [path, edits] of groupBy(parseLaterEdits(after), (edit) => edit.path)) {
     const name = getName(desired, path);
@@ -53,7 +54,9 @@ export async function applyLaterEdits(
     path,
     { delivered, edited: isComplete ? getHostHash(kind, desired, found, path) : undefined },
   ]);
-  return { ...result, editedFiles: new Map(records) };
+  const hasEdited =
+    request.adoption !== undefined && context.restarts.changeCount(getHostIdentity(session)) > changes;
+  return { ...result, editedFiles: new Map(records), ...(hasEdited && { wasUpToDate: false }) };
 }
 
 /**
@@ -108,6 +111,9 @@ async function applyEdit(work: StepApplyContext, edit: LaterEdit): Promise<void>
   const found = await context.facts.read(session, kind, object, "act");
   const operations = kind.operate(object, found);
   if (operations.length === 0) return;
+  if (work.request.adoption === "required") throw new InstanceFailure(outdatedAdoptionError(kind, object));
+  // The edit's own step will find nothing to do, but `-adopt` must not count that step as unchanged.
+  if (work.request.adoption !== undefined) context.deliveries.on(session).restored.add(edit.path);
   // The delivering step only restores content. A step that sets metadata must remove it, so it must not adopt it.
   if (amends !== "content") context.deliveries.recordOriginal({ session, kind, desired: object }, found);
   beginWriting(context, session);

@@ -2,13 +2,15 @@
  * @module Hides the later edits of a file from the step that delivers it, so that they do not count as drift. An edit
  * is hidden only while the file is exactly as the edits left it. Any other change makes the step deliver it again.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { findOutdatedFiles, parseLaterEdits } from "../../resources/framework/later-edits.ts";
+import { findOutdatedFiles, type LaterEdit, parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { getDeliveredName, secretEditMarker } from "../../values/schema/file-roles.ts";
@@ -20,6 +22,7 @@ import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { EditedFileRecords } from "../stored/edited-file-records.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { toEditStep } from "./edit-step.ts";
+import { loadDeliveredContent, predictEditedHash } from "./predict-edits.ts";
 
 /** Returns the `later_edits` of a resource, or null if the resource is null or has no such setting. */
 export function getLaterEdits(object: Value): Plain {
@@ -83,10 +86,33 @@ export function getEditHistory(
   };
 }
 
-/** Checks whether the files of a step already have exactly the planned edits. */
-export const hasCompleteEdits = ({ before, after, records }: EditHistory): boolean =>
-  isDeepStrictEqual(before, after) &&
-  [...(records?.values() ?? [])].every(({ edited }) => edited !== undefined);
+/** Checks whether the files of a step already have exactly the planned edits. Without records, it reads the host. */
+export async function hasCompleteEdits(
+  context: ProviderContext,
+  session: Session,
+  { before, after, records }: EditHistory,
+): Promise<boolean> {
+  if (isDeepStrictEqual(before, after))
+    return [...(records?.values() ?? [])].every(({ edited }) => edited !== undefined);
+  return records === undefined && areInPlace(context, session, parseLaterEdits(after), "plan_check");
+}
+
+/** Checks whether none of the edits needs an operation on the host. */
+async function areInPlace(
+  { facts, kinds }: ProviderContext,
+  session: Session,
+  edits: readonly LaterEdit[],
+  purpose: "plan_check" | "verify",
+): Promise<boolean> {
+  const operations = await Promise.all(
+    edits
+      .flatMap((edit) => toEditStep(kinds, edit) ?? [])
+      .map(async ({ kind, object }) =>
+        kind.operate(object, await facts.read(session, kind, object, purpose)),
+      ),
+  );
+  return operations.flat().length === 0;
+}
 
 /** Returns facts in which each file that is as its edits left it has the hash of its delivered content. */
 export function concealInFacts<F>(
@@ -113,6 +139,27 @@ export function concealInFacts<F>(
   }
   // The cast is safe because the hook returns facts of the same kind.
   return { ...found, facts: facts as F };
+}
+
+/** Adds a record for each file that has none, but is exactly as the delivery and the planned edits would leave it. */
+async function withPredictedRecords(
+  { kinds }: ProviderContext,
+  kind: AnyStepImplementation,
+  settings: PlainObject,
+  found: ReadResult<unknown>,
+  { after, records }: EditHistory,
+): Promise<EditedFileRecords> {
+  const all = new Map(records);
+  if (found.state !== "present") return all;
+  for (const [path, edits] of groupBy(parseLaterEdits(after), (edit) => edit.path)) {
+    const [name, edited] = [getName(settings, path), getHostHash(kind, settings, found, path)];
+    if (all.has(path) || name === undefined || edited === undefined) continue;
+    const delivered = kind.delivery!.getDesiredHash({ settings, facts: found.facts, name });
+    if (delivered === undefined || delivered === edited) continue;
+    const content = await loadDeliveredContent(kind, settings, found, { path, sha256: delivered });
+    if (content && predictEditedHash(kinds, content, edits) === edited) all.set(path, { delivered, edited });
+  }
+  return all;
 }
 
 /** The hash that the state records for a changed file that may contain the secret of another step. */
@@ -157,7 +204,8 @@ export function concealLaterEdits(
   const read: FactReader["read"] = async (session, queried, object, purpose) => {
     if (queried.type !== kind.type) return context.facts.read(session, queried, object, purpose);
     const found = await context.facts.read(session, queried, { ...object, later_edits: all }, purpose);
-    return concealInFacts(kind, object, found, history);
+    const records = await withPredictedRecords(context, kind, object, found, history);
+    return concealInFacts(kind, object, found, { ...history, records });
   };
   return { ...context, facts: { read }, unconcealed: context };
 }
@@ -167,7 +215,7 @@ export function concealLaterEdits(
  * file on the host is recorded as the result. Also registers the changed files, which the run will deliver again.
  */
 export async function refreshRecords(
-  { facts, kinds, deliveries }: ProviderContext,
+  context: ProviderContext,
   {
     session,
     kind,
@@ -180,18 +228,12 @@ export async function refreshRecords(
   for (const [path, record] of records) {
     const actual = getHostHash(kind, object, found, path);
     if (record.edited !== undefined) {
-      if (actual !== record.edited) deliveries.on(session).pending.add(path);
+      if (actual !== record.edited) context.deliveries.on(session).pending.add(path);
       continue;
     }
-    const steps = parseLaterEdits(object.later_edits).flatMap((edit) =>
-      edit.path === path ? (toEditStep(kinds, edit) ?? []) : [],
-    );
-    const operations = await Promise.all(
-      steps.map(async (step) =>
-        step.kind.operate(step.object, await facts.read(session, step.kind, step.object, "verify")),
-      ),
-    );
-    if (operations.flat().length === 0) completed.set(path, { ...record, edited: actual });
+    const edits = parseLaterEdits(object.later_edits).filter((edit) => edit.path === path);
+    if (await areInPlace(context, session, edits, "verify"))
+      completed.set(path, { ...record, edited: actual });
   }
   return completed;
 }

@@ -11,7 +11,7 @@ export interface HostDeliveries {
   readonly pending: Set<string>;
   /** The paths of the files from which the plan removes edits by delivering them again. */
   readonly restoring: Set<string>;
-  /** The paths of the files from which the run has removed edits by delivering them again. */
+  /** The paths of the files from which the run has removed edits by delivering them again, or that `-adopt` had to edit. */
   readonly restored: Set<string>;
   /** The facts of the steps whose metadata a delivering step has set for them, from before that change. */
   readonly original: Map<string, ReadResult<unknown>>;

@@ -221,7 +221,11 @@ async function checkAgainstHost(
     needsNoOperation:
       operations?.length === 0 &&
       (!hasLaterEdits(prior, planned) ||
-        hasCompleteEdits(getEditHistory(context, kind, prior, planned, priorPrivate))),
+        (await hasCompleteEdits(
+          context,
+          session,
+          getEditHistory(context, kind, prior, planned, priorPrivate),
+        ))),
     needsNoOperationIfShared: ifShared?.length === 0,
     involvedPackages: forecastInvolvedPackages(kind, object, found),
     deferredErrors:

@@ -1,0 +1,63 @@
+/**
+ * @module Recognises a file that already has its later edits although the delivering step has no record of them. That is
+ * the case if another tool has configured the host.
+ */
+import { createHash } from "node:crypto";
+import { getRegularFileSize, readRegular } from "../../platform/files/read-regular.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import { hasUnknown } from "../../resources/framework/known-setting-values.ts";
+import type { LaterEdit } from "../../resources/framework/later-edits.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { toEditStep } from "./edit-step.ts";
+
+const hash = (content: Buffer): string => createHash("sha256").update(content).digest("hex");
+
+/** The size in bytes of the largest local file that is loaded to predict its edits. */
+const maxSourceBytes = 16 * 1024 * 1024;
+
+/**
+ * Returns the content that a step would write to a path. Returns undefined if a setting is unknown, or if only the host
+ * can produce the content, as for an archive.
+ *
+ * @param sha256 the hash of the content that the step delivers
+ */
+export async function loadDeliveredContent(
+  kind: AnyStepImplementation,
+  settings: PlainObject,
+  found: ReadResult<unknown>,
+  { path, sha256 }: { readonly path: string; readonly sha256: string },
+): Promise<Buffer | undefined> {
+  const isOpen = (name: string) => hasUnknown(settings[name]!) && !kind.schema.attributes[name]?.computed;
+  if (Object.keys(settings).some(isOpen)) return undefined;
+  const known = Object.entries(settings).map(([name, value]) => [name, hasUnknown(value) ? null : value]);
+  const put = kind
+    .operate(Object.fromEntries(known), found)
+    .find((operation) => operation.do === "put" && removeExtraSlashes(operation.path) === path);
+  if (put?.do !== "put") return undefined;
+  // The step itself reports a file that cannot be read.
+  const content = Buffer.isBuffer(put.content)
+    ? put.content
+    : await readSource(put.content.localPath).catch(() => undefined);
+  return content !== undefined && hash(content) === sha256 ? content : undefined;
+}
+
+const readSource = async (path: string): Promise<Buffer | undefined> =>
+  (await getRegularFileSize(path)) > maxSourceBytes ? undefined : readRegular(path);
+
+/** Returns the SHA-256 of a content after the edits. Returns undefined if an edit fails or would change the result again. */
+export function predictEditedHash(
+  kinds: ReadonlyMap<string, Kind>,
+  delivered: Buffer,
+  edits: readonly LaterEdit[],
+): string | undefined {
+  const steps = edits
+    .map((edit) => toEditStep(kinds, edit))
+    .filter((step) => (step?.amends ?? "content") === "content");
+  const apply = (content: Buffer | undefined, step: (typeof steps)[number]) =>
+    content && step?.kind.fileEdit?.apply(step.object, content);
+  const edited = steps.reduce(apply, delivered);
+  return edited && steps.every((step) => apply(edited, step)?.equals(edited)) ? hash(edited) : undefined;
+}
