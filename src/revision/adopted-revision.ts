@@ -1,5 +1,5 @@
 /**
- * @module Marks the revisions that `-adopt` assigns without changing a host (rule C18). The mark is part of the revision
+ * @module Marks the revisions that `-adopt` or an import assigns without changing a host (rule C18). The mark is part of the revision
  * so that it reaches the triggers of a handler in every engine, in other shards and in later runs.
  */
 import { isEntries } from "../values/compact-entries.ts";

@@ -4,6 +4,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { findCircuitLogin, sshBlock } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import { toAdoptedRevision } from "../../revision/adopted-revision.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -91,7 +92,9 @@ async function importOne(
     );
   const observed = kind.observe(found.facts, object);
   const secrets = await hashImportedSecrets(context.hashes, kind, observed, found.facts);
-  const state = { ...observed, id: kind.id.of(observed), revision: context.generateRevision() };
+  // An import does not change the host, so `-adopt` may record the handlers of the step (rule C18).
+  const revision = toAdoptedRevision(context.generateRevision());
+  const state = { ...observed, id: kind.id.of(observed), revision };
   return {
     type,
     state: withSsh(withoutWriteOnly(schema, fromPlain(state, schemaType(schema))), ssh),
