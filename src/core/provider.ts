@@ -147,6 +147,8 @@ export interface PlanRequest {
   readonly isMissing?: boolean;
   /** Whether the plan evaluates the guards of a new command, as `-adopt` requires. Defaults to false. */
   readonly checksGuards?: boolean;
+  /** The role of a new instance that `-adopt` may record without running it. Later reads then ignore it (rule L2). */
+  readonly recordableAs?: "handler" | "step" | undefined;
 }
 
 /**

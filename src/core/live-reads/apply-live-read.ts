@@ -1,13 +1,15 @@
 /** @module Applies a read, such as `stat`, by reading its host at the position of the step (rule L2). */
 
-import { hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { errorDiagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { LiveReadKind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { boolValue, isUnknown, objectValue, unknownValue } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import { failureResponse, getSshBlock } from "../apply/apply-response.ts";
 import { applyStep } from "../apply/apply-step.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import type { ProviderContext } from "../provider-context.ts";
+import { getSession, type ProviderContext } from "../provider-context.ts";
 
 /** Reads the results. Those that the plan has already shown are kept, with a warning if they are out of date. */
 export async function applyLiveRead(
@@ -24,12 +26,25 @@ export async function applyLiveRead(
   const state = new Map(getFields(response.state));
   const shown = results.filter((name) => !isUnknown(planned.get(name)!));
   const differs = shown.some((name) => !valuesEqual(planned.get(name)!, state.get(name)!));
-  const isOutdated = differs && isUnknown(planned.get("outdated")!);
+  const isSuspect = differs && isUnknown(planned.get("outdated")!);
+  const isOutdated = isSuspect && planned.get("known_in_plan")!.data === true;
+  // Without `known_in_plan`, the plan has shown the result only because it expected `-adopt` to run nothing before it.
+  if (isSuspect && !isOutdated && hasChangedHost(context, request))
+    return failureResponse(request, refutedError);
   for (const name of shown) state.set(name, planned.get(name)!);
   state.set("outdated", boolValue(isOutdated));
   const diagnostics = [...response.diagnostics, ...(isOutdated ? [outdatedWarning] : [])];
   return { ...response, state: objectValue(state), diagnostics };
 }
+
+const hasChangedHost = (context: ProviderContext, { planned }: ApplyRequest): boolean =>
+  context.restarts.changeCount(getHostIdentity(getSession(context, getSshBlock(planned)))) > 0;
+
+const refutedError = errorDiagnostic(
+  "host-changed-since-plan",
+  "Host has changed since the plan",
+  "The plan read this result because it expected -adopt to record the earlier commands and handlers. One of them had to run, and the result has changed. Create a new plan, then apply it.",
+);
 
 const outdatedWarning = warningDiagnostic(
   "read-outdated",

@@ -89,10 +89,12 @@ async function obtainResults(
   const found = isCurrent
     ? { object: planned, diagnostics: [] }
     : await readHost(context, kind, planned, config);
-  if (found.object === undefined || !mayChange(found.object)) return found;
-  return isPinned
+  if (found.object === undefined) return found;
+  const isAffected = mayChange(found.object);
+  if (isAffected && !isPinned) return { diagnostics: [] };
+  return isAffected || context.run.changedPaths.followsAssumption(kind.type, config)
     ? { ...found, object: withValues(found.object, ["outdated"], unknownValue) }
-    : { diagnostics: [] };
+    : found;
 }
 
 async function readHost(

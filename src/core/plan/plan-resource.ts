@@ -11,6 +11,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
+import { getAdoptionRole } from "../adoption/adoption-role.ts";
 import { recordPlannedProvenance } from "../claims/provenance.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
 import { mayModifyHost } from "../forecast/planned-sequence.ts";
@@ -157,11 +158,16 @@ function withInheritedValues(
 /** Records the objects of a change for the reads that are planned later, unless it leaves the host as it is. */
 function recordChangedPaths(
   { run }: ProviderContext,
-  { type, prior }: PlanRequest,
+  { type, prior, recordableAs }: PlanRequest,
   { decision, planned, realNames }: PlanResponse,
 ): void {
-  if (decision.action === "none" || !mayModifyHost({ type, decision, before: prior, after: planned })) return;
-  for (const object of [prior, planned]) run.changedPaths.record(type, object, realNames);
+  if (decision.action === "none") return;
+  const role = recordableAs && getAdoptionRole(type, planned);
+  if (role === "evidence" && decision.needsNoOperation) run.changedPaths.recordEvidence(type, planned);
+  if (!mayModifyHost({ type, decision, before: prior, after: planned })) return;
+  if (recordableAs === "handler" || role === "once")
+    run.changedPaths.assumeRecorded(type, planned, recordableAs === "step");
+  else for (const object of [prior, planned]) run.changedPaths.record(type, object, realNames);
 }
 
 /** Checks whether a command that has already run must run again if its live condition is true (rule L3). */

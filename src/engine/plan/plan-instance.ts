@@ -61,6 +61,7 @@ export interface InstanceToPlan {
   readonly removals?: PlanRequest["removals"];
   /** See `PlanRequest.checksGuards`. */
   readonly checksGuards?: boolean;
+  readonly recordableAs?: PlanRequest["recordableAs"];
   /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
   readonly replacing: Reason | undefined;
   /** Whether the instance edits a file that an earlier step no longer delivers. See `orphaned-edits.ts`. */
@@ -296,6 +297,7 @@ async function requestPlans(
     ...(instance.followsOtherHosts && { followsOtherHosts: true }),
     ...(instance.removals?.length && { removals: instance.removals }),
     ...(instance.checksGuards && { checksGuards: true }),
+    ...(instance.recordableAs && { recordableAs: instance.recordableAs }),
     ...(forced === undefined && { mayInherit: true }),
   };
   if (existing === undefined || forced !== undefined) {

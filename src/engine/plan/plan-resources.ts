@@ -6,6 +6,7 @@ import { isLiveReadType, mayInvalidate } from "../../core/index.ts";
 import { adaptOptimization } from "../../platform/v8/flags.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress } from "../../values/address.ts";
+import { memoize } from "../../values/memoize.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
@@ -17,6 +18,7 @@ import {
   listInstanceKeys,
 } from "../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
+import { findUsedResults } from "./adoption/find-used-results.ts";
 import { changingDependencies } from "./change-reasons.ts";
 import { listFleetInstances, listUnappliedForeignKeys } from "./foreign-instances.ts";
 import { startInGroups } from "./host-limiter.ts";
@@ -218,6 +220,7 @@ function expandInstances(
     changingDependencies(referring, (other) => listFleetInstances(planning, other, false));
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
   const listRemovals = isLiveReadType(type.name) ? indexPendingRemovals(planning, loaded) : undefined;
+  const isRecordable = planning.adopts === true && !getUsedResults(planning.loaded).has(address);
   const keys = planning.bypassed.omit(address, listInstanceKeys(expansion));
   adaptOptimization(keys.length * planning.loaded.resources.size);
   const toInstance = (key: InstanceKey): InstanceToPlan => {
@@ -238,6 +241,9 @@ function expandInstances(
       followsOtherHosts,
       ...(listRemovals && { removals: listRemovals(subject.host) }),
       ...(planning.adopts && { checksGuards: true }),
+      ...(isRecordable &&
+        refreshed === undefined &&
+        !subject.isShared && { recordableAs: subject.role === "handler" ? "handler" : "step" }),
       replacing: findReplaceReason(planning, loaded, key, self, problems),
       ...(refreshed !== undefined && orphans.isOrphaned(loaded, refreshed) && { isOrphanedEdit: true }),
     };
@@ -246,6 +252,8 @@ function expandInstances(
     planning.unapplied.add(toInstance(key), planning.scopes, planning.values);
   return keys.map(toInstance);
 }
+
+const getUsedResults = memoize(findUsedResults);
 
 /** Checks whether a resource depends on one that may have no instance on the same host. */
 const mayFollowOtherHosts = (
