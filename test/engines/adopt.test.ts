@@ -1,5 +1,5 @@
 /** Tests `-adopt` with every engine on local hosts. Each command and handler appends to a log, which is the oracle. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -59,7 +59,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     };
     write("main.circuit.hcl", configuration);
     for (const name of existing.split(" ")) write(name, "x");
-    return { write, run, apply };
+    return { directory, write, run, apply };
   }
 
   test("runs commands and handlers only on the hosts that are not configured", options, async () => {
@@ -142,9 +142,9 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     const { run, apply } = setUp(
       circuit(
         "done marked",
-        file("config") +
-          command("early") +
+        command("early") +
           block("step", "marker", "stat", `path = ${path("marker")}`) +
+          file("config") +
           file("extra", `when = step.marker.exists\n${notify()}`) +
           command("init", `creates = ${path("config")}`, `when = !step.marker.exists\n${notify()}`) +
           command("late", "", notify("reload")) +
@@ -157,6 +157,100 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("late-marked reload-marked restart-marked");
     await run("plan -detailed-exitcode");
   });
+
+  const edit = (name: string, kind: string, settings: string, target = "config"): string =>
+    block("step", name, kind, `path = ${path(target)}\n${settings}`, notify());
+
+  test("adopts a file that already has the edits of later steps", options, async () => {
+    const { directory, write, run, apply } = setUp(
+      circuit(
+        "done unedited",
+        file("config", notify(), '"port 1\\nold\\n"') +
+          edit("port", "line", 'regexp = "^port"\nline = "port 2"') +
+          edit("word", "replace", 'regexp = "old"\nreplacement = "new"') +
+          edit("mode", "permissions", 'mode = "0644"') +
+          block("step", "copy", "file", `path = ${path("copy")}\nsource = "source"`, notify()) +
+          edit("key", "line", 'line = "y"', "copy") +
+          command("init") +
+          handler(),
+      ),
+      "done/config",
+    );
+    write("source", "x\n");
+    write("done/config", "port 2\nnew\n");
+    write("unedited/config", "port 1\nold\n");
+    for (const host of ["done", "unedited"]) write(`${host}/copy`, "x\ny\n");
+    const identify = () => ["config", "copy"].map((one) => statSync(join(directory, "done", one)).ctimeMs);
+    const before = identify();
+    const plan = await run("plan -limit=done");
+    expect(plan).toContain("To record them without running them, add -adopt.");
+    expect(plan).not.toMatch(/and updated|receives the edits/);
+    expect(await apply()).toBe("init-unedited restart-unedited");
+    expect(identify()).toEqual(before);
+    expect(readFileSync(join(directory, "unedited/config"), "utf8")).toBe("port 2\nnew\n");
+    await run("plan -detailed-exitcode");
+  });
+
+  test("notices that a step has changed since a saved plan", options, async () => {
+    const steps = file("config", "", '"x\\n"') + edit("line", "line", 'line = "y"') + handler();
+    const { directory, write, run, apply } = setUp(
+      circuit("a", steps, "one") + circuit("b", steps + command("init"), "two"),
+      "a/config",
+    );
+    for (const host of ["a", "b"]) write(`${host}/config`, "x\ny\n");
+    await run("plan -adopt -out=saved");
+    for (const host of ["a", "b"]) write(`${host}/config`, "x\n");
+    write("log", "");
+    expect(await run("apply saved", 1)).toContain("is no longer up to date");
+    const read = (name: string) => readFileSync(join(directory, name), "utf8");
+    expect(["log", "a/config", "b/config"].map(read)).toEqual(["restart-a\n", "x\ny\n", "x\n"]);
+    expect(await apply()).toBe("init-b restart-b");
+  });
+
+  test("records the handler of an imported step that is up to date", options, async () => {
+    const { write, run, apply } = setUp(circuit("a b", file("config", notify()) + handler()), "a/config");
+    write("b/config", "y");
+    write(
+      "import.tf",
+      `import {\nfor_each = toset(["a", "b"])\nto = conn3x_file.web__config[each.key]\nid = "web/\${each.key}:\${path.cwd}/\${each.key}/config"\n}\n`,
+    );
+    expect(await apply()).toBe("restart-b");
+    await run("plan -detailed-exitcode");
+  });
+
+  // OpenTofu and Terraform leave every new read to the apply.
+  if (name === "embedded") {
+    const count = block(
+      "step",
+      "count",
+      "query",
+      `run = "cat \${path.cwd}/log | grep -c \${host.name} || :"`,
+    );
+    const report = file("report", "", "trimspace(step.count.stdout)");
+
+    test("plans a read after handlers and commands that are recorded", async () => {
+      const check = block("step", "check", "assert", 'condition = true\nmessage = "no"');
+      const { directory, write, run, apply } = setUp(
+        circuit("bare done", check + file("config", notify()) + command("init") + handler(), "one") +
+          circuit("bare done", `depends_on = [circuit.one]\n${count}${report}`, "two"),
+        "done/config",
+      );
+      write("done/report", "0");
+      expect(await run("plan -adopt -limit=done")).not.toMatch(/and updated|not known/);
+      expect(await apply()).toBe("init-bare restart-bare");
+      expect(readFileSync(join(directory, "bare/report"), "utf8")).toBe("2");
+    });
+
+    test("fails instead of using a read that a command has outdated", async () => {
+      const { directory, run } = setUp(
+        circuit("bare", file("config") + command("init") + count + report),
+        "bare/config",
+      );
+      expect(await run("apply -adopt -auto-approve", 1)).toContain("the result has changed");
+      await run("apply -auto-approve");
+      expect(readFileSync(join(directory, "bare/report"), "utf8")).toBe("1");
+    });
+  }
 
   const shared = (more: string) =>
     circuit("lb", "", "balancer") +

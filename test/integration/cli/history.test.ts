@@ -1,7 +1,7 @@
 /** Tests that commands are recorded, and runs the commands of `docs/guides/history.md`. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
@@ -150,6 +150,34 @@ test("records saved plans, state commands, ad hoc commands and destroy, but no r
     { operation: "apply", approval: "saved-plan", approver: "bob" },
   ]);
   expect(readHistory()).not.toContain("HUSH");
+});
+
+test("records the commands that the API's adopt option does not run", async () => {
+  const [file, marker] = [join(site.directory, "settings"), join(site.directory, "seeded")];
+  writeFileSync(file, "x");
+  site.write(`circuit "web" {
+    hosts = { web1 = "web1" }
+    ssh { transport = "local" }
+    step "settings" {
+      file {
+        path    = "${file}"
+        content = "x"
+      }
+    }
+    step "seed" {
+      command { run = "touch ${marker}" }
+    }
+  }`);
+  const before = process.cwd();
+  process.chdir(site.directory);
+  onTestFinished(() => process.chdir(before));
+  const opened = await openPlan({ adopt: true });
+  await opened.apply().finally(opened.close);
+  expect(existsSync(marker)).toBe(false);
+  expect(listResults(await showLatest())).toEqual([
+    "web/settings web1 adopt succeeded",
+    "web/seed web1 adopt succeeded",
+  ]);
 });
 
 test("records an apply through the API, and escapes a tampered record in every format", async () => {
