@@ -22,6 +22,8 @@ needs_role: "{{ app_name }}!"
 `,
   "roles/base/tasks/main.yml": `
 - file: path={{ root }}/base state=directory mode=0750
+- shell: echo once >> {{ root }}/guarded creates={{ root }}/marker
+- copy: { dest: "{{ root }}/marker", content: done }
 - set_fact: { from_base: "{{ ansible_system | lower }}" }
 `,
   "roles/app/meta/main.yml": "dependencies: [base]\n",

@@ -2,6 +2,8 @@ import { moduleDifferences } from "../modules/module-differences.ts";
 
 /** The named differences that keywords and control flow cause, each with the explanation for the report. */
 export const keywordDifferences = {
+  "marker-file":
+    "A later task creates the path in `creates`. The command runs once if the path is missing, but not again if you delete the path.",
   "runs-once":
     "Ansible runs the command in every run. Conn3x runs it once, and again when its settings change. Add `creates`, `unless` or `triggers` if it must run at other times.",
   "runs-in-plan":

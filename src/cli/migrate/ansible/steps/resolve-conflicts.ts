@@ -5,6 +5,7 @@
 import { type Expr, literal, literalValue } from "../expression/expr.ts";
 import { and, conditional, implies, not } from "../expression/logic.ts";
 import type { Frame } from "../frame.ts";
+import { sh } from "../modules/parameters/shell-words.ts";
 import type { Member } from "../output/unit.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 
@@ -48,15 +49,35 @@ function identify(frame: Frame, { kind, settings, options, type }: Member): stri
 const isRemoval = ({ kind, settings }: Member): boolean =>
   kind === "absent" || literalValue(settings.get("state")) === "absent";
 
+const writesContent = ({ kind }: Member): boolean => ["file", "template", "download"].includes(kind);
+
+/**
+ * Replaces `creates` with `only_if` in the earlier commands whose path a new step creates. For Ansible, `creates` is only a
+ * condition, whereas a `command` step fails if it does not create the path itself.
+ */
+function relaxCreates(frame: Frame, later: Member): void {
+  const resolve = (path: Expr) => evaluateConstant(frame, path) ?? path.source;
+  const created = later.settings.get(writesContent(later) ? "path" : "creates");
+  if (created === undefined || later.options.has("for_each")) return;
+  for (const { settings, task } of frame.body.unit.members.filter((one) => one !== later)) {
+    const path = settings.get("creates");
+    if (path === undefined || path.nullable || settings.has("only_if") || resolve(path) !== resolve(created))
+      continue;
+    settings.delete("creates");
+    settings.set("only_if", sh`test ! -e ${path}`);
+    frame.run.outcomes.differ(task, "marker-file", `It is created by ${later.name}.`);
+  }
+}
+
 /** Makes the earlier steps for the object of a new step give way to it. */
 export function resolveConflicts(frame: Frame, later: Member): void {
+  relaxCreates(frame, later);
   const { unit } = frame.body;
   const identity = identify(frame, later);
   // An earlier step cannot refer to a later one, so the plan has to report such a conflict.
   if (identity === undefined || unit.dependsOnSteps(later.when)) return;
   for (const earlier of unit.members.filter((one) => one !== later && identify(frame, one) === identity)) {
     if (literalValue(and(earlier.when, later.when)) === false) continue;
-    const writesContent = (one: Member) => ["file", "template", "download"].includes(one.kind);
     const isReplaced =
       isRemoval(earlier) !== isRemoval(later) ||
       (![earlier.kind, later.kind].includes("permissions") &&
