@@ -1,5 +1,5 @@
 /**
- * Runs `examples/fleet` and the documentation pages about modules on real hosts. The hosts share this machine's clock,
+ * Runs `examples/fleet` and the tutorial about modules on real hosts. The hosts share this machine's clock,
  * so their timestamps are comparable.
  */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -86,13 +86,11 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
     expect(await left()).toBe("/etc/motd\n");
   });
 
-  test.each([
-    ["tutorials/fleet.md", [0, 0, 1, 0, 0]],
-    ["guides/migrate-from-ansible.md", [0, 0, 0]],
-  ])("%s", { tags: ["exhaustive"] }, async (page, expected) => {
-    const directory = createConfigDirectory(page.replace("/", "-"));
+  test("follows the fleet tutorial", { tags: ["exhaustive"] }, async () => {
+    const expected = [0, 0, 1, 0, 0];
+    const directory = createConfigDirectory("tutorial");
     const statuses: number[] = [];
-    await followPage(page, {
+    await followPage("tutorials/fleet.md", {
       directory,
       ours: (text) => text.replace(/10\.0\.1\.([5-7])/g, (_, last) => lab.hosts[Number(last) - 5]!.address),
       async run(args) {

@@ -15,23 +15,29 @@ export interface PageEnvironment {
   readonly ours: (text: string) => string;
   /** Runs `conn3x` and returns its output. */
   readonly run: (args: readonly string[]) => Promise<string>;
+  /** Maps the names of the page's other programs to functions like {@link run}. */
+  readonly programs?: Readonly<Record<string, PageEnvironment["run"]>>;
 }
 
 /** Executes the page at the given path, relative to `docs`, and returns the number of commands that were run. */
-export async function followPage(page: string, { directory, ours, run }: PageEnvironment): Promise<number> {
+export async function followPage(
+  page: string,
+  { directory, ours, run, programs }: PageEnvironment,
+): Promise<number> {
   const text = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
   let commands = 0;
   for (const [, info = "", block = ""] of text.matchAll(/^```(.+)\n([\s\S]*?)^```$/gm)) {
     const [language, name] = info.split(" ");
-    if (language === "hcl" && name !== undefined) {
+    if (name !== undefined) {
       mkdirSync(dirname(join(directory, name)), { recursive: true });
       writeFileSync(join(directory, name), ours(block));
     }
     if (language !== "console") continue;
     for (const { command, shown } of parseTranscript(block)) {
-      const [called, ...args] = splitWords(ours(command));
-      expect(called).toBe("conn3x");
-      let rest = normalizeOutput(await run(args));
+      const [called = "", ...args] = splitWords(ours(command));
+      const program = called === "conn3x" ? run : programs?.[called];
+      if (program === undefined) throw new Error(`${page} runs ${called}, which the test does not provide.`);
+      let rest = normalizeOutput(await program(args));
       for (const passage of shown) {
         const expected = normalizeOutput(ours(passage));
         const at = rest.indexOf(expected);
