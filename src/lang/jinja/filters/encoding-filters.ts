@@ -21,6 +21,7 @@ import {
   iterate,
   type Value,
 } from "../python/value.ts";
+import { passwordHash } from "./password-hash.ts";
 
 function toJson(value: Value, indent: Value, sortKeys: Value, ensureAscii: Value, separators: Value): string {
   const [itemSeparator, keySeparator] =
@@ -141,6 +142,7 @@ export const encodingFilters: BuiltinTable = {
   from_yaml_all: defineBuiltin("data", (text) => (typeof text === "string" ? readYaml(text) : (text ?? []))),
   hash: defineBuiltin("data hashtype?", computeHash),
   md5: defineBuiltin("data", (value) => computeHash(value, "md5")),
+  password_hash: passwordHash,
   sha1: defineBuiltin("data", computeHash),
   to_json: (args, keywords) =>
     args.length > 1 ? failUnsupported('A positional argument of "to_json"') : toPlainJson(args, keywords),
