@@ -70,6 +70,16 @@ test("restores the order of keys, and rejects only order-dependent uses of an am
   expect(() => evaluate("{{ d | list }}", variables, options)).toThrow("ambiguous");
 });
 
+test.each<[listed: string[][], expected: string]>([
+  [[], "abc"],
+  [[["b", "c", "a"]], "bca"],
+])("orders a host's dictionary only by the host's own key orders %j", (listed, expected) => {
+  const own = { vars: { list: [{ d: { a: 1, b: 2, c: 3 } }], conn3x_key_order: listed } };
+  const source = "{{ [list[0].d | join, hostvars.other.list[0].d | join] }}";
+  const variables = { conn3x_key_order: [["c", "b", "a"]] };
+  expect(evaluate(source, variables, { host: own, hosts: { other: own } })).toEqual([expected, expected]);
+});
+
 test("sorts groups whose order is not known only on request", () => {
   const options = { hosts: { a: { groups: ["web", "db"] } } };
   expect(() => evaluate("{{ groups | list }}", {}, options)).toThrow("order of the groups");

@@ -111,3 +111,17 @@ test("the reference lists every named difference", () => {
   for (const [name, text] of Object.entries(keywordDifferences))
     expect(page).toContain(`| \`${name}\` | ${text} |`);
 });
+
+test("reports a sorted inventory dictionary that takes the key order of a play", async () => {
+  const { run, read } = await createProject({
+    "hosts.yml": "all: { hosts: { a: { same: [{ a: 1, b: 2 }], other: { a: 1, c: 2 } } } }",
+    "site.yml": `
+- hosts: all
+  vars: { own: { b: 1, a: 2 } }
+  tasks:
+    - copy: { dest: /x, content: "{{ [own, same, other] | to_json }}" }
+`,
+  });
+  await run("migrate", "ansible", "site.yml", "-inventory", "hosts.yml");
+  expect(read("MIGRATION.md").match(/(?<=dictionary in the inventory variable )\w+/g)).toEqual(["same"]);
+});

@@ -13,6 +13,7 @@ import type { Project } from "./project/project.ts";
 import { isYamlName } from "./project/role.ts";
 import { isBlock } from "./project/task.ts";
 import { getEntries, listItems, type YamlNode } from "./project/yaml-node.ts";
+import { findReorderedVariables } from "./report/find-reordered-variables.ts";
 import { Outcomes } from "./report/outcomes.ts";
 import { vaultPasswordVariable } from "./variables/convert-value.ts";
 import { vaultPasswordInput } from "./variables/variable-scope.ts";
@@ -143,7 +144,7 @@ function markUnreachedTasks({ project, outcomes, osFamily }: Run): void {
       attempt(() => mark(listItems(project.files.readYaml(path)), role.name));
 }
 
-function addProjectNotes({ project, inventory, outcomes: { notes } }: Run): void {
+function addProjectNotes({ project, inventory, plays, modules, outcomes: { notes } }: Run): void {
   const { files, directory, settings } = project;
   if (!inventory && ["group_vars", "host_vars"].some((name) => files.typeOf(join(directory, name))))
     notes.add(
@@ -152,6 +153,11 @@ function addProjectNotes({ project, inventory, outcomes: { notes } }: Run): void
   if (inventory && project.roles.length > 0)
     notes.add(
       "Each module receives the variables that the inventory defines now. If you add one to the inventory later, also pass it in the module block.",
+    );
+  const units = [...plays, ...modules.map(({ body }) => body.unit)];
+  for (const name of inventory ? findReorderedVariables(inventory, units) : [])
+    notes.add(
+      `A dictionary in the inventory variable ${name} has the same keys as one in a role or play, in another order. Jinja iterates over both in the order of the role or play. If the order matters, write the keys in the same order in both.`,
     );
   if (settings.get("hash_behaviour") === "merge")
     notes.add(

@@ -51,7 +51,10 @@ export class HostScope {
   readonly #hosts: readonly Plain[];
   readonly #others: Map<string, HostScope>;
   readonly #facts: FactVariables;
+  /** The key orders for `variables`, which may contain values of the host. */
   readonly #orders: KeyOrders;
+  /** The key orders for the host's variables. A sorted dictionary is not listed, and must not take another's order. */
+  readonly #hostOrders: KeyOrders;
   /** The results of unevaluated values. An entry is undefined while it is being evaluated. */
   readonly #results = new Map<PlainObject, JinjaValue | undefined>();
 
@@ -65,10 +68,9 @@ export class HostScope {
       ...(key === undefined ? [] : [getAttribute(hosts, key), getAttribute(playHosts, key)]),
     ].filter((one) => one !== undefined);
     this.#facts = new FactVariables(this.#hosts, (variable) => this.#advise(variable, "facts"));
-    this.#orders = combineKeyOrders([
-      getAttribute(variables, hiddenVariables.keyOrder),
-      ...this.#hosts.map((one) => getHostVariable(one, hiddenVariables.keyOrder)),
-    ]);
+    const hostOrders = this.#hosts.map((one) => getHostVariable(one, hiddenVariables.keyOrder));
+    this.#orders = combineKeyOrders([getAttribute(variables, hiddenVariables.keyOrder), ...hostOrders]);
+    this.#hostOrders = combineKeyOrders(hostOrders);
   }
 
   /** Returns the value of a variable, undefined if Ansible would not define it, or a marker for an error. */
@@ -85,7 +87,8 @@ export class HostScope {
     if (Object.values<string>(hiddenVariables).includes(name)) return undefined;
     const { variables, optional } = this.#inputs;
     const passed = this.#key === undefined ? getAttribute(variables, name) : undefined;
-    if (passed !== undefined && !(passed === null && optional.includes(name))) return this.#convert(passed);
+    if (passed !== undefined && !(passed === null && optional.includes(name)))
+      return this.#convert(passed, this.#orders);
     const fact = getFactName(name);
     const defined = this.#findSpecial(name) ?? (fact === undefined ? undefined : this.#facts.find(fact));
     if (defined !== undefined) return defined;
@@ -222,20 +225,20 @@ export class HostScope {
     );
   }
 
-  #convert(value: Plain): JinjaValue {
+  #convert(value: Plain, orders = this.#hostOrders): JinjaValue {
     if (typeof value === "number") return Number.isInteger(value) ? BigInt(value) : value;
-    if (Array.isArray(value)) return value.map((item) => this.#convert(item));
+    if (Array.isArray(value)) return value.map((item) => this.#convert(item, orders));
     if (!isPlainObject(value)) return value as JinjaValue;
     const unevaluated = getAttribute(value, unevaluatedKey);
     if (isPlainObject(unevaluated)) return this.#evaluate(unevaluated);
     return new LazyMapping(
       (needsOrder) => {
         const keys = Object.keys(value).sort();
-        return (needsOrder && keys.length > 1 && this.#orders(keys)) || keys;
+        return (needsOrder && keys.length > 1 && orders(keys)) || keys;
       },
       (key) => {
         const item = typeof key === "string" ? getAttribute(value, key) : undefined;
-        return item === undefined ? undefined : this.#convert(item);
+        return item === undefined ? undefined : this.#convert(item, orders);
       },
     );
   }
