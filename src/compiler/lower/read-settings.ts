@@ -1,12 +1,11 @@
 /** @module Builds the settings that connect reads, such as `stat`, with the steps that use their results. */
 
-import { collectBodyExpressions } from "../../compiler/lower/expressions.ts";
-import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
-import { findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { findHostDependencies } from "../per-host/host-dependencies.ts";
+import { collectBodyExpressions } from "./expressions.ts";
 import { buildAt } from "./syntax-builder.ts";
 
 /** Returns `known_in_plan` for a read that a `for_each` needs, and `live_when` for a step whose `when` uses a read. */

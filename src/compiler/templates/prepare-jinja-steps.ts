@@ -7,7 +7,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { playHostVariables } from "../../host/inventory/ansible-context/variable-names.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { templateStep } from "../../resources/index.ts";
-import { visitExpression } from "../lower/rewrite-expression.ts";
+import { usesEach } from "../lower/guard-for-each.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { ParsedFile } from "../model.ts";
 import { readCircuitName } from "../per-host/circuit-hosts-references.ts";
@@ -109,14 +109,6 @@ function withOptions(
     build.attribute(jinjaOptionsName, build.object(Object.fromEntries(defined))),
   ];
   return { ...block, body: { ...block.body, items } };
-}
-
-function usesEach(expression: Expression): boolean {
-  let found = false;
-  visitExpression(expression, (node) => {
-    found ||= node.kind === "variable" && node.name === "each";
-  });
-  return found;
 }
 
 /** Returns a setting of a circuit's `ssh` block or argument. It is false, for "not known", if it depends on `each`. */
