@@ -205,6 +205,29 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
         /attribute[\s│]+named[\s│]+"path"/,
       );
     });
+
+    test(`${runner} skips a step whose for_each is an unevaluated inventory value`, options, async () => {
+      const { workspace, apply, expectEmptyPlan } = openProject(engine, runner);
+      workspace.write("hosts.yml", 'all: { hosts: { a: { later: "{{ from_a_role }}" } } }');
+      const text = (when: boolean) =>
+        circuit(
+          step("tidy", "directory", "path = local.root\npurge = true") +
+            ["local.later", "toset(local.later)", "{ for one in local.later : one.name => one }"]
+              .map((loop, i) =>
+                step(
+                  `s${i}`,
+                  "directory",
+                  `path = ${at("${each.key}")}`,
+                  `for_each = ${loop}\nwhen = ${when}`,
+                ),
+              )
+              .join(""),
+          'locals { later = provider::conn3x::ansible_inventory("hosts.yml").a.vars.later }',
+        );
+      await apply(text(false));
+      await expectEmptyPlan();
+      if (runner !== "plain") expect(await apply(text(true), 1)).toContain("from_a_role");
+    });
   }
 
   test("the first plan knows the results after steps that are only adopted", async () => {

@@ -1,6 +1,6 @@
 /** @module Makes `when` a guard for the `for_each` of a step, and for the settings that other steps copy (rule L4). */
 
-import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { Expression, FunctionCall } from "../../lang/hcl/syntax-tree.ts";
 import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { literalKeys } from "../hosts/literal-expressions.ts";
@@ -43,8 +43,14 @@ export function buildForEachGuard(
   const mayApply = build.not(
     build.parentheses(build.equal(build.parentheses(condition), build.keyword(false))),
   );
-  return build.call("try", isValid, mayApply, build.keyword(true));
+  return buildGuardCall(isValid, mayApply, build.keyword(true));
 }
+
+/** Builds a call of `try` that also catches the use of an unevaluated inventory value. */
+const buildGuardCall = (first: Expression, ...fallbacks: Expression[]): FunctionCall => ({
+  ...(buildAt(first).call("try", first, ...fallbacks) as FunctionCall),
+  catchesUnevaluated: true,
+});
 
 /** Splits `a && b && c` into its operands. */
 function listOperands(node: Expression): readonly Expression[] {
@@ -69,5 +75,5 @@ export function usesEach(expression: Expression): boolean {
  */
 export function guardCopiedList({ when }: StepDeclaration, list: Expression): Expression {
   const build = buildAt(list);
-  return when === undefined ? list : build.call("try", list, build.tuple([]));
+  return when === undefined ? list : buildGuardCall(list, build.tuple([]));
 }

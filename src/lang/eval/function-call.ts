@@ -79,7 +79,12 @@ function reportUnknownFunction(call: FunctionCall, evaluator: Evaluator): Value 
 
 function callLazily(definition: LazyFunction, call: FunctionCall, evaluator: Evaluator): Value {
   const fixedArgs = call.expandFinal ? call.args.slice(0, -1) : call.args;
-  const args = fixedArgs.map((expression) => () => evaluateLazyArgument(expression, evaluator));
+  const args = fixedArgs.map(
+    (expression) => () =>
+      call.catchesUnevaluated
+        ? evaluator.tryEvaluate(expression)
+        : evaluateLazyArgument(expression, evaluator),
+  );
   if (call.expandFinal) {
     const expanded = expandFinal(call.args.at(-1)!, evaluator);
     if ("unknown" in expanded) return withMarks(dynamicUnknown, expanded.unknown.marks ?? []);

@@ -205,6 +205,8 @@ export interface FunctionCall extends SourceRange {
   readonly args: readonly Expression[];
   /** Whether the last argument is followed by `...`. */
   readonly expandFinal: boolean;
+  /** Set on a generated call of `try` that catches the use of an unevaluated inventory value, unlike a user's call. */
+  readonly catchesUnevaluated?: true;
 }
 
 export interface UnaryExpression extends SourceRange {
