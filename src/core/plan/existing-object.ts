@@ -53,6 +53,8 @@ function existingObject(kind: AnyStepImplementation, planned: Value, observed: P
     const attribute = kind.schema.attributes[name];
     // A setting that is not configured keeps its value on the host, so it is not a difference.
     if (attribute?.observed !== true || observed[name] === undefined || isUnknown(value)) return value;
+    // A plan never contains a write-only value. Its companion attribute shows whether it differs.
+    if (attribute.writeOnly !== undefined) return value;
     const there = fromPlain(observed[name], attribute.type);
     return containsAnyMark(value) || attribute.sensitive === true ? withMark(there, "sensitive") : there;
   });

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sshBlock } from "../../../src/host/login/index.ts";
 import { accountFileTools } from "../../../src/resources/access/shared/accounts/account-files.ts";
-import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
+import { fromPlain, type PlainObject, toPlain } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -376,6 +376,14 @@ END`);
       expect(/removes the user from ([^"]*)/.exec(JSON.stringify(decision))?.[1]).toBe(shown);
     },
   );
+
+  test("adopting an account sets an ignored password, and the plan contains neither hash", async () => {
+    await sh("useradd -p '$6$salt$old' adopted");
+    const settings = { name: "adopted", password_hash: "$6$salt$new", drift: { ignore: ["password_hash"] } };
+    const { decision } = await made("user", settings);
+    expect(toPlain(decision.existing!)).toMatchObject({ password_hash: null, password_intact: false });
+    expect(await sh("grep ^adopted: /etc/shadow | cut -d: -f2; userdel adopted")).toBe("$6$salt$new");
+  });
 
   test("append keeps other groups and removes only the groups that it added", async () => {
     await sh("usermod -G mail plain");
