@@ -40,6 +40,8 @@ export interface PlannableResourceType {
    */
   readonly role: "step" | "action";
   readonly schema: ResourceSchema;
+  /** Whether the object stays on the host if `on_remove` is not set. */
+  readonly keepsByDefault?: boolean;
   readonly plan?: (diff: ResourceDiff) => void;
   readonly changed?: (input: ChangeHookInput) => ChangeAction;
 }
@@ -123,7 +125,7 @@ export function decide(kind: PlannableResourceType, input: InstancePlanInput): P
   const config = getFields(input.config)!;
   const prior = getFields(input.prior);
   if (kind.role === "step" && isSkippedByCondition(config) === true)
-    return decideSkipped(kind.schema, config, input);
+    return decideSkipped(kind, config, input);
   // An instance that was skipped by `when = false` has a state entry but nothing on the host, so plan it as a create.
   if (prior === undefined || (kind.role === "step" && wasSkipped(prior)))
     return decideCreate(kind, config, prior);
@@ -164,7 +166,7 @@ function decideCreate(
 }
 
 function decideSkipped(
-  schema: ResourceSchema,
+  { schema, keepsByDefault }: PlannableResourceType,
   config: ResourceAttributesAndBlocks,
   { prior }: InstancePlanInput,
 ): PlannedValuesAndAction {
@@ -174,7 +176,7 @@ function decideSkipped(
     stored !== undefined &&
     !wasSkipped(stored) &&
     hasLiveCondition(config) &&
-    removesNothing(config, stored)
+    [config, stored].every((object) => removesNothing(object, keepsByDefault))
   ) {
     // The plugin protocol lets a provider plan the prior value of `when`, so the instance can stay as it is (rule L3).
     const edited = differingPaths(stored, proposeFields(schema, config, stored));
@@ -197,8 +199,8 @@ function decideSkipped(
 }
 
 /** Checks whether disabling a step is certain to leave its host unchanged. */
-const removesNothing = (...objects: readonly ResourceAttributesAndBlocks[]): boolean =>
-  objects.every((object) => !object.has("on_remove") || object.get("on_remove")!.data === "keep");
+const removesNothing = (object: ResourceAttributesAndBlocks, keepsByDefault = false): boolean =>
+  !object.has("on_remove") || (object.get("on_remove")!.data ?? (keepsByDefault && "keep")) === "keep";
 
 function decideExisting(
   kind: PlannableResourceType,

@@ -75,7 +75,9 @@ function decideWith(
   const schema = getPlanSchema(kind, input.prior, input.config, data);
   const { type, role, changed } = kind;
   const plan = (diff: ResourceDiff) => planWithId(kind, diff, local, tree);
-  const compute = () => decide({ type, role, schema, plan, ...(changed && { changed }) }, input);
+  const keepsByDefault = kind.role === "step" && kind.keepsByDefault === true;
+  const compute = () =>
+    decide({ type, role, schema, plan, keepsByDefault, ...(changed && { changed }) }, input);
   return schema === kind.schema
     ? decideOnce(context.shared(kind).decisions, kind, { input, local, tree }, compute)
     : compute();
