@@ -26,7 +26,7 @@ export const driftBlock: BlockSchema = {
     ignore: stringList({
       optional: true,
       description:
-        "The names of externally managed settings. Conn3x sets them when it creates the object, but does not compare or update them afterwards.",
+        "The names of externally managed settings. Conn3x sets them when it creates the object or adopts an existing one, but does not compare or update them afterwards.",
     }),
   },
   blocks: {},
