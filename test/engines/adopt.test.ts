@@ -138,6 +138,24 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("restart-a");
   });
 
+  test("marks the creations that a plan without it cannot confirm", options, async () => {
+    const { run } = setUp(
+      circuit(
+        "a",
+        file("config") +
+          command("init", `creates = ${path("config")}`) +
+          block("step", "gone", "absent", `path = ${path("gone")}`) +
+          block("step", "seen", "stat", `path = ${path("seed")}`) +
+          file("seed", "when = !step.seen.exists"),
+      ),
+      "a/config a/seed",
+    );
+    const plan = await run("plan");
+    expect(plan).toMatch(/gone .{0,80} will be created only if an earlier step makes that necessary/);
+    expect(plan).toMatch(/seed .{0,80} will be created if its "when" condition turns out to be true/);
+    expect(plan).toContain("No object is known to differ.");
+  });
+
   test("lets the apply decide if a step depends on a read", options, async () => {
     const { run, apply } = setUp(
       circuit(

@@ -3,9 +3,10 @@
 import { getAdoptionRole } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
-import { classifyEffect } from "../../engine/json/index.ts";
+import { type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
 import type { AdoptionObstacle } from "../../revision/adoption-decision.ts";
 import { isNull } from "../../values/value.ts";
+import { describeCreationDoubt } from "./creation-doubt.ts";
 
 type NameLookup = (address: string) => string;
 
@@ -44,22 +45,27 @@ const obstacleTexts: Readonly<Record<AdoptionObstacle["kind"], (step: string) =>
   no_evidence: () => "no step shows that the host is already configured",
 };
 
-/** Returns the advice for a first plan that adopts every object but runs handlers. It is empty for any other plan. */
+/** Returns the advice for a first plan that finds no difference but runs handlers or commands. It is otherwise empty. */
 export function suggestAdoption({ changes, procedure }: Plan): string {
   const isFirst = ({ decision, before }: PlannedChange) =>
     decision.action === "create" && decision.adoption === undefined && isNull(before);
   if (procedure !== undefined || !changes.every(isFirst)) return "";
-  const effects = new Set(changes.map(classifyEffect));
-  const changesObjects = changes.some(
-    (change) =>
-      !change.decision.needsNoOperation &&
-      ["new", "taken_over"].includes(classifyEffect(change)) &&
-      !isReadOnly(change),
-  );
-  const runsHandlers = changes.some((one) => one.role === "handler" && classifyEffect(one) === "runs");
-  return effects.has("adopted") && runsHandlers && !changesObjects
-    ? "All objects are already up to date, but a first apply runs the handlers. To record them without running them, add -adopt."
+  const having = (...effects: readonly ChangeEffect[]) =>
+    changes.filter((change) => effects.includes(classifyEffect(change)) && !isReadOnly(change));
+  const open = having("new", "taken_over").filter(({ decision }) => !decision.needsNoOperation);
+  if (having("adopted").length === 0 || !open.every(isUncertain)) return "";
+  const running = having("runs");
+  if (open.length === 0 && running.some(({ role }) => role === "handler"))
+    return "All objects are already up to date, but a first apply runs the handlers. To record them without running them, add -adopt.";
+  return running.length > 0
+    ? "No object is known to differ. To check which commands are already done and record them without running them, add -adopt."
     : "";
 }
+
+/** Checks whether the plan could not compare a new step with its host, because a setting or its `when` is unknown. */
+const isUncertain = (change: PlannedChange): boolean =>
+  change.decision.found === undefined
+    ? describeCreationDoubt(change) !== ""
+    : change.decision.existing === undefined;
 
 const isReadOnly = ({ type, after }: PlannedChange): boolean => getAdoptionRole(type, after) === "read";

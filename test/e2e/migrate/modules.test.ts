@@ -53,22 +53,13 @@ describeLab("translated modules", { tags: ["exhaustive"], timeout: 900_000 }, ()
         join(home, "out/provider.tf"),
         `provider "conn3x" {\n  ssh {\n    known_hosts_file = "${lab.lab.knownHostsFile}"\n  }\n}\n`,
       );
-      const adoption = await conn3x("out", "plan -limit configured");
-      // An absent step is never adopted. The others depend on reads, so only the comparison below shows that they change nothing.
-      const changes = adoption.split("\n").filter((line) => /will be created|adopted and updated/.test(line));
-      expect(
-        changes.map((line) => line.trim().split(/\s+/)[1]),
-        adoption,
-      ).toEqual([
-        "password_of_new_accounts_only_plain_initial",
-        "password_of_new_accounts_only_cid_initial",
-        "existing_file_is_kept",
-        'missing_file_is_created["linked"]',
-        'missing_file_is_created["m/initial"]',
-        "removed",
-        "results",
-      ]);
-      await conn3x("out", "apply -auto-approve");
+      // Without -adopt, the plan does not evaluate the guards of new commands, so the steps after them are conditional.
+      const cautious = await conn3x("out", "plan -limit configured");
+      expect(cautious).not.toMatch(/will be created(?! if its "when"| only if an earlier step)/);
+      expect(cautious).toContain("No object is known to differ.");
+      const adoption = await conn3x("out", "plan -adopt -limit configured");
+      expect(adoption).toContain("Plan: 0 of 1 host will change.");
+      await conn3x("out", "apply -adopt -auto-approve");
       expect(await runOnHosts("describe.sh")).toEqual([expected, expected]);
       await conn3x("out", "plan -detailed-exitcode");
     },

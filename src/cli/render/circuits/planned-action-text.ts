@@ -14,6 +14,7 @@ import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import { describeAdoptionObstacle, describeRecording } from "../adoption-text.ts";
 import { describeReason, keepReasonTexts, whenFalseReason } from "../change-description.ts";
+import { describeCreationDoubt } from "../creation-doubt.ts";
 import { instanceFromAddress } from "../parse-resource-address.ts";
 import { findRevertedDifferences } from "./drift-descriptions.ts";
 import { describeProcedureAction } from "./procedure-action-text.ts";
@@ -88,7 +89,7 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
   const isDelete = decision.action === "delete";
   switch (effect) {
     case "new":
-      return withReason(`${be} created`, why);
+      return withReason(`${be} created${context.tense === "past" ? "" : describeCreationDoubt(change)}`, why);
     case "taken_over":
       if (change.importing !== undefined) return withReason(`${be} updated`, why);
       return `${exists} and ${be} adopted and updated${decision.existing === undefined ? " (differences not known in advance)" : ""}`;
