@@ -24,7 +24,7 @@ async function translate(tasks: readonly string[]) {
     ...defaults,
     path,
     out,
-    plays: "auto",
+    plays: "circuits",
     evaluate: createHclEvaluator(),
     validate: validateOutput,
   });
@@ -51,6 +51,16 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
   ["pip: { name: flask, version: '3.0', virtualenv: /srv/env }", 'packages = ["flask==3.0"]'],
   ["pip: { name: 'a>=1', state: latest }", "pip3 install -U 'a>=1'"],
   ["npm: name=yarn global=yes", "npm install --global yarn"],
+  ["gem: { name: rake, version: '13.0', user_install: no }", "--no-user-install rake --version 13.0"],
+  ["snap: { name: [lxd], channel: 5.0/stable, classic: yes }", 'channel = "5.0/stable" classic = true'],
+  [
+    "assemble: { src: /srv/parts, dest: /srv/whole, delimiter: '#' }",
+    String.raw`path = "/srv/whole" directory = "/srv/parts" separator = "#\n"`,
+  ],
+  ["reboot: { reboot_timeout: 90 }", "reboot { timeout = 90 }"],
+  ["hostname: name=web.example use=systemd", 'hostname { name = "web.example" }'],
+  ["locale_gen: { name: [de_DE.UTF-8, fr_FR.UTF-8] }", 'locale { name = "fr_FR.UTF-8" }'],
+  ["timezone: name=Europe/Berlin", 'timezone { name = "Europe/Berlin" }'],
   ["file: { path: /srv/a, state: directory, mode: 'u=rwx,go=' }", 'path = "/srv/a" mode = "0700"'],
   ["copy: { dest: /srv/b, content: b, mode: 644 }", 'mode = "01204"'],
   ["ini_file: { path: /srv/c, section: s, option: o, value: v, no_extra_spaces: yes }", 'separator = "="'],
@@ -90,6 +100,8 @@ test("translates the parameters of each module into valid steps", async () => {
   const { report, manualTasks, isValid, circuit } = await translate(translated.map(([task]) => task));
   expect({ manualTasks, isValid }, report).toEqual({ manualTasks: 0, isValid: true });
   for (const [task, expected] of translated) expect.soft(circuit, task).toContain(expected);
+  for (const difference of ["zone-link", "text-layout", "assembled-parts", "reboot-once"])
+    expect.soft(report).toContain(difference);
 });
 
 const manual: readonly (readonly [task: string, reason: string])[] = [

@@ -56,4 +56,6 @@ export const moduleDifferences = {
   "text-layout": "The setting is the same, but the text of the file can differ.",
   "touch-once": "The file is created if it is missing, but its times are not updated in every run.",
   "verification-kept": "The task turns off a security check that Conn3x keeps.",
+  "zone-link":
+    "A new /etc/localtime is a link with an absolute target. Ansible leaves a relative link, or a copy on a host without systemd. The time zone is the same.",
 } as const;

@@ -31,7 +31,10 @@ const renamed = [
     task.ignore("use");
     return { name: takeRequired(task, "name") };
   }),
-  renaming("timezone", "timezone", (task) => ({ name: takeRequired(task, "name") })),
+  renaming("timezone", "timezone", (task) => {
+    task.differ("zone-link");
+    return { name: takeRequired(task, "name") };
+  }),
   renaming("alternatives", "alternatives", (task) => {
     takeDefaults(task, { state: "selected" });
     task.differ("manual-selection");
@@ -96,7 +99,7 @@ const sysctl: ModuleTranslator = {
       ...branch(isPresent, () => {
         task.differ(
           "text-layout",
-          "A new line has spaces around the equals sign, and the other parameters of the file are not reloaded.",
+          "A new line has spaces around the equals sign. The other lines of the file are neither reformatted nor reloaded, and their duplicates stay.",
         );
         return [{ kind: "sysctl", settings, key: name, isOrdered: true }];
       }),
