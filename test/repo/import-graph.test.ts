@@ -154,8 +154,9 @@ const findImports = (matches: (one: Import) => boolean): readonly string[] =>
 
 /** Returns the layer that contains a file, or an empty string if the table has none. */
 function findLayer(file: string): string {
-  const [first = "", second] = file.replace(/^src\//, "").split("/");
-  return [`${first}/${second}`, first].find((name) => layers.has(name)) ?? "";
+  const folders = file.replace(/^src\//, "").split("/");
+  const prefixes = folders.map((_, index) => folders.slice(0, index + 1).join("/"));
+  return prefixes.findLast((name) => layers.has(name)) ?? "";
 }
 
 /** The layers in `src/engine` share their internals. Their public interfaces are for the code outside that folder. */
