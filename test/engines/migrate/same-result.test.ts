@@ -1,4 +1,5 @@
 /** Runs a project with Ansible and its translation with Conn3x, and compares the files that both create. */
+
 import {
   mkdirSync,
   mkdtempSync,
@@ -14,6 +15,7 @@ import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { builtProgram } from "../../support/program.ts";
 import { findTestProgram } from "../programs.ts";
+import { keywordProject, vaultedValue, vaultPassword } from "./keyword-project.ts";
 import { project } from "./project.ts";
 
 const ansible = findTestProgram("ansible-playbook");
@@ -32,11 +34,17 @@ async function conn3x(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-async function runAnsible(): Promise<Record<string, string>> {
-  for (const [name, text] of Object.entries(project)) {
-    mkdirSync(dirname(join(cwd, name)), { recursive: true });
-    writeFileSync(join(cwd, name), text);
+function writeProject(directory: string, files: Readonly<Record<string, string>>): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(cwd, directory, name)), { recursive: true });
+    writeFileSync(join(cwd, directory, name), text);
   }
+}
+
+writeProject(".", project);
+writeProject("keywords", keywordProject);
+
+async function runAnsible(args: readonly string[], expectedStatus = 0): Promise<Record<string, string>> {
   const root = mkdtempSync(join(cwd, "ansible-"));
   const env = {
     HOME: cwd,
@@ -45,19 +53,18 @@ async function runAnsible(): Promise<Record<string, string>> {
     ANSIBLE_PIPELINING: "1",
     ANSIBLE_PYTHON_INTERPRETER: join(dirname(realpathSync(ansible!)), "python"),
   };
-  const { status, stdout, stderr } = await builtProgram.spawn(
-    ansible!,
-    ["-i", "inventory/hosts", "-e", `root=${root}`, "site.yml"],
-    { cwd, env },
-  );
-  expect(status, stdout + stderr).toBe(0);
+  const { status, stdout, stderr } = await builtProgram.spawn(ansible!, ["-e", `root=${root}`, ...args], {
+    cwd,
+    env,
+  });
+  expect(status, stdout + stderr).toBe(expectedStatus);
   return readTree(root);
 }
 
 let expected: Promise<Record<string, string>> | undefined;
 
 async function compareWithAnsible(name: string, engine: readonly string[]): Promise<void> {
-  expected ??= runAnsible();
+  expected ??= runAnsible(["-i", "inventory/hosts", "site.yml"]);
   const files = await expected;
   const root = mkdtempSync(join(cwd, `${name}-`));
   await conn3x("migrate", "ansible", "site.yml", "-inventory", "inventory/hosts", "-out", name);
@@ -75,4 +82,60 @@ test.skipIf(!ansible)(
 
 test.skipIf(!ansible)("OpenTofu does the same", { timeout: 300_000, tags: ["exhaustive"] }, () =>
   compareWithAnsible("tofu", ["-engine=tofu"]),
+);
+
+test.skipIf(!ansible)(
+  "procedures follow serial, run_once, delegate_to, until, rescue and always",
+  { timeout: 300_000, tags: ["exhaustive"] },
+  async () => {
+    const [playbook, inventory] = ["keywords/procedures.yml", "keywords/inventory/hosts"];
+    const files = await runAnsible(["-i", inventory, playbook], 2);
+    const root = mkdtempSync(join(cwd, "procedures-"));
+    await conn3x(
+      "migrate",
+      "ansible",
+      playbook,
+      "-inventory",
+      inventory,
+      "-plays=procedures",
+      "-out=procedures",
+    );
+    const options = ["-auto-approve", "-var", `root=${root}`];
+    for (const name of ["rolling", "once", "delegated"])
+      await conn3x("-chdir=procedures", "procedure", ...options, name);
+    const failed = await builtProgram.run(["-chdir=procedures", "procedure", ...options, "failing"], { cwd });
+    expect(failed.status).toBe(1);
+    expect(readTree(root), failed.stdout + failed.stderr).toEqual(files);
+  },
+);
+
+test.skipIf(!ansible)(
+  "a circuit skips the same tasks as Ansible, and keeps a vaulted inventory value out of its files",
+  { timeout: 300_000 },
+  async () => {
+    const [playbook, inventory] = ["keywords/circuit.yml", "keywords/secrets/hosts"];
+    const password = "keywords/password";
+    const files = await runAnsible(["-i", inventory, "--vault-password-file", password, playbook]);
+    const root = mkdtempSync(join(cwd, "circuit-"));
+    await conn3x(
+      "migrate",
+      "ansible",
+      playbook,
+      "-inventory",
+      inventory,
+      "-vault-password-file",
+      password,
+      "-out=circuit",
+    );
+    const variables = ["-var", `root=${root}`, "-var", `vault_password=${vaultPassword}`];
+    const output = await conn3x("-chdir=circuit", "apply", "-auto-approve", ...variables);
+    expect(readTree(root)).toEqual(files);
+    const written = readdirSync(join(cwd, "circuit"), { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ parentPath, name }) => readFileSync(join(parentPath, name), "utf8"))
+      .join("\n");
+    expect(written).toContain('"lineage"');
+    expect(written.match(/secret_content += /g)).toHaveLength(2);
+    expect(written + output).not.toContain(vaultedValue);
+  },
 );

@@ -70,6 +70,38 @@ test("classifies every task, and fails validation for the manual ones", async ()
   expect(diagnostics.map(({ code }: { code: string }) => code)).toEqual(Array(4).fill("manual-task"));
 });
 
+test("makes a task manual instead of dropping one of its keywords", async () => {
+  const retried = "command: /bin/check, retries: 3";
+  const { run, read, listResults } = createProject({
+    "site.yml": `
+- hosts: all
+  tasks:
+    - { name: until never fails, ${retried}, register: a, until: a.rc == 0, failed_when: false }
+    - { name: until ignores errors, ${retried}, register: b, until: b is succeeded, ignore_errors: true }
+    - { name: until status, uri: { url: "http://localhost", status_code: [200, 503] }, register: c, until: c.status == 200 }
+    - { name: hidden failure, command: /bin/check, register: d, failed_when: d.rc > 1, ignore_errors: true }
+    - { name: uses hidden failure, command: /bin/repair, when: d is failed }
+    - { name: delegated fact, set_fact: { x: 1 }, delegate_to: db, delegate_facts: true }
+    - { name: checked fact, set_fact: { y: 1 }, failed_when: y == 1 }
+    - { name: kept registered fact, set_fact: { z: 1 }, register: e }
+    - { name: uses registered fact, command: /bin/repair, when: e is defined }
+    - { name: kept constant failure, debug: { msg: Stop. }, failed_when: true, when: stop == 'yes', tags: check }
+    - block: [{ name: kept block, command: /bin/check, register: f }]
+      rescue: [{ name: kept rescue, set_fact: { rescued: true } }]
+      always:
+        - { name: uses rescue, command: /bin/repair, when: rescued is defined }
+        - { name: uses change, command: /bin/repair, when: f is changed }
+`,
+  });
+  await run("migrate", "ansible", "site.yml");
+  const results = Object.entries(listResults());
+  expect(results).toHaveLength(14);
+  expect(results.filter(([name, result]) => name.startsWith("kept") === (result === "manual"))).toEqual([]);
+  expect(read("main.circuit.hcl")).toMatch(
+    /step "check_kept_constant_failure" \{\s+assert \{[^}]*\}\s+tags = \["check"\]/,
+  );
+});
+
 test("reads nothing outside the project, and survives recursive includes", async () => {
   writeFileSync(join(workspace, "private.yml"), "token: planted\n");
   const { cwd, run, listResults } = createProject({

@@ -89,8 +89,8 @@ export interface Body {
   readonly topics: Map<string, readonly HandlerDefinition[]>;
   /** The input variables from which tasks compute the names of files, with the folder, such as `templates`. */
   readonly fileInputs: Map<string, "files" | "templates">;
-  /** The conditions under which `meta: end_play` has not ended the circuit. */
-  readonly continues: Expr[];
+  /** The conditions under which no `meta` task has ended the circuit. Handlers still run after `end_role`. */
+  readonly continues: { readonly condition: Expr; readonly skipsHandlers: boolean }[];
 }
 
 export interface PlayState {
@@ -101,8 +101,8 @@ export interface PlayState {
   /** The roles whose variables the whole play can use, latest first. */
   readonly roles: Role[];
   readonly vars: Layer[];
-  /** The roles that have run, with their parameters. */
-  readonly completed: Set<string>;
+  /** The roles that have run, with their parameters, and the condition of each call. */
+  readonly completed: Map<string, readonly { readonly body: Body; readonly guard: Expr }[]>;
   /** The modules that have been called since handlers last ran, by their `module` block. */
   readonly called: Map<Member, RoleModule>;
   /** The frames of the roles that are part of the play's own circuit, for their handlers. */

@@ -70,7 +70,7 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
     handlers: [],
     roles: [],
     vars: [],
-    completed: new Set(),
+    completed: new Map(),
     called: new Map(),
     roleFrames: new Map(),
   };
@@ -235,7 +235,7 @@ function applyPlayKeywords(frame: Frame): void {
   if (settings.size > 0) blocks.push({ type: "rollout", settings });
   if (settings.size > 0)
     frame.run.outcomes.notes.add(
-      `The rollout of ${frame.body.unit.name} takes the hosts in the order of their names, and max_failures counts the failures of all batches.`,
+      `The rollout of ${frame.body.unit.name} takes the hosts in the order of their names. It stops when more than max_failures hosts (default 0) have failed in all batches together. A run_once step runs once, not once for each batch.`,
     );
 }
 

@@ -33,7 +33,7 @@ export const keywordDifferences = {
   "cleanup-at-end":
     "The task runs at the end of the procedure: `on_error` after a failure of any step, which it does not cancel, and `finally` in every case.",
   "end-of-play":
-    "The remaining tasks of this module or play are skipped, but later modules and pending handlers still run.",
+    "The remaining tasks and handlers of this module or play are skipped on the hosts where the condition is true. Other modules may still run.",
   "value-required":
     "Ansible gets a value from a lookup on the controller, such as `password`, `env` or `pipe`. It became an input variable that you must set.",
   "temporary-path":

@@ -1,4 +1,5 @@
 /** @module Adds steps and handlers to the circuit, and records which handlers they notify. */
+
 import { type Expr, literal, literalValue } from "../expression/expr.ts";
 import { type Frame, getOwner, type HandlerDefinition } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
@@ -12,6 +13,7 @@ import {
   locate,
   type YamlNode,
 } from "../project/yaml-node.ts";
+import { buildTags, listTags } from "../tasks/tags.ts";
 
 /** Adds a member below the pending comments. A step also waits for the pending handlers. */
 export function addMember({ body: { unit }, run }: Frame, built: Member, owner: string): Member {
@@ -64,8 +66,11 @@ export function addAssertion(
   message: Expr,
   name?: string,
 ): void {
-  if (literalValue(condition) !== true)
-    addMember(frame, createMember(frame, task, "assert", { condition, message }, name), getOwner(frame));
+  if (literalValue(condition) === true) return;
+  const tags = buildTags(listTags(frame.keywords));
+  const member = createMember(frame, task, "assert", { condition, message }, name);
+  if (tags) member.options.set("tags", tags);
+  addMember(frame, member, getOwner(frame));
 }
 
 /** Adds the marker of a manual task, below its original text. */

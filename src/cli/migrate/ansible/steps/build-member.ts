@@ -1,4 +1,5 @@
 /** @module Turns the draft of a step into a step or a handler. */
+
 import { kinds } from "../../../../resources/index.ts";
 import {
   call,
@@ -21,10 +22,11 @@ import { quoteWords } from "../modules/parameters/shell-words.ts";
 import { listMemberValues } from "../output/print-directory.ts";
 import type { Member, NestedBlock } from "../output/unit.ts";
 import { convertFlag } from "../tasks/conditions.ts";
+import { buildTags, listTags } from "../tasks/tags.ts";
 import { sampleValues } from "../variables/constant-values.ts";
 import { getConstantCondition } from "./command-settings.ts";
 import { readKinds } from "./results.ts";
-import { buildDelegation, buildLogin, buildRetries, buildTags, listTags } from "./step-keywords.ts";
+import { buildDelegation, buildLogin, buildRetries } from "./step-keywords.ts";
 import type { TaskContext } from "./task-context.ts";
 
 /** The kinds whose objects stay on the host by default. */
@@ -110,7 +112,7 @@ export function buildStep(
   const isFilter = (one: Expr) => dependsOnItem(one) && !needsResults && !unit.dependsOnSteps(one);
   const filter = and(...all.filter(isFilter));
   const rest = all.filter((one) => !isFilter(one));
-  const extras = [...buildLogin(frame), ...buildRetries(context)];
+  const extras = [...buildLogin(frame), ...buildRetries(context, settings)];
   const runOn = draft.kind === "assert" ? undefined : buildDelegation(frame);
   const varying = [
     ...settings.values(),

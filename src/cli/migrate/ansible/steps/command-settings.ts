@@ -15,7 +15,7 @@ import { equals, not } from "../expression/logic.ts";
 import { findKeyword, withVariables } from "../frame.ts";
 import { attempt, MigrationError } from "../migration-error.ts";
 import type { StepDraft } from "../modules/module-translator.ts";
-import { getScalar, listItems } from "../project/yaml-node.ts";
+import { getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { convertConditions } from "../variables/convert-value.ts";
@@ -40,7 +40,7 @@ const usesOutput = ({ usedResults }: TaskContext): boolean =>
   usedResults.some((name) => /^(stdout|stderr|rc|failed|results)/.test(name));
 
 /** Returns the exit statuses that `failed_when` accepts, or undefined if it depends on something else. */
-export function listSuccessCodes({ frame, task }: TaskContext): Expr | undefined {
+function listSuccessCodes({ frame, task }: TaskContext): Expr | undefined {
   const [name, condition] = [getResultName(task), task.keywords.get("failed_when")];
   if (name === undefined || condition === undefined) return undefined;
   const rc = reference("code", "number");
@@ -59,6 +59,15 @@ export function listSuccessCodes({ frame, task }: TaskContext): Expr | undefined
   const codes = hcl("list")`[for code in range(256) : code if ${not(fails)}]`;
   const known = evaluateConstant(frame, codes);
   return !Array.isArray(known) ? undefined : known.length <= 8 ? list(known.map(Number)) : codes;
+}
+
+/** Returns the `failed_when` that needs an `assert` step, because no setting of the step expresses it. */
+export function findFailureCondition(context: TaskContext): YamlNode | undefined {
+  const { task } = context;
+  const isExpressed =
+    getConstantCondition(context, "failed_when") === false ||
+    (commandModules.has(task.module) && listSuccessCodes(context) !== undefined);
+  return isExpressed ? undefined : task.keywords.get("failed_when");
 }
 
 /** Returns a pattern for a `changed_when` of the form `'TEXT' in result.stdout`. */

@@ -72,6 +72,8 @@ function relaxCreates(frame: Frame, later: Member): void {
 /** Makes the earlier steps for the object of a new step give way to it. */
 export function resolveConflicts(frame: Frame, later: Member): void {
   relaxCreates(frame, later);
+  // The steps of a procedure may change one object several times.
+  if (frame.play.isProcedure) return;
   const { unit } = frame.body;
   const identity = identify(frame, later);
   // An earlier step cannot refer to a later one, so the plan has to report such a conflict.

@@ -1,10 +1,10 @@
 /** @module Translates the keywords that control where and how a task runs. */
-import { call, type Expr, list, literal, literalValue, object, template } from "../expression/expr.ts";
+import { call, type Expr, literal, literalValue, object, template } from "../expression/expr.ts";
 import { asBool, asString } from "../expression/parameter-types.ts";
 import { type Frame, findKeyword } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { NestedBlock } from "../output/unit.ts";
-import { getScalar, isConstant, listItems, type YamlEntries, type YamlNode } from "../project/yaml-node.ts";
+import { getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { requireValue } from "../variables/convert-value.ts";
@@ -63,24 +63,6 @@ export function buildDelegation(frame: Frame): Expr | undefined {
   return isUnlisted ? object({ address: name }) : asString(target);
 }
 
-/** Returns the tags in layers of keywords, outermost first. */
-export const listTags = (layers: readonly YamlEntries[]): readonly string[] => [
-  ...new Set(
-    layers
-      .toReversed()
-      .flatMap((layer) => listItems(layer.get("tags")))
-      .flatMap((node) =>
-        isConstant(node) ? listItems(node) : abandon("A tag is computed, but tags must be literal."),
-      )
-      .flatMap((node) => String(getScalar(node)).split(","))
-      .map((tag) => tag.trim().replace(/[^\p{L}\p{N}_.:-]/gu, "_"))
-      .filter((tag) => tag !== ""),
-  ),
-];
-
-export const buildTags = (tags: readonly string[]): Expr | undefined =>
-  tags.some((tag) => tag !== "never") ? list(tags.filter((tag) => tag !== "never")) : undefined;
-
 /** Returns the environment variables of a task and its parents. */
 export function buildEnvironment({ frame, scope }: TaskContext): Expr | undefined {
   const parts = frame.keywords.toReversed().flatMap((layer) => listItems(layer.get("environment")));
@@ -99,11 +81,26 @@ export function buildEnvironment({ frame, scope }: TaskContext): Expr | undefine
 const success =
   /^(\w+( is | *\| *)(succeeded|success|successful|not failed)|not \w+(\.| is | *\| *)failed|\w+\.failed == [Ff]alse|\w+\.rc *== *0|\w+\.status *== *200)$/;
 
-export function buildRetries({ frame, task: { keywords }, scope }: TaskContext): readonly NestedBlock[] {
+/** Returns the `retries` block of a step with these settings, or none if the task is not retried. */
+export function buildRetries(
+  { frame, task: { keywords, parameters }, scope }: TaskContext,
+  settings: ReadonlyMap<string, Expr>,
+): readonly NestedBlock[] {
   const until = listItems(keywords.get("until")).map((node) => String(getScalar(node)).trim());
   if (until.length === 0 && !keywords.has("retries")) return [];
   if (!until.every((text) => success.test(text)))
     abandon("until tests something other than the success of the task. Use a wait_for step with a command.");
+  // Only a step that fails is retried.
+  const acceptsFailures =
+    keywords.has("failed_when") ||
+    settings.has("success_codes") ||
+    settings.has("any_exit_code") ||
+    (until.some((text) => text.includes(".status")) &&
+      String(listItems(parameters.get("status_code")).map(getScalar)).replace("200", "") !== "");
+  if (acceptsFailures)
+    abandon(
+      "The task is retried, but failed_when, ignore_errors or status_code changes which results are failures. Use a wait_for step with a command.",
+    );
   const [retries = literal(3), delay = literal(5)] = ["retries", "delay"].map(
     (name) => keywords.get(name) && requireValue(scope, keywords.get(name)!).value,
   );

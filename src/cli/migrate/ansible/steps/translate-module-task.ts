@@ -1,4 +1,5 @@
 /** @module Translates a task that calls a module into steps, or into handlers if it runs only after a change. */
+
 import { type Expr, literal, literalValue, reference, toExpr } from "../expression/expr.ts";
 import { and, conjuncts, not, or } from "../expression/logic.ts";
 import { dependsOnChange, dependsOnItem, readChanges } from "../expression/placeholders.ts";
@@ -11,6 +12,7 @@ import { claimName, type Member, toIdentifier } from "../output/unit.ts";
 import type { Task } from "../project/task.ts";
 import { computeGuard, convertFlag } from "../tasks/conditions.ts";
 import { expandLoop, getLoopVariable } from "../tasks/loops.ts";
+import { findOptInName } from "../tasks/tags.ts";
 import { bind, choose } from "../variables/binding.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { convertConditions, requireValue } from "../variables/convert-value.ts";
@@ -18,11 +20,11 @@ import { usesVariables } from "../variables/secret-values.ts";
 import { createScope } from "../variables/variable-scope.ts";
 import { addAssertion, addMember, nameTask, notifyHandlers, resolveNotifications } from "./add-member.ts";
 import { buildHandler, buildStep, isServiceAction, toAction } from "./build-member.ts";
-import { applyKeywords, getConstantCondition, listSuccessCodes } from "./command-settings.ts";
+import { applyKeywords, findFailureCondition, getConstantCondition } from "./command-settings.ts";
 import { controlModules } from "./control-modules.ts";
 import { resolveConflicts } from "./resolve-conflicts.ts";
 import { type BuiltStep, bindResult, getResultName, readKinds } from "./results.ts";
-import { checkKeywords, listTags } from "./step-keywords.ts";
+import { checkKeywords } from "./step-keywords.ts";
 import { TaskContext } from "./task-context.ts";
 
 /** A task, or one item of its loop, with the drafts of its steps. */
@@ -38,23 +40,9 @@ const maximumOrderedSteps = 12;
 const signal: StepDraft = { kind: "command", settings: { run: "true" } };
 
 function draftTask(frame: Frame, task: Task): DraftedTask {
-  const tags = listTags(frame.keywords);
-  const request = tags.includes("never")
-    ? `run_${toIdentifier(tags.find((tag) => tag !== "never") ?? "never", "tag")}`
-    : undefined;
-  if (request)
-    frame.body.unit.inputs.set(request, {
-      name: request,
-      type: "bool",
-      default: literal(false),
-      description: "Whether to run the tasks that had the tag never.",
-    });
-  const context = new TaskContext(
-    frame,
-    task,
-    and(request ? reference(`var.${request}`, "bool") : undefined, computeGuard(frame)),
-  );
-  if (request) context.differ("never-tag", `It is ${request}.`);
+  const context = new TaskContext(frame, task, computeGuard(frame));
+  const optIn = findOptInName(frame);
+  if (optIn) context.differ("never-tag", `It is ${optIn}.`);
   if (literalValue(context.guard) === false) return { context, drafts: [] };
   checkKeywords(context);
   const translate = controlModules.get(task.module) ?? moduleTranslators.get(task.module)?.translate;
@@ -160,6 +148,8 @@ function placeDraft(context: TaskContext, draft: StepDraft, name: string): Place
   const { frame } = context;
   const { unit } = frame.body;
   const { rest, sources: changes } = separateChanges(context);
+  if (changes && frame.section !== "step")
+    abandon("A task in rescue or always cannot depend on a change. Use another condition.");
   const earlier = unit.members.filter(
     ({ type, kind }) => (type === "step" || type === "module") && !readKinds.has(kind) && kind !== "wait_for",
   );
@@ -234,36 +224,35 @@ export function translateModuleTask(frame: Frame, task: Task): void {
   const handlers = resolveNotifications(frame, findKeyword(frame, "notify"), evaluate);
   const [first] = drafted;
   const isLooped = drafted.length !== 1 || first!.context.hasLoop;
-  const failedWhen =
-    first &&
-    getConstantCondition(first.context, "failed_when") === undefined &&
-    !listSuccessCodes(first.context)
-      ? task.keywords.get("failed_when")
-      : undefined;
+  const failedWhen = first && findFailureCondition(first.context);
+  const ignoresErrors = convertFlag(frame, "ignore_errors");
+  const mayIgnoreErrors = literalValue(ignoresErrors) !== false;
+  if (
+    mayIgnoreErrors &&
+    first?.context.usedResults.includes("failed") &&
+    task.keywords.has("failed_when") &&
+    getConstantCondition(first.context, "failed_when") !== false
+  )
+    abandon(
+      "Later tasks test a failure that failed_when defines and ignore_errors hides. Put the condition of failed_when into their when.",
+    );
+  const resultName = getResultName(task);
   const changedWhen = first && getConstantCondition(first.context, "changed_when");
+  const isObserved = handlers.length > 0 || resultName !== undefined;
   const reportsChange =
-    handlers.length > 0 &&
+    isObserved &&
     changedWhen !== false &&
     task.keywords.has("changed_when") &&
     placed.every(({ member }) => readKinds.has(member.kind));
   if ((failedWhen || reportsChange) && (isLooped || first!.context.isHandler))
     abandon("failed_when and changed_when cannot be translated for this loop or handler.");
   const ran = or(...drafted.map(({ context }) => separateChanges(context).rest));
-  const mayFail =
-    !task.keywords.has("failed_when") && literalValue(convertFlag(frame, "ignore_errors")) !== false;
-  const bindSteps = (steps: readonly BuiltStep[], changes: readonly Member[]) =>
-    bindResult(
-      first?.context.frame ?? frame,
-      drafted.length === 1 ? steps : [],
-      ran,
-      changes,
-      mayFail || (task.keywords.has("failed_when") && failedWhen !== undefined),
-    );
-  const resultName = getResultName(task);
+  const bindSteps = (steps: readonly BuiltStep[], changes: readonly Member[], mayFail: boolean) =>
+    bindResult(first?.context.frame ?? frame, drafted.length === 1 ? steps : [], ran, changes, mayFail);
   const own = createScope(
     withVariables(
       frame,
-      resultName ? { [resultName]: { ...bindSteps(placed, []), ran: literal(true) } } : {},
+      resultName ? { [resultName]: { ...bindSteps(placed, [], true), ran: literal(true) } } : {},
     ),
     literalValue(ran) !== true,
   );
@@ -329,22 +318,22 @@ export function translateModuleTask(frame: Frame, task: Task): void {
   ];
   notifyHandlers(frame, handlers, changes);
   if (
+    isObserved &&
     changing.some(
       ({ member, draft }) =>
         member.type === "handler" &&
         (literalValue(member.when) !== true || (draft.kind !== "command" && !isServiceAction(draft))),
     )
   )
-    if (handlers.length > 0 || resultName)
-      run.outcomes.differ(
-        task.node,
-        "handler-selection",
-        "The tasks that depend on its change run whenever it is notified.",
-      );
+    run.outcomes.differ(
+      task.node,
+      "handler-selection",
+      "The tasks that depend on its change run whenever it is notified.",
+    );
   if (
     task.keywords.has("changed_when") &&
     changedWhen !== false &&
-    handlers.length > 0 &&
+    isObserved &&
     changing.some(({ member }) => member.kind !== "command" && member.type !== "handler")
   )
     run.outcomes.differ(
@@ -356,19 +345,15 @@ export function translateModuleTask(frame: Frame, task: Task): void {
     addAssertion(
       frame,
       task.node,
-      not(and(ran, failure)),
+      or(ignoresErrors, not(and(ran, failure))),
       literal("The condition in failed_when is true."),
       `check_${nameTask(task.node)}`,
     );
   const assigned = new Map<string, Assignment>();
-  if (resultName)
-    assigned.set(
-      resultName,
-      (
-        (result) => () =>
-          result
-      )(bindSteps(steps, changes)),
-    );
+  if (resultName) {
+    const result = bindSteps(steps, changes, mayIgnoreErrors && !task.keywords.has("failed_when"));
+    assigned.set(resultName, () => result);
+  }
   for (const { member, draft } of steps)
     for (const [name, value] of Object.entries(draft.facts?.(reference(`step.${member.name}`)) ?? {})) {
       const assign: Assignment = isLooped

@@ -1,8 +1,8 @@
 /** @module Translates the use of a role into a `module` block, or into steps of the caller if a module cannot express it. */
 import { join } from "node:path";
 import { type Expr, literal, literalValue, reference } from "../expression/expr.ts";
-import { conditional, firstValid } from "../expression/logic.ts";
-import { dependsOnChange } from "../expression/placeholders.ts";
+import { conditional, firstValid, implies, not } from "../expression/logic.ts";
+import { dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
 import {
   type Assignment,
   type Binding,
@@ -20,7 +20,6 @@ import type { Role } from "../project/role.ts";
 import { taskKeywords } from "../project/task.ts";
 import { getScalar, type YamlEntries, type YamlNode } from "../project/yaml-node.ts";
 import { addManualTask, addMember } from "../steps/add-member.ts";
-import { buildTags, listTags } from "../steps/step-keywords.ts";
 import { bind, isUndefined, undefinedBinding, valueOrNull } from "../variables/binding.ts";
 import { type Folder, findPath } from "../variables/controller-files.ts";
 import { convertValue } from "../variables/convert-value.ts";
@@ -29,6 +28,7 @@ import { createScope, getInput, lookupPlayDefault } from "../variables/variable-
 import { computeGuard, isNeverRun } from "./conditions.ts";
 import { addRoleHandlers, describeValue, type TaskListTranslator } from "./handlers.ts";
 import { getRoleModule, readEntry } from "./role-module.ts";
+import { buildTags, findOptInName, listTags } from "./tags.ts";
 
 interface RoleCall {
   readonly node: YamlNode;
@@ -79,15 +79,37 @@ export function callRoleEntry(outer: Frame, node: YamlNode, translate: TaskListT
   if (error instanceof MigrationError) addManualTask(outer, node, error.message);
 }
 
-export function callRole(caller: Frame, call: RoleCall, translate: TaskListTranslator): void {
-  const { run, play, body } = caller;
-  const role = run.project.findRole(call.name, play.play, caller.roles[0]);
-  if (caller.depth > 20) abandon(`The role ${role.name} depends on itself.`);
-  if (isNeverRun(caller, undefined)) return;
+/**
+ * Restricts a call to the hosts on which the role has not yet run with the same parameters.
+ *
+ * @returns undefined if there are no such hosts
+ */
+function skipRepeatedCall(caller: Frame, role: Role, call: RoleCall): Frame | undefined {
+  const { play, body } = caller;
+  if (call.isRepeatable || role.allowsDuplicates) return caller;
   const identity = `${role.directory} ${call.node.kind === "map" ? [...call.node.entries].filter(([key]) => key !== "role" && key !== "name").map(([key, node]) => key + describeValue(node)) : ""}`;
-  if (!call.isRepeatable && !role.allowsDuplicates && play.completed.has(identity)) return;
-  // A role that was skipped by a condition runs when it is needed again.
-  if (!call.isRepeatable && caller.conditions.length === 0) play.completed.add(identity);
+  const earlier = play.completed.get(identity) ?? [];
+  // The condition of a call in another circuit refers to that circuit's values.
+  const guards = earlier
+    .filter((one) => one.body === body || literalValue(one.guard) === true)
+    .map(({ guard }) => guard);
+  if (guards.some((one) => literalValue(one) === true)) return undefined;
+  const guard = attempt(() => computeGuard(caller));
+  if (!(guard instanceof MigrationError)) {
+    if (guards.some((one) => implies(guard, one))) return undefined;
+    if (!dependsOnItem(guard) && !dependsOnChange(guard))
+      play.completed.set(identity, [...earlier, { body, guard }]);
+  }
+  return { ...caller, conditions: [...caller.conditions, ...guards.map(not)] };
+}
+
+/** Translates the dependencies of a role, and then the role itself. */
+export function callRole(outer: Frame, call: RoleCall, translate: TaskListTranslator): void {
+  const { run, play, body } = outer;
+  const role = run.project.findRole(call.name, play.play, outer.roles[0]);
+  if (outer.depth > 20) abandon(`The role ${role.name} depends on itself.`);
+  const caller = isNeverRun(outer, undefined) ? undefined : skipRepeatedCall(outer, role, call);
+  if (caller === undefined) return;
   if (call.isPublic && !play.roles.includes(role)) play.roles.unshift(role);
   const frame: Frame = {
     ...caller,
@@ -117,7 +139,7 @@ function findObstacle(frame: Frame): string | undefined {
   if (guard instanceof MigrationError) return "Its condition has no translation.";
   if (dependsOnChange(guard) || frame.body.unit.dependsOnSteps(guard))
     return "Its condition uses the result of a task.";
-  return listTags(frame.keywords).includes("never") ? "It has the tag never." : undefined;
+  return findOptInName(frame) ? "It has the tag never." : undefined;
 }
 
 /** The layers that stand for the variables that a module sets, with the module's role. */

@@ -1,4 +1,5 @@
 /** @module Evaluates the conditions and the flags of a task. */
+
 import { type Expr, literal, literalValue, object, reference } from "../expression/expr.ts";
 import { and, not } from "../expression/logic.ts";
 import { asBool } from "../expression/parameter-types.ts";
@@ -8,12 +9,17 @@ import type { YamlNode } from "../project/yaml-node.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { convertConditions, requireValue } from "../variables/convert-value.ts";
 import { createScope } from "../variables/variable-scope.ts";
+import { declareOptIn } from "./tags.ts";
 
 const isNode = (condition: YamlNode | Expr): condition is YamlNode => "kind" in condition;
 
+/** Returns the conditions under which no earlier `meta` task has ended the play or the role. */
+const listContinuations = ({ body, notifiers }: Frame): readonly Expr[] =>
+  body.continues.filter(({ skipsHandlers }) => skipsHandlers || !notifiers).map(({ condition }) => condition);
+
 /** Returns the condition under which Ansible runs a task. */
 export function computeGuard(frame: Frame): Expr {
-  let guard = and(...frame.body.continues);
+  let guard = and(declareOptIn(frame), ...listContinuations(frame));
   for (const condition of frame.conditions) {
     if (literalValue(guard) === false) break;
     const scope = createScope(frame, literalValue(guard) !== true);
@@ -40,7 +46,7 @@ export function computeSharedGuard(frame: Frame, name: string): Expr {
 export function isNeverRun(frame: Frame, loopVariable: string | undefined): boolean {
   const unknown = new Map(loopVariable === undefined ? [] : [[loopVariable, () => abandon("")]]);
   const scope = createScope({ ...frame, parameters: [unknown, ...frame.parameters] }, true);
-  return [...frame.body.continues, ...frame.conditions].some((condition) => {
+  return [...listContinuations(frame), ...frame.conditions].some((condition) => {
     const value = isNode(condition) ? attempt(() => convertConditions(scope, condition)) : condition;
     return !(value instanceof MigrationError) && literalValue(value) === false;
   });

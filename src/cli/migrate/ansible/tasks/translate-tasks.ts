@@ -1,11 +1,11 @@
 /** @module Walks through a list of tasks, and follows its blocks, includes and roles. */
+
 import { dirname } from "node:path";
 import { literal, literalValue, object, template } from "../expression/expr.ts";
-import { and, equals, not, or } from "../expression/logic.ts";
+import { equals, not, or } from "../expression/logic.ts";
 import { changePlaceholder, dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
-import { type Assignment, enterFrame, type Frame, getOwner } from "../frame.ts";
+import { enterFrame, type Frame, getOwner, type Layer } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
-
 import { isBlock, parseTask, type Task, taskKeywords } from "../project/task.ts";
 import {
   getComments,
@@ -31,11 +31,12 @@ import { requireValue } from "../variables/convert-value.ts";
 import { createScope } from "../variables/variable-scope.ts";
 import { translateIncludeVars, translateSetFact } from "./assignments.ts";
 import { callRole } from "./call-role.ts";
-import { computeGuard, computeSharedGuard, isNeverRun, skippedResult } from "./conditions.ts";
+import { computeGuard, computeSharedGuard, convertFlag, isNeverRun, skippedResult } from "./conditions.ts";
 import { flushHandlers } from "./handlers.ts";
 import { expandLoop, findLoopKeyword, getLoopVariable } from "./loops.ts";
 import { markTasks, taskIncludes } from "./mark-tasks.ts";
 import { findFirstFoundTerms, selectFile, testSelection } from "./select-file.ts";
+import { findOptInName } from "./tags.ts";
 
 const maximumDepth = 30;
 
@@ -78,18 +79,17 @@ function abandonTask(frame: Frame, node: YamlNode, reason: string): void {
     ),
   );
   const names = task.module === "set_fact" ? [...task.parameters.keys()] : [];
-  const missing =
-    (name: string): Assignment =>
-    () =>
-      abandon(`It uses ${name}, which the manual task at ${locate(node)} sets.`);
-  const layer = new Map(names.map((name) => [name, missing(name)]));
+  const explain = (name: string) => `It uses ${name}, which the manual task at ${locate(node)} sets.`;
+  const layer = new Map(rejectVariables(names, explain));
   const result = getResultName(task);
   const isOnlyChange = listUsedResults(frame, task).every((one) => one === "changed");
   const changed = changePlaceholder(frame.body.changes.push(frame.notifiers ?? [member]) - 1);
   if (result)
     layer.set(
       result,
-      isOnlyChange ? () => ({ ...bind(object({ changed })), ran: literal(true) }) : missing(result),
+      isOnlyChange
+        ? () => ({ ...bind(object({ changed })), ran: literal(true) })
+        : () => abandon(explain(result)),
     );
   frame.body.facts.unshift(layer);
 }
@@ -120,10 +120,49 @@ function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
   if (invalid) abandon(invalid);
   const control = taskIncludes.has(task.module) ? includeTasks : controlTasks.get(task.module);
   if (control === undefined) return void translateModuleTask(frame, task);
+  checkControlKeywords(frame, task);
+  const optIn = findOptInName(frame);
   control(frame, task, outer);
   run.outcomes.record(node, getOwner(frame), "translated");
+  if (optIn) run.outcomes.differ(node, "never-tag", `It is ${optIn}.`);
+  const result = getResultName(task);
+  if (result)
+    body.facts.unshift(rejectVariables([result], () => `The result of ${task.module} has no equivalent.`));
   for (const [name, detail] of frame.differences) run.outcomes.differ(node, name, detail);
   return undefined;
+}
+
+/** Rejects the keywords that would have no effect, because the task does not become a step. */
+function checkControlKeywords(frame: Frame, { module, keywords }: Task): void {
+  if (literalValue(convertFlag(frame, "delegate_facts")) !== false)
+    abandon("delegate_facts has no equivalent. Read circuit.NAME.hosts instead.");
+  const keyword = ["failed_when", "changed_when"].find(
+    (name) => keywords.has(name) && getScalar(keywords.get(name)) !== false,
+  );
+  if (keyword) abandon(`${keyword} has no translation for ${module}. Move the condition to a step.`);
+}
+
+/** Returns a layer whose variables make each task manual that uses them. */
+const rejectVariables = (names: readonly string[], explain: (name: string) => string): Layer =>
+  new Map(names.map((name) => [name, () => abandon(explain(name))]));
+
+/**
+ * Translates `rescue` and `always` in a procedure. The steps after the block run only if `rescue` has not run, so its
+ * assignments and its `meta` tasks must not affect them.
+ */
+function translateCleanup(outer: Frame, rescue: readonly YamlNode[], always: readonly YamlNode[]): void {
+  const frame = { ...outer, differences: [...outer.differences, ["cleanup-at-end"] as const] };
+  const { facts, included, continues } = frame.body;
+  const body = { ...frame.body, facts: [...facts], included: [...included], continues: [...continues] };
+  translateTasks({ ...frame, body, section: "on_error" }, rescue);
+  const assigned = [...body.facts, ...body.included]
+    .filter((layer) => !facts.includes(layer) && !included.includes(layer))
+    .flatMap((layer) => [...layer.keys()]);
+  const rejected = rejectVariables(
+    assigned,
+    (name) => `It uses ${name}, which is set only after an error. Move that case to an on_error step.`,
+  );
+  translateTasks({ ...frame, parameters: [...frame.parameters, rejected], section: "finally" }, always);
 }
 
 /** Checks whether the tasks of a `rescue` only collect information about the error, and then fail. */
@@ -150,11 +189,8 @@ function translateBlock(outer: Frame, node: YamlNode): undefined {
   );
   translateTasks(frame, block);
   if (isNeverRun(frame, undefined)) return void translateTasks(frame, [...rescue, ...always]);
-  if (frame.body.unit.type === "procedure" && frame.section === "step") {
-    const differences = [...frame.differences, ["cleanup-at-end"] as const];
-    translateTasks({ ...frame, section: "on_error", differences }, rescue);
-    return void translateTasks({ ...frame, section: "finally", differences }, always);
-  }
+  if (frame.body.unit.type === "procedure" && frame.section === "step")
+    return void translateCleanup(frame, rescue, always);
   const isReport = reportsAndFails(rescue);
   for (const one of rescue) {
     if (!isReport)
@@ -175,16 +211,19 @@ function translateBlock(outer: Frame, node: YamlNode): undefined {
 
 /**
  * Returns the frames in which the contents of an include or import run, one for each item of its loop. An import passes
- * on its keywords. An include evaluates its condition once, and passes on only the keywords in `apply`.
+ * on its keywords. An include evaluates its condition once, and passes on only the keywords in `apply`. With
+ * `run_once`, only the first host includes the tasks.
  */
 function enterInclude(frame: Frame, task: Task, outer: Frame, ignoresLoop: boolean): readonly Frame[] {
   const isStatic = !task.module.startsWith("include_");
   const loop = ignoresLoop ? undefined : expandLoop(frame, task);
   if (loop && !loop.unrolled && !loop.general) abandon("The include has a computed loop inside another one.");
   return (loop ? (loop.unrolled ?? [loop.general!]) : [frame]).map((one) => {
-    const own: YamlEntries = isStatic
-      ? new Map([...task.keywords].filter(([name]) => !/^(register|until|retries|listen)$/.test(name)))
-      : new Map();
+    const own: YamlEntries = new Map(
+      [...task.keywords].filter(([name]) =>
+        isStatic ? !/^(register|until|retries|listen)$/.test(name) : name === "run_once",
+      ),
+    );
     const applied = getEntries(task.parameters.get("apply"));
     const inner: Frame = {
       ...one,
@@ -295,7 +334,10 @@ function translateMeta(frame: Frame, task: Task): void {
     )
       abandon(`meta: ${action} cannot be translated here. Add the opposite condition to the later steps.`);
     if (action !== "end_role") differ("end-of-play");
-    frame.body.continues.push(frame.body.unit.defineLocal("continues", not(and(guard))));
+    frame.body.continues.push({
+      condition: frame.body.unit.defineLocal("continues", not(guard)),
+      skipsHandlers: action !== "end_role",
+    });
   } else if (/^(reset_connection|clear_facts)$/.test(action)) differ("facts-not-refreshed");
   else if (action !== "noop") abandon(`meta: ${action} has no equivalent.`);
 }

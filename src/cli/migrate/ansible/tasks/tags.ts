@@ -1,0 +1,44 @@
+/** @module Translates tags. The tag `never` becomes an input variable. */
+import { type Expr, list, literal, reference } from "../expression/expr.ts";
+import type { Frame } from "../frame.ts";
+import { abandon } from "../migration-error.ts";
+import { toIdentifier } from "../output/unit.ts";
+import { getScalar, isConstant, listItems, type YamlEntries } from "../project/yaml-node.ts";
+
+/** Returns the tags in layers of keywords, outermost first. */
+export const listTags = (layers: readonly YamlEntries[]): readonly string[] => [
+  ...new Set(
+    layers
+      .toReversed()
+      .flatMap((layer) => listItems(layer.get("tags")))
+      .flatMap((node) =>
+        isConstant(node) ? listItems(node) : abandon("A tag is computed, but tags must be literal."),
+      )
+      .flatMap((node) => String(getScalar(node)).split(","))
+      .map((tag) => tag.trim().replace(/[^\p{L}\p{N}_.:-]/gu, "_"))
+      .filter((tag) => tag !== ""),
+  ),
+];
+
+export const buildTags = (tags: readonly string[]): Expr | undefined =>
+  tags.some((tag) => tag !== "never") ? list(tags.filter((tag) => tag !== "never")) : undefined;
+
+/** Returns the name of the input variable that enables a task with the tag `never`. The tag `always` overrides that tag. */
+export function findOptInName({ keywords }: Frame): string | undefined {
+  const tags = listTags(keywords);
+  if (!tags.includes("never") || tags.includes("always")) return undefined;
+  return `run_${toIdentifier(tags.find((tag) => tag !== "never") ?? "never", "tag")}`;
+}
+
+/** Declares the variable from {@link findOptInName}, and returns a reference to it. */
+export function declareOptIn(frame: Frame): Expr | undefined {
+  const name = findOptInName(frame);
+  if (name === undefined) return undefined;
+  frame.body.unit.inputs.set(name, {
+    name,
+    type: "bool",
+    default: literal(false),
+    description: "Whether to run the tasks that had the tag never.",
+  });
+  return reference(`var.${name}`, "bool");
+}
