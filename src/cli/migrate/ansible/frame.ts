@@ -146,6 +146,8 @@ export interface Binding {
   readonly value: Expr;
   /** The condition under which the value is defined. */
   readonly defined: Expr;
+  /** A condition without which Jinja certainly fails to evaluate the value. */
+  readonly requires?: Expr | undefined;
   /** Whether evaluating the value may fail because an attribute or element is missing. */
   readonly mayFail?: boolean | undefined;
   /** Whether evaluating the value certainly fails if `defined` is false. */

@@ -97,8 +97,8 @@ export class TaskContext implements ModuleTask {
     const node = this.takeNode(...names);
     if (node === undefined) return undefined;
     const name = names.find((one) => this.task.parameters.has(one))!;
-    const { value, defined } = requireValue(this.scope, node, nameParameter.test(name));
-    this.needs.push(defined);
+    const { value, defined, requires } = requireValue(this.scope, node, nameParameter.test(name));
+    this.needs.push(and(defined, requires));
     // An undefined variable is null, which a setting would take for an omitted value.
     if (
       !implies(this.guard, defined) &&

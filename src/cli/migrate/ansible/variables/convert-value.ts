@@ -101,7 +101,8 @@ export function convertString(scope: Scope, text: string, isName = false): Bindi
   const texts = converted.map((one) => one && toText(one, isPath));
   if (!texts.includes(undefined) && !/\n\n$/.test(text))
     return derive(template(...(texts as Expr[]), newline), ...(converted as Binding[]));
-  return callJinja(scope, text, parts.some(({ kind }) => kind === "statement") ? "any" : "string");
+  if (parts.some(({ kind }) => kind === "statement")) return callJinja(scope, text);
+  return { ...callJinja(scope, text, "string"), requires: and(...converted.map((one) => one?.defined)) };
 }
 
 /** Translates a YAML value. */
