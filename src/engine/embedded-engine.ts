@@ -221,8 +221,20 @@ function unsupportedBlockErrors(configuration: Configuration): readonly Diagnost
  * Validates the configuration, and warns about blocks that require OpenTofu or Terraform instead of the built-in
  * engine.
  */
+/**
+ * Checks whether errors have prevented the compiler from adapting a module to its per-host arguments. The module would
+ * receive maps by host name, and every use of these arguments would cause another error.
+ */
+const hasUnadaptedModule = (root: Configuration): boolean =>
+  [...walkConfigurations(root)].some(({ configuration }) =>
+    [...configuration.modules.values()].some(
+      ({ member, configuration: called }) =>
+        member?.hostArguments.length && called !== undefined && hasErrors(called.diagnostics),
+    ),
+  );
+
 function validate({ configuration, variables: supplied }: ValidateRequest): readonly Diagnostic[] {
-  if (configuration.incomplete) return [];
+  if (configuration.incomplete || hasUnadaptedModule(configuration)) return [];
   const variables = supplied.incomplete
     ? withUnreadVariables(supplied.inputs, configuration)
     : supplied.inputs;
