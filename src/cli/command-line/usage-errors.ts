@@ -17,7 +17,7 @@ export function translateParserError(
   const command = findCommand(normalized, set);
   const quoted = /'(?<quoted>[^']*)'/.exec(error.message)?.groups?.quoted ?? "";
   const option = quoted.replace(/^-{1,2}/, "").replace(/[= <].*$/s, "");
-  const help = `Run "conn3x help${command === undefined ? "" : ` ${command.name.split(" ")[0]}`}" for usage.`;
+  const help = `Run "conn3x help${command === undefined ? "" : ` ${command.name}`}" for usage.`;
   switch (error.code) {
     case "commander.unknownCommand":
       return unknownCommandError(quoted, normalized, set);
@@ -93,7 +93,8 @@ function unknownOptionError(
       `Conn3x does not support this OpenTofu option. ${absent} ${help}`,
     );
   }
-  const instead = ansibleOptionAdvice.get(option);
+  const hasInventory = option === "i" && known.some(({ name }) => name === "inventory");
+  const instead = hasInventory ? suggestName("-inventory") : ansibleOptionAdvice.get(option);
   const advice = instead === undefined ? suggestClosest(option, known, "-") : `${instead} `;
   return errorDiagnostic("unknown-option", `Unknown option ${shown}`, `${advice}${help}`);
 }
