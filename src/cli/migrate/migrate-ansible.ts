@@ -19,6 +19,15 @@ export async function runMigrateAnsible({
 }: CommandContext<MigrateOption>): Promise<ExitCode> {
   const { migrateAnsible } = await import("./ansible/index.ts");
   const [out, passwordFile] = [options.value("out") ?? "conn3x", options.value("vault-password-file")];
+  let vaultPassword: string | undefined;
+  try {
+    if (passwordFile !== undefined)
+      vaultPassword = readRegularSync(passwordFile, { pipes: true }).toString().trim();
+  } catch {
+    const detail = `Failed to read ${sanitizeLine(passwordFile!)}. Pass a readable file to -vault-password-file.`;
+    terminal.report([errorDiagnostic("migration-failed", "Failed to migrate the Ansible project", detail)]);
+    return 1;
+  }
   const result = await migrateAnsible({
     path,
     out,
@@ -26,10 +35,7 @@ export async function runMigrateAnsible({
     rolesPaths: options.value("roles-path")?.split(":") ?? [],
     osFamily: options.value("os-family"),
     plays: (options.value("plays") ?? "auto") as "auto",
-    vaultPassword:
-      passwordFile === undefined
-        ? undefined
-        : readRegularSync(passwordFile, { pipes: true }).toString().trim(),
+    vaultPassword,
     evaluate: createHclEvaluator(),
     validate: validateOutput,
     width: terminal.width,

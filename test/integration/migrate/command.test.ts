@@ -157,3 +157,77 @@ test("reports a sorted inventory dictionary that takes the key order of a play",
   await run("migrate", "ansible", "site.yml", "-inventory", "hosts.yml");
   expect(read("MIGRATION.md").match(/(?<=dictionary in the inventory variable )\w+/g)).toEqual(["same"]);
 });
+
+test("reports only the manual task in a module with per-host arguments", async () => {
+  const { run } = createProject({
+    hosts: "a port=81",
+    "site.yml": "- { hosts: all, roles: [shop] }",
+    "roles/shop/defaults/main.yml": "port: 80",
+    "roles/shop/tasks/main.yml": '- copy: { dest: /x, content: "port {{ port }}" }\n- acme.tools.copy: {}',
+  });
+  await run("migrate", "ansible", "site.yml", "-inventory", "hosts");
+  const { diagnostics } = JSON.parse((await run("-chdir=conn3x", "validate", "-json")).stdout);
+  expect(diagnostics.map(({ code }: { code: string }) => code)).toEqual(["manual-task"]);
+});
+
+test.each([
+  [[], "The inventory that ansible.cfg names was not read"],
+  [[], "The setting private_key_file in ansible.cfg was not translated"],
+  [["-i", "hosts"], 'Did you mean "-inventory"? Run "conn3x help migrate ansible"'],
+  [["-vault-password-file", "missing"], "Failed to read missing."],
+])("with the options %j, reports: %s", async (options, message) => {
+  const { run } = createProject({
+    "ansible.cfg": "[defaults]\ninventory = hosts\nprivate_key_file = key\n",
+    "site.yml": "- { hosts: all, tasks: [{ copy: { dest: /x, content: x } }] }",
+  });
+  const { stdout, stderr } = await run("migrate", "ansible", "site.yml", ...options);
+  expect((stdout + stderr).replace(/\s+/g, " ")).toContain(message);
+});
+
+/** The output of `ansible-vault encrypt` for `vault_db_password: s3cr3t-Pw`, with the password hunter2. */
+const vaultFile = `$ANSIBLE_VAULT;1.1;AES256
+66643139373133336432393531356333396439636462396461356238343164646161646133393733
+3362353330373138643063613534656661343834343561330a613834316466363562306137383163
+64356563356333663532303633663662346439383864653161333332666639353966343437323332
+3934336366376231360a666262323732383762313661343034643037303663383862366130383565
+61616137333466643533313932366362613264393034613031353034633564303431
+`;
+
+test("keeps values that do not depend on a vaulted variable visible", async () => {
+  const loops = {
+    groups: ["groups.db", "db2", "db1"],
+    attribute: ["[hostvars[groups['db'][0]].zone]", "west"],
+    extract: ["groups.db | map('extract', hostvars, 'ansible_host') | list", "10.0.0.2", "10.0.0.1"],
+    unevaluated: ["needs_play", "play-inventory"],
+  };
+  const tasks = Object.entries(loops).map(
+    ([name, [items]]) =>
+      `    - { file: { path: "{{ root }}/${name}-{{ item }}", state: directory }, loop: "{{ ${items} }}" }`,
+  );
+  const { cwd, run } = createProject({
+    password: "hunter2",
+    "password.tfvars": 'vault_password = "hunter2"',
+    hosts:
+      "web ansible_connection=local\n[db]\ndb2 ansible_host=10.0.0.2 zone=west\ndb1 ansible_host=10.0.0.1",
+    "group_vars/all/vars.yml":
+      'token: "{{ vault_db_password }}"\nown: inventory\nneeds_play: ["{{ from_play }}-{{ own }}"]',
+    "group_vars/all/vault.yml": vaultFile,
+    "site.yml": `
+- hosts: web
+  vars: { from_play: play }
+  tasks:
+    - copy: { dest: "{{ root }}/secret", content: "{{ hostvars['db1'].token }}" }
+${tasks.join("\n")}`,
+  });
+  await run("migrate", "ansible", "site.yml", "-inventory", "hosts", "-vault-password-file", "password");
+  const { stdout, stderr } = await run(
+    "-chdir=conn3x",
+    "plan",
+    `-var=root=${cwd}`,
+    "-var-file=../password.tfvars",
+  );
+  expect(stderr).not.toContain("Error");
+  for (const [name, [, ...items]] of Object.entries(loops))
+    for (const item of items) expect(stdout).toContain(`${name}-${item}`);
+  expect(stdout).not.toContain("s3cr3t-Pw");
+});

@@ -46,6 +46,14 @@ groups = optional(list(string), [])
 }
 `;
 
+/** The settings in `ansible.cfg` that a login may depend on, each with its equivalent. */
+const untranslatedSettings = [
+  ["private_key_file", "private_key_file"],
+  ["remote_port", "port"],
+  ["connection_password_file", "password"],
+  ["become_password_file", "become_password"],
+] as const;
+
 const countDecisions = (decisions: Decisions): number =>
   Object.values(decisions).reduce((sum, { size }) => sum + size, 0);
 
@@ -146,7 +154,11 @@ function markUnreachedTasks({ project, outcomes, osFamily }: Run): void {
 
 function addProjectNotes({ project, inventory, plays, modules, outcomes: { notes } }: Run): void {
   const { files, directory, settings } = project;
-  if (!inventory && ["group_vars", "host_vars"].some((name) => files.typeOf(join(directory, name))))
+  if (!inventory && settings.has("inventory"))
+    notes.add(
+      "The inventory that ansible.cfg names was not read, so its hosts and variables are missing. To use them, run the migration with -inventory.",
+    );
+  else if (!inventory && ["group_vars", "host_vars"].some((name) => files.typeOf(join(directory, name))))
     notes.add(
       "The variables in group_vars and host_vars were not read. To use them, run the migration with -inventory.",
     );
@@ -159,6 +171,11 @@ function addProjectNotes({ project, inventory, plays, modules, outcomes: { notes
     notes.add(
       `A dictionary in the inventory variable ${name} has the same keys as one in a role or play, in another order. Jinja iterates over both in the order of the role or play. If the order matters, write the keys in the same order in both.`,
     );
+  for (const [name, replacement] of untranslatedSettings)
+    if (settings.has(name))
+      notes.add(
+        `The setting ${name} in ansible.cfg was not translated. Set ${replacement} in the ssh block of each circuit.`,
+      );
   if (settings.get("hash_behaviour") === "merge")
     notes.add(
       "ansible.cfg sets hash_behaviour = merge, but a dictionary replaces those of lower precedence in the translation.",

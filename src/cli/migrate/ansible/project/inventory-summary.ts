@@ -23,6 +23,8 @@ export interface InventorySummary {
   /** The names that the templates in the inventory mention. */
   readonly mentioned: ReadonlySet<string>;
   readonly needsPassword: boolean;
+  /** Whether a host may have a sensitive variable or login setting. */
+  readonly hasSecrets: boolean;
   /** Builds the call that reads the inventory, with paths that a function has converted. */
   toCall(convertPath: (path: string) => string): Expr;
 }
@@ -90,6 +92,7 @@ export function summarizeInventory(
     hosts: new Map(hosts),
     mentioned: new Set(templates.flatMap((one) => one.match(/\w+/g) ?? [])),
     needsPassword,
+    hasSecrets: needsPassword || loginSecret.test(text),
     toCall,
   };
 }

@@ -23,6 +23,7 @@ import {
   listSearchDirectories,
   toOutputPath,
 } from "./controller-files.ts";
+import { selectOtherHosts } from "./select-host-values.ts";
 import { factsSource, getFact } from "./special-variables.ts";
 
 /** The names under which a play provides its inventory, without and with the facts of the hosts. */
@@ -136,10 +137,14 @@ export function collectJinjaInputs(
     isTemplateStep || /\bfor\b|items\b|\.(keys|values)\(|\|\s*(to_\w+|list|first|last|string)\b/.test(text);
   if (mayIterate && [...variables.values()].some(mayHoldDictionary))
     variables.set(keyOrderVariable, reference("local.key_order", "list"));
+  const hosts = collectHosts(scope, scan, text);
+  const readsVariables = scan.variables.includes("hostvars");
+  // The template step selects the values by itself, and `text` lacks the files that a string includes.
+  const keepsAll = !hosts || isTemplateStep || (readsVariables && scan.files.length > 0);
   return {
     variables,
     optional,
-    hosts: collectHosts(scope, scan, text),
+    hosts: keepsAll ? hosts : selectOtherHosts(frame, hosts, readsVariables ? text : undefined),
     searchPath: copyIncludedFiles(frame, scan),
   };
 }

@@ -12,6 +12,7 @@ import { describeValues } from "./constant-values.ts";
 import { convertValue, vaultPasswordVariable } from "./convert-value.ts";
 import { inferInputType } from "./input-types.ts";
 import { collectJinjaInputs, inventoryVariables, scanJinja } from "./jinja-call.ts";
+import { selectOwnHost } from "./select-host-values.ts";
 import { getSpecialVariable } from "./special-variables.ts";
 
 export const vaultPasswordInput: Input = {
@@ -286,7 +287,7 @@ function evaluateInPlay(scope: Scope, name: string, templates: readonly string[]
     false,
   );
   const options = object({
-    host: object({ name: reference("host.name"), vars: reference("host.vars") }),
+    host: selectOwnHost(scope.frame, name),
     hosts: inputs.hosts,
     optional: inputs.optional.length > 0 ? reference(JSON.stringify(inputs.optional)) : undefined,
     search_path:
