@@ -126,6 +126,115 @@ test("reads nothing outside the project, and survives recursive includes", async
   expect(readdirSync(join(cwd, "conn3x")).sort()).toEqual(["MIGRATION.md", "main.circuit.hcl"]);
 });
 
+test("copies no credentials, and no neighbours of a downloaded project", async () => {
+  const { cwd, run, read, listResults } = createProject({
+    "neighbour.txt": "private",
+    "download/.git/config": "private",
+    "download/.password": "planted\n",
+    "download/site.yml": `
+- hosts: all
+  tasks:
+    - { name: neighbour, copy: { src: ../neighbour.txt, dest: /a } }
+    - { name: repository, copy: { src: .git/config, dest: /b } }
+    - { name: password, copy: { src: .password, dest: /c } }
+    - { name: computed, copy: { src: "{{ item }}", dest: /d }, loop: [/etc/hostname] }
+`,
+  });
+  await run("migrate", "ansible", "download/site.yml", "-vault-password-file", "download/.password");
+  expect(listResults()).toMatchObject({ neighbour: "manual", repository: "manual", password: "manual" });
+  expect(readdirSync(join(cwd, "conn3x")).sort()).toEqual(["MIGRATION.md", "main.circuit.hcl"]);
+  expect(read("MIGRATION.md")).toContain("The source /etc/hostname is outside the project");
+});
+
+test("quotes or checks facts in commands that Ansible runs without a shell", async () => {
+  const { run, read } = createProject({
+    "site.yml": `
+- hosts: all
+  tasks:
+    - pause: { seconds: "{{ ansible_hostname }}" }
+    - copy: { dest: /a, content: x, validate: "check {{ ansible_hostname }} %s" }
+    - copy: { dest: /b, content: x, validate: "check %s; other" }
+    - copy: { dest: /c, content: x, validate: "sh -c 'cat %s | check'" }
+    - command: { argv: [count, "{{ '' | int(ansible_hostname) }}"] }
+`,
+  });
+  await run("migrate", "ansible", "site.yml", "-plays", "circuits");
+  const text = read("main.circuit.hcl");
+  for (const pattern of [
+    /"sleep '\$\{replace\(/,
+    /validate += regex\(/,
+    /'cat '%s' \| check'/,
+    /%s\\\\; other/,
+    /"count '\$\{replace\(/,
+  ])
+    expect(text).toMatch(pattern);
+});
+
+test("keeps encrypted values in secret settings, or reports that the state stores them", async () => {
+  const { run, read, listResults } = createProject({
+    hosts: "web\n",
+    password: "test password\n",
+    "group_vars/all.yml": `$ANSIBLE_VAULT;1.1;AES256
+37366261343839656235373865393036383738316531333833323431656639666362623364373933
+6638613035633663373536366461623966383633666535640a336166313662313164633038343933
+38323264653132303838646432346138376231613933396263343236333331626536613039656166
+3936343530363062360a326237363437356431636661613265616566376661396262626363616436
+65373839636435613835623065326437393233653463336562303738626537333335
+`,
+    "token.j2": "{{ hostvars.web.token }}",
+    "site.yml": `
+- hosts: all
+  tasks:
+    - { name: line, lineinfile: { path: /a, line: "{{ token }}" } }
+    - { name: user, user: { name: shop, password: "{{ token }}" } }
+    - { name: content, copy: { dest: /b, content: "{{ hostvars.web.token }}" } }
+    - { name: template, template: { dest: /c, src: token.j2 } }
+`,
+  });
+  await run("migrate", "ansible", "site.yml", "-inventory", "hosts", "-vault-password-file", "password");
+  expect(read("MIGRATION.md")).toMatch(/\| line \| different .*`stored-secret`: It may be in line\./);
+  expect(listResults()).toMatchObject({ user: "translated", content: "translated", template: "translated" });
+  expect(read("main.circuit.hcl")).toMatch(/secret_content += .*secret += true/s);
+});
+
+const repeat = (count: number, line: (at: number) => string) =>
+  Array.from({ length: count }, (_, at) => line(at));
+
+test.for<[string, Record<string, string>, string]>([
+  [
+    "playbook imports",
+    {
+      "site.yml": "- import_playbook: 0.yml\n",
+      ...Object.fromEntries(
+        repeat(18, String).map((at) => [`${at}.yml`, `- import_playbook: ${Number(at) + 1}.yml\n`.repeat(5)]),
+      ),
+      "18.yml": "- hosts: all\n",
+    },
+    "more than 5000 imports",
+  ],
+  [
+    "role dependencies",
+    {
+      "site.yml": "- { hosts: all, roles: [a] }\n",
+      "roles/a/meta/main.yml": "allow_duplicates: true\ndependencies: [a, a, a]\n",
+    },
+    "too many tasks",
+  ],
+  [
+    "variables",
+    {
+      "site.yml": `- hosts: all
+  vars: { v0: x, ${repeat(40, (at) => `v${at + 1}: "{{ v${at} }}{{ v${at} }}"`).join(", ")} }
+  tasks: [{ copy: { dest: /a, content: "{{ v40 }}" } }]
+`,
+    },
+    "too many other variables",
+  ],
+])("stops the exponential expansion of %s", { tags: ["exhaustive"] }, async ([, files, message]) => {
+  const { stdout, stderr } = await createProject(files).run("migrate", "ansible", "site.yml");
+  expect(`${stdout}${stderr}`.replace(/[\s│]+/g, " ")).toContain(message);
+});
+
 test("turns a play of actions into a procedure, and never overwrites the result", async () => {
   const { cwd, run, read } = createProject({
     "site.yml": "- hosts: all\n  tasks: [{ command: /bin/true }]\n",

@@ -4,7 +4,7 @@
  */
 import { basename, dirname, join, resolve } from "node:path";
 import type { Decisions } from "./frame.ts";
-import { MigrationError } from "./migration-error.ts";
+import { ExpansionError, MigrationError } from "./migration-error.ts";
 import { OutputDirectory } from "./output/output-directory.ts";
 import { findTasksAt, printDirectory } from "./output/print-directory.ts";
 import { Project, type ProjectOptions } from "./project/project.ts";
@@ -65,7 +65,7 @@ export async function migrateAnsible(given: MigrationOptions): Promise<Migration
       isValid: errors.length === 0,
     };
   } catch (error) {
-    if (error instanceof MigrationError) return { error: error.message };
+    if (error instanceof MigrationError || error instanceof ExpansionError) return { error: error.message };
     throw error;
   } finally {
     output?.discard();

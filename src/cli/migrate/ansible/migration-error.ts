@@ -4,6 +4,9 @@
  */
 export class MigrationError extends Error {}
 
+/** Stops the command because the project expands to too much work. Unlike a {@link MigrationError}, no task catches it. */
+export class ExpansionError extends Error {}
+
 /** Abandons the translation of the current task. */
 export function abandon(reason: string): never {
   throw new MigrationError(reason);

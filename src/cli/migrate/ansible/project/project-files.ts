@@ -1,7 +1,9 @@
 /** @module Reads the files of an Ansible project, and refuses paths that lead out of the project and its role paths. */
+
 import { readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { decryptInventoryData } from "../../../../host/inventory/ansible/vault.ts";
+import { isProtected } from "../../../../platform/files/checkout-directories.ts";
 import { readRegularSync } from "../../../../platform/files/read-regular.ts";
 import { isInside } from "../../../../platform/files/resolve-path.ts";
 import { abandon } from "../migration-error.ts";
@@ -41,7 +43,7 @@ export class ProjectFiles {
 
   isAllowed(path: string): boolean {
     const real = findRealPath(path) ?? path;
-    return this.#allowed.some((directory) => isInside(real, directory));
+    return this.#allowed.some((directory) => isInside(real, directory) && !isProtected(real, directory));
   }
 
   /** Returns the type of a path, or undefined if it is missing, special or outside the project. */
@@ -66,7 +68,11 @@ export class ProjectFiles {
   read(path: string): Buffer {
     if (this.typeOf(path) !== "file")
       abandon(`${this.name(path)} is not a file inside the project or its role paths.`);
-    return readRegularSync(path);
+    const content = readRegularSync(path);
+    const password = this.#vaultPassword;
+    if (password && content.length < password.length + 100 && content.toString().trim() === password)
+      abandon(`${this.name(path)} contains the vault password, which is never copied to the output.`);
+    return content;
   }
 
   readText(path: string): string {

@@ -33,6 +33,10 @@ export interface ProjectOptions {
 }
 
 const maximumImportDepth = 20;
+const maximumImports = 5000;
+
+/** The entries that distinguish the root of a project from a directory into which one was downloaded. */
+const rootMarkers = ["ansible.cfg", "roles", "group_vars", "host_vars", "inventory", "inventories", ".git"];
 
 export class Project {
   readonly files: ProjectFiles;
@@ -47,6 +51,7 @@ export class Project {
   readonly #rolesPaths: readonly string[];
   readonly #playbookTexts = new Map<string, string>();
   readonly #roles = new Map<string, Role>();
+  #imports = 0;
 
   /** @throws MigrationError if a playbook cannot be read */
   constructor({ path: given, rolesPaths, vaultPassword }: ProjectOptions) {
@@ -56,7 +61,11 @@ export class Project {
     this.directory = this.isBareRole ? path : dirname(path);
     const working = process.cwd();
     const isWorkingRoot =
-      !this.isBareRole && isInside(path, working) && working !== "/" && !isInside(homedir(), working);
+      !this.isBareRole &&
+      isInside(path, working) &&
+      working !== "/" &&
+      !isInside(homedir(), working) &&
+      rootMarkers.some((name) => findRealPath(join(working, name)));
     const named = rolesPaths.flatMap(
       (one) => findRealPath(one) ?? abandon(`The role path ${one} does not exist.`),
     );
@@ -134,6 +143,8 @@ export class Project {
 
   #readPlaybook(path: string, imports: readonly YamlEntries[]): readonly Play[] {
     if (imports.length > maximumImportDepth) abandon(`${this.files.name(path)} imports itself.`);
+    if (++this.#imports > maximumImports)
+      abandon(`The playbooks have more than ${maximumImports} imports. Migrate them separately.`);
     return listItems(this.files.readYaml(path)).flatMap((node) => {
       const keywords = getEntries(node);
       const [, imported] =

@@ -43,6 +43,8 @@ export const keywordDifferences = {
   "never-tag": "Conn3x has no tag `never`. The step runs if an input variable is true.",
   "message-omitted":
     "Conn3x does not print messages during an apply, so the task became a comment. Use an `output` block to show a value.",
+  "stored-secret":
+    "A setting contains an encrypted value, and the state stores the setting in plain text. Use a secret setting if the step has one, or encrypt the state.",
   "visible-settings":
     "The task has `no_log`. Passwords and file contents stay secret, but the other settings appear in plans and in the state.",
   "ignored-keyword": "A keyword has no equivalent and was left out.",

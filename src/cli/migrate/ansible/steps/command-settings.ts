@@ -1,5 +1,7 @@
 /** @module Applies the keywords that affect the settings of a step, above all those of commands. */
+
 import { escapeRegExp } from "../../../../lang/regexp/escape-regexp.ts";
+import { kinds } from "../../../../resources/index.ts";
 import {
   call,
   type Expr,
@@ -12,6 +14,7 @@ import {
   toExpr,
 } from "../expression/expr.ts";
 import { equals, not } from "../expression/logic.ts";
+import { dependsOnItem } from "../expression/placeholders.ts";
 import { findKeyword, withVariables } from "../frame.ts";
 import { attempt, MigrationError } from "../migration-error.ts";
 import type { StepDraft } from "../modules/module-translator.ts";
@@ -80,6 +83,17 @@ function findChangePattern({ task }: TaskContext): Expr | undefined {
   return text === undefined || others.length > 0 ? undefined : literal(escapeRegExp(text));
 }
 
+/** Returns the settings that hold encrypted data although the state stores them. */
+function listStoredSecrets({ frame }: TaskContext, { kind, settings }: StepDraft): readonly string[] {
+  const attributes = kinds.get(`conn3x_${kind}`)?.schema.attributes;
+  return Object.entries(settings).flatMap(([name, given]) => {
+    const value = toExpr(given ?? null);
+    if (value.type === "bool" || attributes?.[name]?.writeOnly) return [];
+    const hasSecretItem = frame.loop && dependsOnItem(value) && isSecret(frame, frame.loop.items);
+    return hasSecretItem || isSecret(frame, value) ? [name] : [];
+  });
+}
+
 /** Returns a draft with the settings that the task's keywords require. A command that only reads becomes a query. */
 export function applyKeywords(context: TaskContext, draft: StepDraft): StepDraft {
   const { frame, task } = context;
@@ -101,6 +115,11 @@ export function applyKeywords(context: TaskContext, draft: StepDraft): StepDraft
     };
   if (hidesLog && !readKinds.has(draft.kind)) context.differ("visible-settings");
   const environment = buildEnvironment(context);
+  const stored = listStoredSecrets(context, {
+    ...draft,
+    settings: { ...(draft.kind === "command" && { environment }), ...draft.settings },
+  });
+  if (stored.length > 0) context.differ("stored-secret", `It may be in ${stored.join(", ")}.`);
   if (draft.kind !== "command") {
     if (
       environment &&

@@ -1,7 +1,9 @@
 /** @module Translates the modules that run on the controller and check or print values. */
+
 import { type Expr, literal, literalValue, template } from "../expression/expr.ts";
 import { attempt, MigrationError } from "../migration-error.ts";
 import type { StepDraft } from "../modules/module-translator.ts";
+import { sh } from "../modules/parameters/shell-words.ts";
 import { getScalar, listItems } from "../project/yaml-node.ts";
 import { convertConditions } from "../variables/convert-value.ts";
 import { nameTask } from "./add-member.ts";
@@ -72,7 +74,7 @@ export const controlModules: ReadonlyMap<string, (task: TaskContext) => readonly
       return [
         {
           kind: "command",
-          settings: { run: seconds ? template("sleep ", seconds) : template("sleep ", minutes!, "m") },
+          settings: { run: sh`sleep ${seconds ?? template(minutes!, "m")}` },
         },
       ];
     },

@@ -1,5 +1,6 @@
 /** @module Finds the source of a `copy` or `template` task, and the variables of a template. */
-import { basename, join } from "node:path";
+
+import { basename, join, resolve } from "node:path";
 import { scanTemplateFile } from "../../../../lang/jinja/index.ts";
 import { type Expr, hcl, list, literal, object, template } from "../expression/expr.ts";
 import { conditional, listBranches } from "../expression/logic.ts";
@@ -18,6 +19,7 @@ import {
   toOutputPath,
 } from "../variables/controller-files.ts";
 import { collectJinjaInputs, type JinjaNeeds, scanJinja } from "../variables/jinja-call.ts";
+import { hasSecretHostVariables } from "../variables/secret-values.ts";
 
 interface Sources {
   /** The path in the output. */
@@ -68,6 +70,11 @@ function copySources(frame: Frame, folder: "files" | "templates", name: Expr, gu
       frame.run.copies.set(join(base, location, one, path.slice(original.length)), path);
     return [original];
   });
+  const isOutside = (one: string) => !files.isAllowed(resolve(home, one));
+  if (samples.some(isOutside))
+    frame.run.outcomes.notes.add(
+      `The source ${samples.find(isOutside)} is outside the project, and was not copied. Check that the hosts may receive this file from the machine that runs Conn3x.`,
+    );
   const isRelative =
     name.shape?.kind === "template" && typeof name.shape.parts[0] === "string"
       ? !name.shape.parts[0].startsWith("/")
@@ -133,5 +140,6 @@ export function findTemplate(
     optional_vars: optional.length > 0 ? list(optional) : undefined,
     search_path: searchPath.length > 0 ? list(searchPath) : undefined,
     hosts,
+    secret: (scan.variables.includes("hostvars") && hasSecretHostVariables(frame)) || undefined,
   };
 }

@@ -1,4 +1,5 @@
 /** @module Translates the use of a role into a `module` block, or into steps of the caller if a module cannot express it. */
+
 import { join } from "node:path";
 import { type Expr, literal, literalValue, reference } from "../expression/expr.ts";
 import { conditional, firstValid, implies, not } from "../expression/logic.ts";
@@ -26,6 +27,7 @@ import { convertValue } from "../variables/convert-value.ts";
 import { isSecret, usesVariables } from "../variables/secret-values.ts";
 import { createScope, getInput, lookupPlayDefault } from "../variables/variable-scope.ts";
 import { computeGuard, isNeverRun } from "./conditions.ts";
+import { countTask } from "./count-task.ts";
 import { addRoleHandlers, describeValue, type TaskListTranslator } from "./handlers.ts";
 import { getRoleModule, readEntry } from "./role-module.ts";
 import { buildTags, findOptInName, listTags } from "./tags.ts";
@@ -106,6 +108,7 @@ function skipRepeatedCall(caller: Frame, role: Role, call: RoleCall): Frame | un
 /** Translates the dependencies of a role, and then the role itself. */
 export function callRole(outer: Frame, call: RoleCall, translate: TaskListTranslator): void {
   const { run, play, body } = outer;
+  countTask(outer, call.node, outer.depth > 20);
   const role = run.project.findRole(call.name, play.play, outer.roles[0]);
   if (outer.depth > 20) abandon(`The role ${role.name} depends on itself.`);
   const caller = isNeverRun(outer, undefined) ? undefined : skipRepeatedCall(outer, role, call);

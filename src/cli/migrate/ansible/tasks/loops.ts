@@ -149,7 +149,7 @@ function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): L
         return { items: terms };
       // Ansible flattens one level, which matters only if the items are themselves lists.
       if (
-        new RegExp(String.raw`\b${getLoopVariable(task)}(\.\d|\[\d)`).test(
+        new RegExp(String.raw`\b${escapeRegExp(getLoopVariable(task))}(\.\d|\[\d)`).test(
           getOriginalText(task.node).join("\n"),
         )
       )

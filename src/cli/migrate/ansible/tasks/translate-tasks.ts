@@ -32,6 +32,7 @@ import { createScope } from "../variables/variable-scope.ts";
 import { translateIncludeVars, translateSetFact } from "./assignments.ts";
 import { callRole } from "./call-role.ts";
 import { computeGuard, computeSharedGuard, convertFlag, isNeverRun, skippedResult } from "./conditions.ts";
+import { countTask } from "./count-task.ts";
 import { flushHandlers } from "./handlers.ts";
 import { expandLoop, findLoopKeyword, getLoopVariable } from "./loops.ts";
 import { markTasks, taskIncludes } from "./mark-tasks.ts";
@@ -39,9 +40,6 @@ import { findFirstFoundTerms, selectFile, testSelection } from "./select-file.ts
 import { findOptInName } from "./tags.ts";
 
 const maximumDepth = 30;
-
-/** The number of steps in one circuit at which the translation stops, because includes can multiply without limit. */
-const maximumMembers = 5000;
 
 /** Adds the steps for a list of tasks to the frame's circuit. A task that cannot be translated becomes a manual one. */
 export function translateTasks(frame: Frame, nodes: readonly YamlNode[]): void {
@@ -96,12 +94,8 @@ function abandonTask(frame: Frame, node: YamlNode, reason: string): void {
 
 function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
   const { run, body } = outer;
-  if (
-    outer.depth > maximumDepth ||
-    body.unit.members.length > maximumMembers ||
-    ++run.progress.tasks > 50 * maximumMembers
-  )
-    abandon("The includes are nested too deeply, or expand to too many tasks.");
+  countTask(outer, node, outer.depth > maximumDepth);
+  if (outer.depth > maximumDepth) abandon("The includes are nested too deeply.");
   if (isBlock(node)) return translateBlock(outer, node);
   const task = parseTask(node);
   const frame = enterFrame(outer, task.keywords);

@@ -66,6 +66,11 @@ function inferType(node: JinjaExpression): StaticType {
       : node.kind === "call" && node.callee.kind === "attribute"
         ? node.callee.name
         : "";
+  // The filter returns its default value unchanged, and numbers are not quoted in commands.
+  if (node.kind === "filter" && /\bint$/.test(name)) {
+    const given = [...node.args, ...node.keywords.map(({ value }) => value)];
+    if (given.some((one) => one.kind !== "literal" || typeof one.value === "string")) return "any";
+  }
   return resultTypes.find(([pattern]) => pattern.test(name.replace("ansible.builtin.", "")))?.[1] ?? "any";
 }
 

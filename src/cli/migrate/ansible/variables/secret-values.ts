@@ -13,7 +13,11 @@ export const usesVariables = ({ body }: Frame, value: Expr, names: ReadonlySet<s
     ),
   );
 
+/** Checks whether the inventory has encrypted values, any of which Jinja can read through `hostvars`. */
+export const hasSecretHostVariables = ({ run }: Frame): boolean => run.inventory?.needsPassword === true;
+
 /** Checks whether a value is derived from encrypted data. */
 export const isSecret = (frame: Frame, value: Expr): boolean =>
   usesVariables(frame, value, frame.run.decisions.secret) ||
-  frame.body.unit.mentions(value, /ansible_vault\(/);
+  frame.body.unit.mentions(value, /ansible_vault\(/) ||
+  (hasSecretHostVariables(frame) && frame.body.unit.mentions(value, /\bhostvars\b/));

@@ -86,20 +86,26 @@ export function listUpperLayers(frame: Frame): readonly Layer[] {
   ];
 }
 
+const maximumNestedLookups = 10_000;
+
 class VariableScope implements Scope {
   readonly frame: Frame;
   readonly isGuarded: boolean;
   /** The variables that are being looked up, to detect recursion. */
   readonly #active: readonly string[];
 
-  constructor(frame: Frame, isGuarded: boolean, active: readonly string[]) {
+  /** The number of lookups that the outermost one has caused, which grows exponentially if variables use others twice. */
+  readonly #nested: { count: number };
+
+  constructor(frame: Frame, isGuarded: boolean, active: readonly string[], nested = { count: 0 }) {
+    this.#nested = nested;
     this.frame = frame;
     this.isGuarded = isGuarded;
     this.#active = active;
   }
 
   guarded(): Scope {
-    return new VariableScope(this.frame, true, this.#active);
+    return new VariableScope(this.frame, true, this.#active, this.#nested);
   }
 
   lookup(name: string): Binding {
@@ -113,7 +119,10 @@ class VariableScope implements Scope {
     if (this.#active.includes(name) || this.#active.length > 50)
       abandon(`The variable ${name} is defined in terms of itself.`);
     const { frame } = this;
-    const scope = new VariableScope(frame, this.isGuarded, [...this.#active, name]);
+    const nested = this.#active.length === 0 ? { count: 0 } : this.#nested;
+    if (++nested.count > maximumNestedLookups)
+      abandon(`The variable ${this.#active[0]} expands to too many other variables.`);
+    const scope = new VariableScope(frame, this.isGuarded, [...this.#active, name], nested);
     const entries = listUpperLayers(frame).flatMap((layer) => layer.get(name) ?? []);
     if (entries.length > 0 && frame.run.inventory?.mentioned.has(name))
       frame.run.decisions.deferred.add(name);

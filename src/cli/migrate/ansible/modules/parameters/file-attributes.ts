@@ -1,8 +1,10 @@
 /** @module Takes the paths, modes and owners that Ansible's file modules have in common. */
+
 import { call, type Expr, hcl, literal, literalValue, template } from "../../expression/expr.ts";
 import { conditional, mapValue, or } from "../../expression/logic.ts";
 import type { ModuleTask, Settings, StepDraft } from "../module-translator.ts";
 import { branch, hasSample, isSet, listSamples, takeRequired } from "./choices.ts";
+import { escapeCommandLine } from "./shell-words.ts";
 import { baseName, editOutline, matches, outline } from "./strings.ts";
 
 /** The permissions of a file. At most one of `mode` and `symbolicMode` is set. */
@@ -119,5 +121,15 @@ export const symbolicModeStep = (path: Expr, { symbolicMode }: FileAttributes): 
 export function takeWriteSettings(task: ModuleTask): Settings {
   const backup = task.takeBool("backup");
   if (backup !== undefined && literalValue(backup) !== false) task.differ("backup-name");
-  return { validate: task.takeString("validate"), backup, unsafe_write: task.takeBool("unsafe_writes") };
+  // Ansible runs this command without a shell.
+  const line = task.takeString("validate");
+  const validate = line && mapValue(line, (one) => editOutline(escapeCommandLine(task, one), unquotePath));
+  return { validate, backup, unsafe_write: task.takeBool("unsafe_writes") };
+}
+
+/** Moves `%s` out of single quotes, where the shell would not expand the path that replaces it. */
+function unquotePath(line: string): string {
+  return line.replace(/\\.|"(?:\\.|[^"\\])*"|'[^']*'/gs, (token) =>
+    token.startsWith("'") ? token.replace(/%[%s]/g, (one) => (one === "%s" ? "'%s'" : one)) : token,
+  );
 }

@@ -1,8 +1,10 @@
 /** @module Builds string operations, and folds those whose operands are literals. */
+
 import { posix } from "node:path";
 import { escapeRegExp } from "../../../../../lang/regexp/escape-regexp.ts";
 import { call, type Expr, hcl, literal, literalValue, template } from "../../expression/expr.ts";
 import { conditional, mapValue, orElse } from "../../expression/logic.ts";
+import { abandon } from "../../migration-error.ts";
 
 /** Returns the literal strings and the expressions that a string consists of. */
 export function splitParts(value: Expr): readonly (string | Expr)[] {
@@ -35,6 +37,7 @@ export const editOutline = (value: Expr, edit: (text: string) => string): Expr =
 
 function createRestorer(value: Expr): (text: string | undefined) => Expr {
   const computed = splitParts(value).filter((part) => typeof part !== "string");
+  if (outline(value, "").includes("\0")) abandon("A parameter contains a NUL character. Remove it.");
   return (text = "") =>
     template(
       ...text.split("\0").flatMap((piece, at) => (at === 0 ? [piece] : [computed.shift() ?? "", piece])),
