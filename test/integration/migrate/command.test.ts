@@ -163,7 +163,7 @@ test("quotes or checks facts in commands that Ansible runs without a shell", asy
   for (const pattern of [
     /"sleep '\$\{replace\(/,
     /validate += regex\(/,
-    /'cat '%s' \| check'/,
+    /%s is between single quotes/,
     /%s\\\\; other/,
     /"count '\$\{replace\(/,
   ])

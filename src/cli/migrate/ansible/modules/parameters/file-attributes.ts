@@ -123,13 +123,11 @@ export function takeWriteSettings(task: ModuleTask): Settings {
   if (backup !== undefined && literalValue(backup) !== false) task.differ("backup-name");
   // Ansible runs this command without a shell.
   const line = task.takeString("validate");
-  const validate = line && mapValue(line, (one) => editOutline(escapeCommandLine(task, one), unquotePath));
+  const words = (line && outline(line).match(/\\.|"(?:\\.|[^"\\])*"|'[^']*'/gs)) ?? [];
+  if (words.some((word) => word.startsWith("'") && word.includes("%s")))
+    task.manual(
+      "In validate, %s is between single quotes, where it is not expanded. Pass it as an argument.",
+    );
+  const validate = line && mapValue(line, (one) => escapeCommandLine(task, one));
   return { validate, backup, unsafe_write: task.takeBool("unsafe_writes") };
-}
-
-/** Moves `%s` out of single quotes, where the shell would not expand the path that replaces it. */
-function unquotePath(line: string): string {
-  return line.replace(/\\.|"(?:\\.|[^"\\])*"|'[^']*'/gs, (token) =>
-    token.startsWith("'") ? token.replace(/%[%s]/g, (one) => (one === "%s" ? "'%s'" : one)) : token,
-  );
 }
