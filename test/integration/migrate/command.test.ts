@@ -12,7 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { keywordDifferences } from "../../../src/cli/migrate/ansible/report/differences.ts";
+import { moduleDifferences } from "../../../src/cli/migrate/ansible/modules/module-differences.ts";
+import { differences } from "../../../src/cli/migrate/ansible/report/differences.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 
 const workspace = mkdtempSync(join(tmpdir(), "conn3x-migrate-"));
@@ -249,7 +250,7 @@ test("turns a play of actions into a procedure, and never overwrites the result"
 
 test("the reference lists every named difference", () => {
   const page = readFileSync(join(import.meta.dirname, "../../../docs/reference/ansible.md"), "utf8");
-  for (const [name, text] of Object.entries(keywordDifferences))
+  for (const [name, text] of Object.entries(differences).filter(([one]) => !(one in moduleDifferences)))
     expect(page).toContain(`| \`${name}\` | ${text} |`);
 });
 

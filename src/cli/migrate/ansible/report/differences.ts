@@ -1,7 +1,7 @@
 import { moduleDifferences } from "../modules/module-differences.ts";
 
 /** The named differences that keywords and control flow cause, each with the explanation for the report. */
-export const keywordDifferences = {
+const keywordDifferences = {
   "marker-file":
     "A later task creates the path in `creates`. The command runs once if the path is missing, but not again if you delete the path.",
   "runs-once":
