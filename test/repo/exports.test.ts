@@ -38,6 +38,7 @@ const forTests = [
   "lookUpChecksum",
   "matchesAnyPattern",
   "attributeToHost",
+  "keywordDifferences",
 ];
 
 const files = ["src", "provider", "test/bench", "test/support/lab", "scripts"].flatMap((folder) =>
