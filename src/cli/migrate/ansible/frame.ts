@@ -67,6 +67,8 @@ export interface HandlerDefinition {
   readonly role: Role | undefined;
   readonly directory: string;
   readonly enclosing: readonly YamlEntries[];
+  /** The outermost block of the handler, or the first of the consecutive handlers that are outside blocks. */
+  readonly group: YamlNode;
 }
 
 /** The state of the circuit or module that is being generated. It changes from task to task. */

@@ -86,8 +86,12 @@ export function addManualTask(frame: Frame, task: YamlNode, reason: string): Mem
   return member;
 }
 
+/** Returns the handler that Ansible uses among several with the same name: the first one of the last group. */
+export const selectHandler = (handlers: readonly HandlerDefinition[]): HandlerDefinition | undefined =>
+  handlers.find(({ group }) => group === handlers.at(-1)!.group);
+
 /**
- * Returns the handlers that a notification reaches: the last one with that name, and all that listen to it. A role's
+ * Returns the handlers that a notification reaches: one with that name, and one listener of each name. A role's
  * own handler is preferred, so that its module does not depend on the other roles.
  */
 export function findHandlers({ play, roles }: Frame, topic: string): readonly HandlerDefinition[] {
@@ -98,8 +102,17 @@ export function findHandlers({ play, roles }: Frame, topic: string): readonly Ha
   const named = play.handlers.filter((one) =>
     read(one, "name").some((name) => name === topic || `${one.role?.name} : ${name}` === topic),
   );
-  const selected = named.findLast(({ role }) => role !== undefined && role === roles[0]) ?? named.at(-1);
-  return play.handlers.filter((one) => one === selected || read(one, "listen").includes(topic));
+  const select = (all: readonly HandlerDefinition[]) =>
+    selectHandler(all.filter(({ role }) => role !== undefined && role === roles[0])) ?? selectHandler(all);
+  const listeners = play.handlers.filter((one) => read(one, "listen").includes(topic));
+  const selected = new Set([
+    select(named),
+    ...listeners.map((one) => {
+      const [name] = read(one, "name");
+      return name ? select(listeners.filter((other) => read(other, "name")[0] === name)) : one;
+    }),
+  ]);
+  return play.handlers.filter((one) => selected.has(one));
 }
 
 /** Returns the handlers that the `notify` keyword of a task names. */

@@ -5,6 +5,7 @@ import type { ProjectFiles } from "../project/project-files.ts";
 import type { Role } from "../project/role.ts";
 import { isBlock } from "../project/task.ts";
 import { getEntries, getScalar, listItems, type YamlEntries, type YamlNode } from "../project/yaml-node.ts";
+import { selectHandler } from "../steps/add-member.ts";
 
 /** Translates a list of tasks. It is a parameter because lists of tasks, roles and handlers contain each other. */
 export type TaskListTranslator = (frame: Frame, tasks: readonly YamlNode[]) => void;
@@ -19,12 +20,16 @@ export function listHandlers(
   role: Role | undefined,
   directory: string,
   enclosing: readonly YamlEntries[] = [],
+  outerGroup?: YamlNode,
 ): readonly HandlerDefinition[] {
+  let first: YamlNode | undefined;
   return nodes.flatMap((node) => {
+    first = isBlock(node) ? undefined : (first ?? node);
+    const group = outerGroup ?? first ?? node;
     if (node.kind !== "map") return [];
     const inner = [...enclosing, node.entries];
     if (isBlock(node))
-      return listHandlers(files, listItems(node.entries.get("block")), role, directory, inner);
+      return listHandlers(files, listItems(node.entries.get("block")), role, directory, inner, group);
     const [, file] =
       [...node.entries].find(([name]) => /^(ansible\.builtin\.)?(import_tasks|include)$/.test(name)) ?? [];
     const name = file && String(getScalar(file.kind === "map" ? file.entries.get("file") : file));
@@ -34,8 +39,8 @@ export function listHandlers(
         ? bases.map((base) => resolve(base, name)).find((one) => files.typeOf(one) === "file")
         : undefined;
     return path
-      ? listHandlers(files, listItems(files.readYaml(path)), role, dirname(path), inner)
-      : [{ node, role, directory, enclosing }];
+      ? listHandlers(files, listItems(files.readYaml(path)), role, dirname(path), inner, group)
+      : [{ node, role, directory, enclosing, group }];
   });
 }
 
@@ -93,8 +98,10 @@ export function flushHandlers(frame: Frame, translate: TaskListTranslator): void
 /** Checks whether a later handler with the same name does something else. */
 function isShadowed({ play }: Frame, { node }: HandlerDefinition): boolean {
   const name = getScalar(getEntries(node).get("name"));
-  const last = play.handlers.findLast((one) => getScalar(getEntries(one.node).get("name")) === name);
-  return name !== undefined && last !== undefined && describeValue(last.node) !== describeValue(node);
+  const used = selectHandler(
+    play.handlers.filter((one) => getScalar(getEntries(one.node).get("name")) === name),
+  );
+  return name !== undefined && used !== undefined && describeValue(used.node) !== describeValue(node);
 }
 
 /** Returns a string that is the same for equal values. */
