@@ -12,6 +12,7 @@ needs_role: "{{ app_name }}!"
 - hosts: web
   vars:
     from_play: play
+    nested: [[[a, b]]]
   roles:
     - role: app
       from_parameter: parameter
@@ -19,6 +20,23 @@ needs_role: "{{ app_name }}!"
     - name: Late
       copy: { dest: "{{ root }}/late", content: "{{ app_name }} {{ needs_role }}" }
       notify: first
+    # HCL's flatten removes more levels than these keywords (ansible#46343).
+    - copy: { dest: "{{ root }}/items-{{ at }}", content: "={{ item }}" }
+      with_items: "{{ nested }}"
+      loop_control: { index_var: at }
+    - copy: { dest: "{{ root }}/indexed-{{ item.0 }}", content: "={{ item.1 }}" }
+      with_indexed_items: "{{ nested }}"
+    - copy: { dest: "{{ root }}/together", content: "={{ item }}" }
+      with_together: [[a], [[b, c]]]
+      notify: [twin, twins]
+  # The first handler of the last group wins (ansible#16876).
+  handlers:
+    - block:
+        - { name: twin, shell: "touch {{ root }}/twin-1" }
+    - { name: twin, shell: "touch {{ root }}/twin-2" }
+    - { name: twin, shell: "touch {{ root }}/twin-3" }
+    - { name: listening twin, listen: twins, shell: "touch {{ root }}/twin-4" }
+    - { name: listening twin, listen: twins, shell: "touch {{ root }}/twin-5" }
 `,
   "roles/base/tasks/main.yml": `
 - file: path={{ root }}/base state=directory mode=0750

@@ -10,7 +10,7 @@ import { abandon } from "../migration-error.ts";
 import type { Task } from "../project/task.ts";
 import { getEntries, getOriginalText, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { bind } from "../variables/binding.ts";
-import { evaluateConstant } from "../variables/constant-values.ts";
+import { evaluateConstant, sampleValues } from "../variables/constant-values.ts";
 import { copyToOutput, listSearchDirectories } from "../variables/controller-files.ts";
 import { requireValue } from "../variables/convert-value.ts";
 import { callJinja } from "../variables/jinja-call.ts";
@@ -136,6 +136,19 @@ function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): L
   const parts = terms.shape?.kind === "list" ? terms.shape.items : undefined;
   const evaluate = (text: string) =>
     callJinja(createScope(withVariables(frame, { terms: bind(terms) }), false), text, "list").value;
+  // HCL flattens all levels, which differs only if the items are themselves lists. `listUse` matches such a use of an item.
+  const flattenOnce = (listUse: string): Expr => {
+    const all = terms.type === "list" ? terms : list([terms]);
+    const hasLists =
+      new RegExp(String.raw`\b${escapeRegExp(getLoopVariable(task))}${listUse}`).test(
+        getOriginalText(task.node).join("\n"),
+      ) || sampleValues(frame, terms)?.flat(2).some(Array.isArray);
+    return hasLists
+      ? evaluate(
+          "{{ ([terms] if terms is string or terms is mapping else terms) | flatten(levels=1, skip_nulls=false) }}",
+        )
+      : call("list", "flatten", all);
+  };
   switch (keyword) {
     case "loop":
     case "with_list":
@@ -147,19 +160,16 @@ function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): L
         return { items: list(spliced) };
       if (!parts && terms.type === "list" && isFlat({ ...terms, type: terms.element ?? "any" }))
         return { items: terms };
-      // Ansible flattens one level, which matters only if the items are themselves lists.
-      if (
-        new RegExp(String.raw`\b${escapeRegExp(getLoopVariable(task))}(\.\d|\[\d)`).test(
-          getOriginalText(task.node).join("\n"),
-        )
-      )
-        return { items: evaluate("{{ terms | flatten(levels=1, skip_nulls=false) }}") };
-      return { items: call("list", "flatten", terms.type === "list" ? terms : list([terms])) };
+      return { items: flattenOnce(String.raw`(\.\d|\[\d|\s*\|\s*(join|first|last)\b)`) };
     }
     case "with_flattened":
       return { items: call("list", "flatten", list([terms])) };
     case "with_indexed_items":
-      return { items: hcl("list")`[for index, item in flatten([${terms}]) : [index, item]]` };
+      return {
+        items: hcl(
+          "list",
+        )`[for index, item in ${flattenOnce(String.raw`(\.1|\[1\])(\.\d|\[\d)`)} : [index, item]]`,
+      };
     case "with_dict": {
       if (terms.shape?.kind === "object")
         return {
@@ -205,7 +215,11 @@ function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): L
         ),
       };
     case "with_together":
-      return { items: evaluate("{{ terms[0] | zip_longest(*terms[1:]) | map('list') | list }}") };
+      return {
+        items: evaluate(
+          "{{ terms[0] | zip_longest(*terms[1:]) | map('flatten', levels=1, skip_nulls=false) | list }}",
+        ),
+      };
     case "with_fileglob":
       return { items: list((parts ?? [terms]).flatMap((pattern) => matchFiles(frame, pattern))) };
   }
