@@ -341,3 +341,15 @@ ${tasks.join("\n")}`,
     for (const item of items) expect(stdout).toContain(`${name}-${item}`);
   expect(stdout).not.toContain("s3cr3t-Pw");
 });
+
+test("requires a variable that only a constant loop uses", async () => {
+  const { run, read } = createProject({
+    "site.yml": `
+- hosts: all
+  tasks:
+    - { file: { path: "{{ base }}/{{ item }}", state: directory }, loop: [a, b], when: item != 'a' }
+`,
+  });
+  expect((await run("migrate", "ansible", "site.yml")).status).toBe(0);
+  expect(read("main.circuit.hcl")).toContain('variable "base" {\n}');
+});

@@ -2,7 +2,7 @@
 
 import { type Expr, literal, literalValue, reference, toExpr } from "../expression/expr.ts";
 import { and, conjuncts, not, or } from "../expression/logic.ts";
-import { dependsOnChange, dependsOnItem, readChanges } from "../expression/placeholders.ts";
+import { dependsOnChange, dependsOnItem, readChanges, replaceItem } from "../expression/placeholders.ts";
 import { type Assignment, type Frame, findKeyword, getOwner, withVariables } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import type { StepDraft } from "../modules/module-translator.ts";
@@ -196,10 +196,19 @@ function placeDraft(context: TaskContext, draft: StepDraft, name: string): Place
   return { context, draft, sources: [], member: buildStep(context, step, name, rest, triggers) };
 }
 
+/** Checks whether a task has a loop that may run for no item. */
+function mayHaveNoItems({ frame, guard }: TaskContext): boolean {
+  if (frame.loop === undefined) return false;
+  const source = `[for item in ${frame.loop.items.source} : true if ${replaceItem(guard, "item").source}]`;
+  const selected = evaluateConstant(frame, { source, type: "list" });
+  return !Array.isArray(selected) || selected.length === 0;
+}
+
 /** Makes the variables required that an unconditional task needs. */
-function requireInputs({ frame, guard, needs }: TaskContext, hasOwnLoop: boolean): void {
+function requireInputs(context: TaskContext): void {
+  const { frame, guard, needs } = context;
   const isAlways = conjuncts(guard).every(dependsOnItem) && frame.notifiers === undefined;
-  for (const need of isAlways ? conjuncts(and(...(hasOwnLoop ? needs.slice(-1) : needs))) : []) {
+  for (const need of isAlways ? conjuncts(and(...(mayHaveNoItems(context) ? needs.slice(-1) : needs))) : []) {
     const input = [...frame.body.unit.inputs.values()].find(
       ({ name }) => need.source === `(var.${name}) != (null)`,
     );
@@ -288,7 +297,7 @@ export function translateModuleTask(frame: Frame, task: Task): void {
     outcome === "left out" ? "Its condition is never true." : undefined,
   );
   for (const { context } of drafted) {
-    requireInputs(context, context.hasLoop);
+    requireInputs(context);
     for (const [name, detail] of outcome === "left out" ? [] : context.differences)
       run.outcomes.differ(task.node, name, detail);
     const isUnchecked = !placed.some((one) => one.context === context && one.member.type !== "handler");
