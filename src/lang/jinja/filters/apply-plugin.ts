@@ -3,6 +3,7 @@ import { spend } from "../python/budget.ts";
 import { type BuiltinTable, bindArguments, findBuiltin } from "../python/define-builtin.ts";
 import { capture, fail, Marker } from "../python/marker.ts";
 import { asString, type Builtin, isTruthy, type Keywords, listItems, type Value } from "../python/value.ts";
+import { addressFilters } from "./address-filters.ts";
 import { dictFilters } from "./dict-filters.ts";
 import { encodingFilters } from "./encoding-filters.ts";
 import { createAttributeGetter } from "./item-keys.ts";
@@ -48,6 +49,7 @@ const defineSelection =
 /** The supported filters and tests by their short names. */
 export const plugins: Readonly<Record<PluginKind, BuiltinTable>> = {
   filter: {
+    ...addressFilters,
     ...dictFilters,
     ...encodingFilters,
     ...listFilters,
@@ -69,9 +71,9 @@ export const plugins: Readonly<Record<PluginKind, BuiltinTable>> = {
 /** The plugins that receive markers as arguments. For all others, the result is the first marker. */
 const markerAware = new Set(["d", "default", "defined", "mandatory", "ternary", "type_debug", "undefined"]);
 
-/** Removes the collection from the name of one of Ansible's own plugins. */
+/** Removes the collection from the name of one of Ansible's own plugins, or of a filter for IP addresses. */
 export const toShortName = (name: string): string =>
-  name.includes(".") ? name.replace(/^ansible\.(builtin|legacy)\./, "") : name;
+  name.includes(".") ? name.replace(/^ansible\.(builtin\.|legacy\.|(utils|netcommon)\.(?=ip))/, "") : name;
 
 /** Returns a supported filter or test by its short or fully qualified name. */
 export const findPlugin = (kind: PluginKind, name: string): Builtin | undefined =>
