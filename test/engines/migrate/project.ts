@@ -107,6 +107,15 @@ words: [zulu, alpha]
 - include_tasks: each.yml
   loop: "{{ words }}"
   loop_control: { loop_var: word }
+- command: echo {{ item }}
+  loop: "{{ words }}"
+  changed_when: false
+  register: echoes
+- set_fact: { pairs: "{{ pairs | default([]) + [item.item ~ '=' ~ item.stdout] }}" }
+  with_items: ["{{ echoes.results }}"]
+- copy: { dest: "{{ root }}/pairs", content: "{{ pairs | join(',') }}" }
+- copy: { dest: "{{ root }}/echo-{{ item.item }}", content: "{{ item.stdout }}" }
+  with_items: ["{{ echoes.results }}"]
 - shell: echo one; echo two; exit 3
   register: probe
   changed_when: false

@@ -49,7 +49,7 @@ export function translateSetFact(frame: Frame, task: Task): void {
   if (frame.notifiers) abandon("A handler cannot set a variable. Use a local value.");
   const text = getOriginalText(task.node).join("\n");
   const loop = expandLoop(frame, task);
-  if (loop && !loop.unrolled) accumulate(frame, task, entries, loop.general?.loop?.items, text);
+  if (loop && !loop.unrolled) accumulate(frame, task, entries, loop.general && loop.items, text);
   const { source, previousLine, endLine } = task.node;
   const comments = getComments(source, previousLine + 1, endLine);
   const { pendingComments } = frame.body.unit;

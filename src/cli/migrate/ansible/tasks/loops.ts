@@ -22,6 +22,8 @@ export interface LoopFrames {
   readonly general: Frame | undefined;
   /** One frame for each item, if the number of items is known. */
   readonly unrolled: readonly Frame[] | undefined;
+  /** The list of all items. */
+  readonly items: Expr;
   /** The condition under which the list is defined. */
   readonly defined: Expr;
 }
@@ -92,7 +94,9 @@ export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
       }
     : { ...enter(entry(itemPlaceholder), literal(0)), loop };
   const bound =
-    terms && /^(loop|with_items|with_list)$/.test(keyword) ? findLengthBound(frame, terms.value) : undefined;
+    terms && /^(loop|with_items|with_list)$/.test(keyword)
+      ? findLengthBound(frame, terms.value, keyword === "with_items")
+      : undefined;
   const position: Expr = { source: itemPlaceholder, type: "number" };
   const bounded = bound && {
     ...enter(index(items, position), position),
@@ -108,6 +112,7 @@ export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
   return {
     general: frame.loop ? undefined : (bounded ?? general),
     unrolled,
+    items,
     defined: terms?.defined ?? literal(true),
   };
 }
@@ -115,22 +120,26 @@ export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
 /**
  * Returns the greatest length of a list that a read selects from other lists. The keys of `for_each` must be known during
  * the plan, when the read may not be possible yet.
+ *
+ * @param isFlattened whether the loop replaces an item that is a list with its elements
  */
-function findLengthBound({ body: { unit } }: Frame, items: Expr): Expr | undefined {
+function findLengthBound({ body: { unit } }: Frame, items: Expr, isFlattened: boolean): Expr | undefined {
   const branches = listBranches(unit.expand(items)).filter((one) => literalValue(one) !== null);
+  const count = ({ shape }: Expr) =>
+    shape?.kind === "list" && (!isFlattened || shape.items.every(isFlat)) ? shape.items.length : undefined;
   if (
     !unit.dependsOnSteps(items) ||
-    branches.some((one) => one.shape?.kind !== "list" && unit.dependsOnSteps(one))
+    branches.some((one) => count(one) === undefined && unit.dependsOnSteps(one))
   )
     return undefined;
   return call(
     "number",
     "max",
-    ...branches.map((one) =>
-      one.shape?.kind === "list" ? one.shape.items.length : hcl("number")`length(flatten([${one}]))`,
-    ),
+    ...branches.map((one) => count(one) ?? hcl("number")`length(flatten([${one}]))`),
   );
 }
+
+const isFlat = ({ type }: Expr): boolean => type !== "list" && type !== "any";
 
 function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): Loop {
   const parts = terms.shape?.kind === "list" ? terms.shape.items : undefined;
@@ -154,7 +163,6 @@ function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): L
     case "with_list":
       return { items: { ...terms, type: "list" } };
     case "with_items": {
-      const isFlat = (one: Expr) => one.type !== "list" && one.type !== "any";
       const spliced = parts?.flatMap((one) => (one.shape?.kind === "list" ? one.shape.items : [one]));
       if (spliced && parts!.every((one) => isFlat(one) || one.shape?.kind === "list"))
         return { items: list(spliced) };
