@@ -58,6 +58,8 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
     String.raw`path = "/srv/whole" directory = "/srv/parts" separator = "#\n"`,
   ],
   ["reboot: { reboot_timeout: 90 }", "reboot { timeout = 90 }"],
+  ["seport: { ports: '8081,9000-9002', proto: udp, setype: a_t }", 'port = "9000-9002/udp" type = "a_t"'],
+  ["sefcontext: { target: '/srv/s(/.*)?', setype: b_t }", 'files = "/srv/s(/.*)?" type = "b_t"'],
   ["hostname: name=web.example use=systemd", 'hostname { name = "web.example" }'],
   ["locale_gen: { name: [de_DE.UTF-8, fr_FR.UTF-8] }", 'locale { name = "fr_FR.UTF-8" }'],
   ["timezone: name=Europe/Berlin", 'timezone { name = "Europe/Berlin" }'],
@@ -104,6 +106,18 @@ test("translates the parameters of each module into valid steps", async () => {
     expect.soft(report).toContain(difference);
 });
 
+test("reboots after a change, but never on a host that skips the changing task", async () => {
+  const { report, manualTasks, isValid, circuit } = await translate([
+    "{ name: tune, copy: { dest: /a, content: a }, when: ansible_hostname == 'a', notify: restart }\n" +
+      "  handlers:\n    - { name: restart, reboot: {} }",
+  ]);
+  expect({ manualTasks, isValid }, report).toEqual({ manualTasks: 0, isValid: true });
+  expect(circuit).toContain(
+    'step "restart" { when = host.facts.ansible.hostname == "a" reboot { triggers = { tune = step.tune.revision } }',
+  );
+  expect(report).toContain("also runs in the first apply");
+});
+
 const manual: readonly (readonly [task: string, reason: string])[] = [
   ["apt: name=a state=build-dep", "supports state only"],
   ["apt: name=a policy_rc_d=101", "policy_rc_d"],
@@ -111,6 +125,7 @@ const manual: readonly (readonly [task: string, reason: string])[] = [
   ["lineinfile: { path: /a, regexp: '^(?!#)a', line: a }", "RE2"],
   ['lineinfile: { path: /a, line: "a\\nb" }', "line break"],
   ["user: name=a password=plain", "The setting password_hash of a user step"],
+  ["seport: { ports: 81, proto: tcp, setype: a_t, state: absent }", "seport supports state only"],
   ["uri: url=http://a.example method=POST", "supports method only"],
   ["mysql_db: name=a state=import", "The setting state of a mysql_database step"],
 ];

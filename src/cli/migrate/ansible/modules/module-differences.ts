@@ -44,6 +44,8 @@ export const moduleDifferences = {
   "ppa-tool":
     "The step runs add-apt-repository from the package software-properties-common, which chooses the names of the files.",
   "reboot-once": "The host reboots in the first apply that reaches the step, and not in every run.",
+  "relabelled-files":
+    "Existing files are relabelled when the rule changes, whereas Ansible only stores the rule.",
   "recursive-mode": "Files in the directory do not become executable, and do not get setuid or setgid bits.",
   "reload-stopped": "A reload leaves a stopped service stopped, whereas Ansible starts it.",
   "replaced-match":

@@ -167,7 +167,7 @@ const reboot: ModuleTranslator = {
       "test_command",
       "search_paths",
     );
-    if (!task.inProcedure) task.differ("reboot-once");
+    if (!task.inProcedure && !task.isHandler) task.differ("reboot-once");
     return [{ kind: "reboot", settings: { timeout: task.take("reboot_timeout") } }];
   },
 };

@@ -1,5 +1,5 @@
 /** @module Translates the modules that configure the kernel, the storage and other system-wide settings. */
-import { call, type Expr, literalValue, template } from "../expression/expr.ts";
+import { call, type Expr, literal, literalValue, template } from "../expression/expr.ts";
 import { conditional, equals, mapValue, not, or, orElse } from "../expression/logic.ts";
 import { asList } from "../expression/parameter-types.ts";
 import type { ModuleTask, ModuleTranslator, Settings } from "./module-translator.ts";
@@ -9,6 +9,7 @@ import {
   hasSample,
   isSet,
   isTrue,
+  listSamples,
   restrict,
   takeDefaults,
   takeNonEmpty,
@@ -72,7 +73,38 @@ const renamed = [
     restrict(task, "persistent", isTrue(task.takeBool("persistent")), [true]);
     return { boolean: takeRequired(task, "name"), enabled: task.takeBool("state") };
   }),
+  renaming("sefcontext", "selinux", (task) => {
+    takeDefaults(task, { state: "present", ftype: "a", reload: true });
+    task.differ("relabelled-files");
+    return { files: takeRequired(task, "target", "path"), type: takeRequired(task, "setype") };
+  }),
 ];
+
+const seport: ModuleTranslator = {
+  names: ["seport"],
+  becomes: "`selinux` for each port or range.",
+  translate(task) {
+    takeDefaults(task, { state: "present", reload: true });
+    const [protocol, type] = [takeRequired(task, "proto"), takeRequired(task, "setype")];
+    const given = task.take("ports") ?? takeRequired(task, "ports");
+    const known = literalValue(given);
+    const ports =
+      given.shape?.kind === "list"
+        ? given.shape.items
+        : typeof known === "string"
+          ? known.split(",").map((one) => literal(one.trim()))
+          : [given];
+    const isSeveral = (port: Expr) =>
+      port.type === "list" || listSamples(task, port).some(Array.isArray) || hasSample(task, port, /,/);
+    if (ports.some(isSeveral))
+      task.manual("The list of ports is computed. Write a selinux step with for_each.");
+    return ports.map((port, at) => ({
+      kind: "selinux",
+      suffix: at === 0 ? undefined : String(at + 1),
+      settings: { port: template(port, "/", protocol), type },
+    }));
+  },
+};
 
 const sysctl: ModuleTranslator = {
   names: ["sysctl"],
@@ -241,6 +273,7 @@ const gitConfig: ModuleTranslator = {
 
 export const systemTranslators: readonly ModuleTranslator[] = [
   ...renamed,
+  seport,
   sysctl,
   localeGen,
   modprobe,

@@ -144,6 +144,26 @@ function separateChanges({ guard, frame }: TaskContext): {
 const referToInstance = ({ name, options }: Member): Expr =>
   reference(`step.${name}${options.has("for_each") ? "[each.key]" : ""}`);
 
+/** Places a reboot that follows changes. A new step always runs, so it is skipped while all its sources are. */
+function placeReboot(
+  context: TaskContext,
+  draft: StepDraft,
+  name: string,
+  guard: Expr,
+  sources: readonly Member[],
+): PlacedStep {
+  if (context.inProcedure || context.frame.loop || sources.some(({ type }) => type !== "step"))
+    abandon("The task reboots the host only after a change. Write a reboot step with triggers in a circuit.");
+  context.differ("handler-selection", "It is a step with triggers, which also runs in the first apply.");
+  const applies = sources.map((source) =>
+    source.options.has("for_each")
+      ? reference(`anytrue([for one in step.${source.name} : one.skipped != true])`, "bool")
+      : source.when,
+  );
+  const member = buildStep(context, draft, name, and(guard, or(...applies)), sources);
+  return { context, draft, sources: [], member };
+}
+
 function placeDraft(context: TaskContext, draft: StepDraft, name: string): PlacedStep {
   const { frame } = context;
   const { unit } = frame.body;
@@ -167,10 +187,10 @@ function placeDraft(context: TaskContext, draft: StepDraft, name: string): Place
   if (action) return { context, draft, sources: sources!, member: buildHandler(context, action, name, rest) };
   const step = isServiceAction(draft) ? { ...draft, kind: "command", settings: { run: draft.shell } } : draft;
   const triggers = sources && step.kind === "command" ? sources.filter(({ type }) => type === "step") : [];
+  if (sources && step.kind === "reboot") return placeReboot(context, draft, name, rest, sources);
   if (sources && step.kind !== "command" && !readKinds.has(step.kind)) {
     if (
       step.kind === "absent" ||
-      step.kind === "reboot" ||
       literalValue(toExpr(step.settings.state ?? null)) === "absent" ||
       step.settings.running === false
     )
