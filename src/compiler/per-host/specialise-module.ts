@@ -55,13 +55,16 @@ export function specialiseCall(call: ModuleCall, context: SpecialisationContext)
       for (const name of names) context.report(downloadedModuleError(call, name));
     return call;
   }
-  const isValid = !hasErrors(original.diagnostics) && names.every((name) => original.variables.has(name));
+  // Without a copy, the per-host arguments have the wrong types, and those errors would bury the list of manual tasks.
+  const listFaults = ({ diagnostics }: Configuration) =>
+    diagnostics.filter(({ code }) => code !== "manual-task");
+  const isValid = !hasErrors(listFaults(original)) && names.every((name) => original.variables.has(name));
   if (!isValid || member?.called === undefined) return call;
   const hostValues = analyseModule(original, names, createDeclarationReader(context.kinds));
   const directory = join(context.directory, generatedModulesDirectory, call.name);
   const copy = compileCopy(original, { name: member.called, hostValues }, { ...context, directory });
   // The warnings of the copy repeat those of the original.
-  for (const problem of copy.diagnostics) if (problem.severity === "error") context.report(problem);
+  for (const problem of listFaults(copy)) if (problem.severity === "error") context.report(problem);
   return { ...call, configuration: copy };
 }
 

@@ -103,6 +103,21 @@ test("makes a task manual instead of dropping one of its keywords", async () => 
   );
 });
 
+test("reports only the manual task of a role that receives variables of hosts", async () => {
+  const { run } = createProject({
+    hosts: "web.example shop_name=corner\n",
+    "site.yml": "- { hosts: all, roles: [shop] }\n",
+    "roles/shop/defaults/main.yml": "shop_name: main\n",
+    "roles/shop/tasks/main.yml": `
+- copy: { dest: /etc/shop, content: "{{ shop_name }}" }
+- acme.tools.copy: { dest: /x }
+`,
+  });
+  expect((await run("migrate", "ansible", "site.yml", "-inventory", "hosts")).status).toBe(2);
+  const { diagnostics } = JSON.parse((await run("-chdir=conn3x", "validate", "-json")).stdout);
+  expect(diagnostics).toMatchObject([{ code: "manual-task" }]);
+});
+
 test("reads nothing outside the project, and survives recursive includes", async () => {
   writeFileSync(join(workspace, "private.yml"), "token: planted\n");
   const { cwd, run, listResults } = createProject({
