@@ -115,7 +115,7 @@ test("reboots after a change, but never on a host that skips the changing task",
   expect(circuit).toContain(
     'step "restart" { when = host.facts.ansible.hostname == "a" reboot { triggers = { tune = step.tune.revision } }',
   );
-  expect(report).toContain("also runs in the first apply");
+  expect(report).toContain("reboot-handler");
 });
 
 const manual: readonly (readonly [task: string, reason: string])[] = [

@@ -43,6 +43,7 @@ export const moduleDifferences = {
   "partial-facts": "The facts have only the commonly used attributes.",
   "ppa-tool":
     "The step runs add-apt-repository from the package software-properties-common, which chooses the names of the files.",
+  "reboot-handler": "The host reboots after a change, and also in the first apply, unless you pass -adopt.",
   "reboot-once": "The host reboots in the first apply that reaches the step, and not in every run.",
   "relabelled-files":
     "Existing files are relabelled when the rule changes, whereas Ansible only stores the rule.",

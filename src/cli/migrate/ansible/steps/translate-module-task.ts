@@ -154,7 +154,7 @@ function placeReboot(
 ): PlacedStep {
   if (context.inProcedure || context.frame.loop || sources.some(({ type }) => type !== "step"))
     abandon("The task reboots the host only after a change. Write a reboot step with triggers in a circuit.");
-  context.differ("handler-selection", "It is a step with triggers, which also runs in the first apply.");
+  context.differ("reboot-handler");
   const applies = sources.map((source) =>
     source.options.has("for_each")
       ? reference(`anytrue([for one in step.${source.name} : one.skipped != true])`, "bool")
