@@ -63,6 +63,8 @@ export type Event =
       readonly kept?: boolean;
       /** Whether an update turned out to be unnecessary once all values were known. The default is false. */
       readonly unchanged?: boolean;
+      /** Set if the `when` condition of a step was unknown in the plan and has turned out to be false. */
+      readonly skipped?: true;
       /**
        * Whether a handler ran its action, such as restarting a service. If this field is omitted, the handler ran only
        * if `action` is "create". It is also false for a command step that was skipped by one of its conditions.

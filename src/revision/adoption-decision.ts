@@ -25,11 +25,19 @@ export type AdoptionDecision =
   | { readonly outcome: "guarded" }
   /** The handler or command is recorded without running. It still runs if a step in `unless` makes a change. */
   | { readonly outcome: "recorded"; readonly unless?: readonly string[] }
+  /** The command runs only to supply its output. It notifies no handler, unless a step in `unless` makes a change. */
+  | { readonly outcome: "output_only"; readonly unless?: readonly string[] }
   | { readonly outcome: "runs"; readonly obstacle: AdoptionObstacle };
 
 /** Checks whether `-adopt` plans to add a handler or a command to the state without running it. */
 export const isRecordedWithoutRunning = ({ adoption }: { readonly adoption?: AdoptionDecision }): boolean =>
   adoption?.outcome === "recorded" || adoption?.outcome === "guarded";
+
+/** Checks whether a change is a new assertion under `-adopt`, which does not count as a change to its host. */
+export const isAdoptedAssertion = (change: {
+  readonly type: string;
+  readonly decision: { readonly adoption?: AdoptionDecision };
+}): boolean => change.type === "conn3x_assert" && change.decision.adoption !== undefined;
 
 /**
  * Returns the outcome to request from the provider. A command runs after all if an uncertain step has made a change. For
@@ -43,6 +51,9 @@ export function confirmOutcome(
   wasAdopted: (address: string) => boolean,
 ): AdoptionDecision["outcome"] | undefined {
   const isRefuted =
-    !isHandler && adoption?.outcome === "recorded" && adoption.unless?.every(wasAdopted) === false;
+    !isHandler &&
+    adoption !== undefined &&
+    "unless" in adoption &&
+    adoption.unless?.every(wasAdopted) === false;
   return isRefuted ? "runs" : adoption?.outcome;
 }

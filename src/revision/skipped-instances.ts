@@ -9,13 +9,19 @@ import { attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import { boolType } from "../values/type.ts";
 import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
-import type { ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
+import { getFields, type ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
 /** Checks whether the configuration sets `when = false`. Returns undefined if the condition is not known yet. */
 export function isSkippedByCondition(config: ResourceAttributesAndBlocks): boolean | undefined {
   const when = config.get("when");
   if (when === undefined || isNull(when)) return false;
   return isUnknown(when) ? undefined : when.data === false;
+}
+
+/** Checks whether only the apply can evaluate the `when` condition of a planned object. */
+export function hasUnknownCondition(planned: Value): boolean {
+  const fields = getFields(planned);
+  return fields !== undefined && isSkippedByCondition(fields) === undefined;
 }
 
 /** Checks whether the `when` condition uses the result of a read (rule L3). */

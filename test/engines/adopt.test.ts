@@ -114,6 +114,39 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     },
   );
 
+  test("lets the output of a command decide only the steps that depend on it", options, async () => {
+    const check = `run = "echo check-\${host.name} >>\${path.cwd}/log; test ! -e \${path.cwd}/\${host.name}/fault"`;
+    const failed = "when = step.check.exit_code != 0";
+    const { directory, run } = setUp(
+      circuit(
+        "bare done faulty",
+        block("step", "sane", "assert", "condition = true") +
+          file("config") +
+          command("early", "", notify()) +
+          block("step", "check", "command", `${check}\nsuccess_codes = [0, 1]`, notify()) +
+          command("repair", "", failed) +
+          file("report", failed) +
+          block("step", "stop", "assert", "condition = false", "when = step.check.exit_code > 1") +
+          command("late", "", notify("reload")) +
+          handler() +
+          handler("reload"),
+      ),
+      "bare/other done/config faulty/config faulty/fault",
+    );
+    const output = await run("apply -adopt -auto-approve");
+    expect(readFileSync(join(directory, "log"), "utf8").trim().split("\n").sort().join(" ")).toBe(
+      "check-bare check-done check-faulty early-bare late-bare late-faulty reload-bare reload-faulty repair-faulty restart-bare",
+    );
+    expect(output).not.toContain("Assertion will fail");
+    expect(output).toMatch(/sane assert bare done faulty will be checked/);
+    expect(output).toMatch(/repair .{0,120} will run if its "when" condition turns out to be true/);
+    for (const step of ["repair", "report", "stop"])
+      expect(output).toContain(`${step} on done: Skipped (when = false)`);
+    expect(output).toContain("repair on faulty: Ran");
+    expect(output).toContain("7 commands and 3 handlers ran");
+    await run("plan -detailed-exitcode");
+  });
+
   test("runs a handler and a command that a failed apply has left pending", options, async () => {
     const wait = block("step", "gate", "wait_for", `path = ${path("open")}\ntimeout = 1`);
     const { write, apply } = setUp(

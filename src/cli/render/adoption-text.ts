@@ -4,19 +4,21 @@ import { getAdoptionRole } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
-import type { AdoptionObstacle } from "../../revision/adoption-decision.ts";
+import { type AdoptionObstacle, isAdoptedAssertion } from "../../revision/adoption-decision.ts";
 import { isNull } from "../../values/value.ts";
-import { describeCreationDoubt } from "./creation-doubt.ts";
+import { describeCreationDoubt, describeUnknownCondition } from "./creation-doubt.ts";
 
 type NameLookup = (address: string) => string;
 
 /**
- * Returns the phrase for a handler or command that `-adopt` records, or undefined for any other change.
+ * Returns the phrase for an assertion under `-adopt` or a handler or command that it records, or undefined for any other change.
  *
  * @param be `will be` or `was`
  */
 export function describeRecording(change: PlannedChange, be: string, name: NameLookup): string | undefined {
   const { adoption } = change.decision;
+  if (isAdoptedAssertion(change) && classifyEffect(change) === "recorded")
+    return `${be} checked${be === "was" ? "" : describeUnknownCondition(change)}`;
   const recorded = `${be} recorded without running`;
   if (adoption?.outcome === "guarded") return `${recorded} because its condition skips it`;
   if (adoption?.outcome !== "recorded") return undefined;
@@ -30,6 +32,7 @@ export function describeAdoptionObstacle(
   { decision: { adoption } }: PlannedChange,
   name: NameLookup,
 ): string {
+  if (adoption?.outcome === "output_only") return "; it runs only because the configuration uses its output";
   if (adoption?.outcome !== "runs") return "";
   const { kind, address } = adoption.obstacle;
   return `; not adopted because ${obstacleTexts[kind](address === undefined ? "it" : name(address))}`;

@@ -1,15 +1,19 @@
 /** @module Describes the planned creations that may turn out to be unnecessary. */
 
 import type { PlannedChange } from "../../engine/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
-import { isUnknown } from "../../values/value.ts";
+import { hasUnknownCondition } from "../../revision/skipped-instances.ts";
+
+/** Returns the clause that follows a planned action if the step's `when` is not known yet, or an empty string. */
+export const describeUnknownCondition = ({ after }: PlannedChange): string =>
+  hasUnknownCondition(after) ? ' if its "when" condition turns out to be true' : "";
 
 /**
  * Returns the clause that follows `will be created` if only the apply can determine whether a new step changes its host.
  * It is empty if the creation is certain.
  */
-export function describeCreationDoubt({ decision, after }: PlannedChange): string {
-  const when = getFields(after)?.get("when");
-  if (when !== undefined && isUnknown(when)) return ' if its "when" condition turns out to be true';
-  return decision.needsNoOperation ? " only if an earlier step makes that necessary" : "";
+export function describeCreationDoubt(change: PlannedChange): string {
+  return (
+    describeUnknownCondition(change) ||
+    (change.decision.needsNoOperation ? " only if an earlier step makes that necessary" : "")
+  );
 }

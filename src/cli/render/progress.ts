@@ -42,6 +42,7 @@ const startLabels: Record<ApplyAction, string> = {
  * if the resource may still turn out to be deleted from the host.
  */
 const forgetLabels = { true: "Removing from state...", perhaps: "Removing..." } as const;
+const skippedLabel = "Skipped (when = false)";
 const completionLabels: Record<ApplyAction, string> = {
   create: "Created",
   update: "Updated",
@@ -140,7 +141,7 @@ function getEffectLabels(
     case "recorded":
       return { beginning: "Updating state...", done: event.runs ? "Ran" : "Recorded in state" };
     case "left_out":
-      return { beginning: "Updating state...", done: "Skipped (when = false)" };
+      return { beginning: "Updating state...", done: skippedLabel };
     default:
       return undefined;
   }
@@ -161,6 +162,8 @@ function describeCompletion(
   const { subject, action, kept = false, unchanged = false } = event;
   if (kept) return "Removed from state (kept on the host)";
   if (unchanged) return "Finished without changes";
+  const effect = effects?.get(subject.address);
+  if (event.skipped && effect !== "updated" && effect !== "replaced") return skippedLabel;
   if (!isAction(subject)) return getEffectLabels(event, effects)?.done ?? completionLabels[action];
   if (isHandlerRun(event)) return "Ran";
   return action === "create" ? "Recorded in state (not run)" : "Updated in state (not run)";

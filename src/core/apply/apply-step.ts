@@ -186,6 +186,7 @@ export async function buildStepResponse(
     const revision = await findRevisionToKeep({ ...work, request: localRequest }, after, filled);
     const isUnchanged =
       (after.wasUpToDate === true && !editsDeliveredFile(context, kind, filled, "restored")) ||
+      request.adoption === "output_only" ||
       getAdoptionRole(kind.type, filled) === "read";
     const state = assignRevision(filled, () => revision ?? createRevision(context, request, isUnchanged));
     const applied = plainObject(state);

@@ -6,6 +6,8 @@ import { type ApplyResponse, failureReason, type Provider } from "../../core/ind
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isAdoptedRevision } from "../../revision/adopted-revision.ts";
 import { isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { hasUnknownCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { mapEntries } from "../../values/compact-entries.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
@@ -230,6 +232,10 @@ export function emitApplyStart(
         kept,
         ...(unchanged ? { unchanged } : getRunsField(instance, as, object)),
         ...(details.idle && { runs: false }),
+        ...(subject.role !== "handler" &&
+          object !== undefined &&
+          wasSkipped(getFields(object)) &&
+          hasUnknownCondition(instance.planned) && { skipped: true }),
       });
     else events({ kind, ...eventFields });
   };

@@ -31,6 +31,7 @@ interface Completion {
   readonly kept: boolean | undefined;
   readonly unchanged: boolean | undefined;
   readonly runs: boolean | undefined;
+  readonly skipped: true | undefined;
 }
 
 /**
@@ -47,9 +48,9 @@ export class ApplyEventRecorder {
   event(event: Event): void {
     if (event.kind === "apply_errored") this.#errored.add(event.subject.address);
     if (event.kind !== "apply_complete" || event.deposed !== undefined) return;
-    const { action, kept, unchanged, runs } = event;
-    const key = `${action} ${kept} ${unchanged} ${runs}`;
-    if (!this.#distinct.has(key)) this.#distinct.set(key, { action, kept, unchanged, runs });
+    const { action, kept, unchanged, runs, skipped } = event;
+    const key = `${action} ${kept} ${unchanged} ${runs} ${skipped}`;
+    if (!this.#distinct.has(key)) this.#distinct.set(key, { action, kept, unchanged, runs, skipped });
     this.#completions.set(event.subject.address, this.#distinct.get(key)!);
   }
 
@@ -93,6 +94,9 @@ function toFinishedResult(change: PlannedChange, last: Completion | undefined): 
       };
     if (effect !== "none" && effect !== "left_out") return { change, status: "unneeded", effect: "none" };
   }
+  // A false condition removes an object that was applied before, so only the other steps are merely skipped.
+  if (change.condition === undefined && last?.skipped && effect !== "updated" && effect !== "replaced")
+    return { change, status: "done", effect: "left_out" };
   if (isRecordedWithoutRunning(change.decision) && last?.runs === true)
     return { change, status: "done", effect: "runs" };
   if (change.condition === undefined && wasUnneeded(change, effect, last))

@@ -2,7 +2,7 @@
 
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
-import { isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
+import { isAdoptedAssertion, isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -61,7 +61,7 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (role === "handler") return action === "update" || isCreatedWithoutRunning(change) ? "recorded" : "runs";
   if (action === "update" && (!changesRevision(change) || (decision.isIdle && !isSkipped(before))))
     return "recorded";
-  if (!hasReadableObject(type)) return "runs";
+  if (!hasReadableObject(type)) return isAdoptedAssertion(change) ? "recorded" : "runs";
   if (action === "update" && !isSkipped(before)) return "updated";
   if (action === "replace") return decision.isIdle ? "recorded" : "replaced";
   if (isIdle(decision) && decision.found === undefined) return "recorded";

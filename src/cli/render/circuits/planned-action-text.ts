@@ -14,7 +14,7 @@ import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import { describeAdoptionObstacle, describeRecording } from "../adoption-text.ts";
 import { describeReason, keepReasonTexts, whenFalseReason } from "../change-description.ts";
-import { describeCreationDoubt } from "../creation-doubt.ts";
+import { describeCreationDoubt, describeUnknownCondition } from "../creation-doubt.ts";
 import { instanceFromAddress } from "../parse-resource-address.ts";
 import { findRevertedDifferences } from "./drift-descriptions.ts";
 import { describeProcedureAction } from "./procedure-action-text.ts";
@@ -143,8 +143,11 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
       run,
       removed.length === 0 ? "a step that notified it was removed" : describeRemovedSteps(removed),
     );
+  const doubt = tense === "past" || role === "handler" ? "" : describeUnknownCondition(change);
   const text =
-    why === "" ? `${run} for the first time` : withReason(role === "handler" ? run : `${run} again`, why);
+    why === ""
+      ? run + (doubt || " for the first time")
+      : withReason(role === "handler" ? run : `${run} again`, why);
   const condition = describeGuards(change);
   return `${text}${condition && `, ${condition}`}`;
 }

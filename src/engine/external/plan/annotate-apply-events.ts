@@ -16,9 +16,9 @@ import { forwardProgress } from "./forward-progress.ts";
 import { isConn3xType } from "./instance-identities.ts";
 
 /**
- * Wraps an event listener to add two fields to apply events. `kept` indicates that a delete leaves the object on the
- * host, and `runs` indicates whether a handler or command is executed. The listener also receives the output
- * lines that the provider reports.
+ * Wraps an event listener to add three fields to apply events. `kept` indicates that a delete leaves the object on the
+ * host, `runs` whether a handler or command is executed, and `skipped` that a condition has turned out to be false.
+ * The listener also receives the output lines that the provider reports.
  *
  * @param plan the plan that is being applied
  */
@@ -38,6 +38,13 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
   const trackRunning = forwardProgress(changes, log, events);
   return (event) => {
     trackRunning(event);
+    if (event.kind === "apply_complete" && event.action !== "delete") {
+      const step = changes.get(event.subject.address);
+      if (step !== undefined && step.role !== "handler" && log.conditions.hasTurnedFalse(step)) {
+        events({ ...event, skipped: true });
+        return;
+      }
+    }
     const runs = resolveRunsField(event, changes, log);
     if (runs !== undefined) {
       events({ ...event, runs } as Event);

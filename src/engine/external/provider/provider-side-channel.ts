@@ -40,6 +40,7 @@ import {
 import { createSecretObjects } from "../plan/sensitive-instances.ts";
 import { createStepPathLookup, type StepPathLookup } from "../plan/step-path-lookup.ts";
 import { AdoptionLookup } from "./adoption-lookup.ts";
+import { ConditionOutcomes } from "./condition-outcomes.ts";
 
 /**
  * A side channel between Conn3x and its in-process provider. It records the results of provider calls, and carries
@@ -93,6 +94,8 @@ export interface ProviderSideChannel {
   adopt(type: string, planned: Value): void;
   /** The decisions of `-adopt`. */
   readonly adoptions: AdoptionLookup;
+  /** The values that `when` conditions had during the apply. */
+  readonly conditions: ConditionOutcomes;
   /** Records that creating a handler must run it, although no step notifies it. */
   requestRun(type: string, planned: Value): void;
   /**
@@ -185,6 +188,7 @@ export function createProviderLog(
   const keptParts = new Map(saved.keptParts);
   const adopted = new Set<string>();
   const adoptions = new AdoptionLookup();
+  const conditions = new ConditionOutcomes();
   const requestedRuns = new Map<string, Set<string>>();
   const logins = new Map<string, Value>();
   const hostDiagnostics = new Set<string>();
@@ -224,6 +228,7 @@ export function createProviderLog(
     addEntry(prior, { planned, decision: deserializeDecision(decision) });
   return {
     adoptions,
+    conditions,
     listDeliveredFiles: async (type, planned) => planner?.listDeliveredFiles?.(type, planned),
     watch: (provider) => ({
       ...provider,
@@ -306,6 +311,7 @@ export function createProviderLog(
             onProgress: (progress: StepProgress) => reportProgress?.(request, progress),
           }),
         });
+        conditions.record(request.type, request.planned);
         if (response.kept === true) kept.add(key);
         if (response.idle) idle.add(objectKey(request.type, request.planned));
         return response;

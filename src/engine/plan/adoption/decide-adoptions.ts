@@ -3,13 +3,13 @@
  * the finished plan of any engine.
  */
 
-import { amendsFile, getAdoptionRole } from "../../../core/index.ts";
+import { amendsFile, getAdoptionRole, recordedResults } from "../../../core/index.ts";
 import { hasOnlyAdoptedRevisions, isAdoptedRevision } from "../../../revision/adopted-revision.ts";
 import type { AdoptionDecision, AdoptionObstacle } from "../../../revision/adoption-decision.ts";
 import { mayCause } from "../../../revision/changes-caused-by-dependencies.ts";
 import { getActionPhase } from "../../../revision/maintenance-change.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
-import { wasSkipped } from "../../../revision/skipped-instances.ts";
+import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { isNull, isUnknown } from "../../../values/value.ts";
@@ -74,10 +74,6 @@ const isNew = ({ decision: { action, reasons }, isInterrupted }: AdoptionInput):
   action === "create" && !isInterrupted && !reasons.some(({ kind }) => kind === "gone");
 
 const isUpToDate = ({ decision }: AdoptionInput): boolean => decision.needsNoOperation === true;
-
-/** Checks whether a step is a command or a reboot that would run for the first time. */
-const isFirstRun = (step: AdoptionInput): boolean =>
-  step.role === "step" && isNew(step) && !isSkipped(step) && !isUpToDate(step) && getRole(step) === "once";
 
 /** Checks whether a handler is replaced only because its triggers have changed since `-adopt` recorded it. */
 const isRetriggered = (handler: AdoptionInput): boolean =>
@@ -152,10 +148,27 @@ class AdoptionPlanner {
     return this.#loaded.resources.get(resource)?.resource.origin;
   }
 
+  /** Checks whether a step is a command or a reboot that would run for the first time, whatever other commands report. */
+  #isFirstRun(step: AdoptionInput): boolean {
+    if (step.role !== "step" || !isNew(step) || isSkipped(step) || isUpToDate(step)) return false;
+    return getRole(step) === "once" && !this.#awaitsOutput(step);
+  }
+
+  /**
+   * Checks whether the output of a command decides the `when` of a step. The condition then acts as a guard: if it is
+   * true, the host has shown that the step is needed.
+   */
+  #awaitsOutput({ resource, after }: AdoptionInput): boolean {
+    const { resources } = this.#loaded;
+    const isUsedCommand = (used: string) =>
+      this.#usedResults.has(used) && recordedResults.has(resources.get(used)?.resource.type ?? "");
+    return hasUnknownCondition(after) && resources.get(resource)?.uses.some(isUsedCommand) === true;
+  }
+
   #decideStep(step: AdoptionInput): AdoptionDecision | undefined {
     const role = getRole(step);
     if (role === "read" || isSkipped(step)) return unchanged;
-    if (isFirstRun(step)) return toDecision(this.#listCommandObstacles(step), step);
+    if (this.#isFirstRun(step)) return this.#decideCommand(step);
     if (this.#findObstacle(step)?.kind === "changes")
       return role === "guarded" ? toDecision([{ kind: "guard" }], step) : undefined;
     if (role === "once" || role === "guarded") return isUpToDate(step) ? { outcome: "guarded" } : unchanged;
@@ -167,8 +180,15 @@ class AdoptionPlanner {
     return isRequired ? { outcome: "required" } : unchanged;
   }
 
+  #decideCommand(command: AdoptionInput): AdoptionDecision {
+    const decision = toDecision(this.#listCommandObstacles(command), command);
+    if (!this.#usedResults.has(command.resource)) return decision;
+    return decision.outcome === "recorded"
+      ? { ...decision, outcome: "output_only" }
+      : { outcome: "runs", obstacle: { kind: "output_used" } };
+  }
+
   #listCommandObstacles(command: AdoptionInput): readonly AdoptionObstacle[] {
-    if (this.#usedResults.has(command.resource)) return [{ kind: "output_used" }];
     const obstacle = this.#findLocationObstacle(command);
     if (obstacle !== undefined) return [obstacle];
     return this.#listUncertain(command)
@@ -214,10 +234,10 @@ class AdoptionPlanner {
     return (change: AdoptionInput): readonly AdoptionInput[] => select(this.#listNeighbours(change));
   }
 
-  readonly #listFirstRuns = this.#selectSteps(isFirstRun);
+  readonly #listFirstRuns = this.#selectSteps((one) => this.#isFirstRun(one));
   readonly #listDeleted = this.#selectSteps(isDeletedStep);
   readonly #listUncertain = this.#selectSteps(
-    (one) => !isFirstRun(one) && findOwnObstacle(one)?.kind === "uncertain",
+    (one) => !this.#isFirstRun(one) && findOwnObstacle(one)?.kind === "uncertain",
   );
   readonly #listNotifying = this.#selectSteps((one) => this.#findNotification(one) !== undefined);
   readonly #listDeliveries = this.#selectSteps(
@@ -259,13 +279,13 @@ class AdoptionPlanner {
 
   /** Returns the reason why a step, or a handler that a maintenance action watches, may notify a handler. */
   #findNotification(change: AdoptionInput): AdoptionObstacle | undefined {
-    if (change.role !== "handler" && !isFirstRun(change)) return this.#findObstacle(change);
+    if (change.role !== "handler" && !this.#isFirstRun(change)) return this.#findObstacle(change);
     const decision = this.decide(change);
     if (decision === undefined) return findOwnObstacle(change);
     const { address } = change;
     if (decision.outcome === "runs")
       return change.role === "handler" ? decision.obstacle : { kind: "changes", address };
-    const [uncertain] = decision.outcome === "recorded" ? (decision.unless ?? []) : [];
+    const [uncertain] = "unless" in decision ? (decision.unless ?? []) : [];
     return uncertain === undefined ? undefined : { kind: "uncertain", address: uncertain };
   }
 
@@ -296,8 +316,6 @@ class AdoptionPlanner {
     const steps = this.#listNeighbours(command).filter(({ role }) => role === "step");
     const firstRuns = new Set(this.#listFirstRuns(command));
     for (const step of steps) {
-      if (firstRuns.has(step) && this.#usedResults.has(step.resource))
-        return { kind: "changes", address: step.address };
       const obstacle = firstRuns.has(step) ? undefined : findOwnObstacle(step);
       if (obstacle !== undefined && obstacle.kind !== "uncertain") return obstacle;
       // A failed command is not stored, so a step such as `assert` may be the only trace of its apply.

@@ -8,7 +8,7 @@
  * See grafana/grafana-ansible-collection#398.
  */
 
-import { bool, defineStep, definiteValue, emptyQuery, string } from "../../framework/index.ts";
+import { bool, defineStep, definiteValue, emptyQuery, string, Unknown } from "../../framework/index.ts";
 
 const assertSettings = {
   condition: bool({
@@ -40,7 +40,10 @@ export const assertKind = defineStep({
   read: { query: emptyQuery, values: () => ({}) },
   plan: {
     modify({ diff }) {
-      if (diff.get("condition") !== false) return;
+      // The cast gives access to `when`, which is added to every resource type.
+      const maySkip =
+        (diff as unknown as { config(name: "when"): unknown }).config("when") instanceof Unknown;
+      if (diff.get("condition") !== false || maySkip) return;
       const detail = definiteValue(diff.get("message")) ?? defaultMessage;
       diff.warn("condition", "assertion-will-fail", "Assertion will fail", detail);
     },
