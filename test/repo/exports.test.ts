@@ -38,7 +38,6 @@ const forTests = [
   "lookUpChecksum",
   "matchesAnyPattern",
   "attributeToHost",
-  "keywordDifferences",
 ];
 
 const files = ["src", "provider", "test/bench", "test/support/lab", "scripts"].flatMap((folder) =>
