@@ -21,7 +21,7 @@ export const fixtures = join(import.meta.dirname, "fixtures");
 export const recordPath = join(import.meta.dirname, "fixtures/recorded.json");
 
 /** Parses a line of `cases.txt`. */
-export function parseCase(title: string): JinjaCase {
+function parseCase(title: string): JinjaCase {
   const [, form = "string", source = ""] = /^(?:(file|unsupported):)?(.*)$/.exec(title)!;
   return {
     title,

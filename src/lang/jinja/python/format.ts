@@ -29,7 +29,7 @@ export function pad(text: string, width: number, align: string, fill = " "): str
 }
 
 /** Formats the magnitude of a float with a fixed number of decimals. */
-export function formatFixed(value: number, precision: number): string {
+function formatFixed(value: number, precision: number): string {
   const digits = String(scaleAndRound(value, precision)).padStart(precision + 1, "0");
   return precision === 0 ? digits : `${digits.slice(0, -precision)}.${digits.slice(-precision)}`;
 }

@@ -44,7 +44,9 @@ export function buildInvocation(settings: CommandUserAndEnvSettings, text: strin
     typeof settings.cwd === "string" ? [requireTrustedCwd(settings.cwd, undefined, exitNotStarted)] : [];
   lines.push(...buildExports(settings.environment), ...buildExports(settings.secret_environment));
   lines.push(
-    typeof settings.cwd === "string" ? `cd -- ${quote(settings.cwd)} || ${exitNotStarted}` : "cd 2>/dev/null || cd /",
+    typeof settings.cwd === "string"
+      ? `cd -- ${quote(settings.cwd)} || ${exitNotStarted}`
+      : "cd 2>/dev/null || cd /",
   );
   lines.push(text);
   const script = lines.join("\n");

@@ -29,7 +29,13 @@
     - name: team
       group: { name: team, gid: 2100 }
     - name: people
-      user: { name: "{{ item.name }}", groups: "{{ item.groups }}", password: "{{ item.password }}", shell: /bin/bash, group: team, expires: 1900000000 }
+      user:
+        name: "{{ item.name }}"
+        groups: "{{ item.groups }}"
+        password: "{{ item.password }}"
+        shell: /bin/bash
+        group: team
+        expires: 1900000000
       loop: "{{ people }}"
     - name: system account
       user: { name: app, system: yes, uid: 900, group: team, home: /srv/app, password: "*" }
@@ -64,7 +70,12 @@
     - name: link
       file: { src: /srv/linked, dest: /srv/m/link, state: link, owner: app }
     - name: touched
-      file: { path: /srv/m/touched, state: touch, mode: "0600", modification_time: preserve, access_time: preserve }
+      file:
+        path: /srv/m/touched
+        state: touch
+        mode: "0600"
+        modification_time: preserve
+        access_time: preserve
     - name: removed
       file: { path: /srv/removed, state: absent }
 

@@ -26,7 +26,7 @@ export const quoteWords = (words: Expr): Expr =>
     : hcl("string")`join(" ", [for word in ${words} : ${quoteWord(reference("word", "string"))}])`;
 
 /** Quotes a path as one word, except for a leading `~` or `~USER`, which Ansible expands. */
-export function quotePath(path: Expr): Expr {
+function quotePath(path: Expr): Expr {
   const [home, rest] = matchParts(path, /^(~[\w.-]*\/)(.+)$/s) ?? [];
   return home && rest ? template(home, quoteWord(rest)) : quoteWord(path);
 }
