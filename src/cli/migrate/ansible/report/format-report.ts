@@ -80,14 +80,14 @@ const formatTable = (titles: readonly string[], rows: readonly (readonly string[
 /** Formats a report that lists every task. */
 export function formatMarkdownReport(all: Outcomes): string {
   const outcomes = sortOutcomes(all);
+  const formatDifference = ([name, sentences]: [string, ReadonlySet<string>]) =>
+    sentences.size === 0 ? `\`${name}\`` : `\`${name}\`: ${escapeMarkdown([...sentences].join(" "))}`;
   const toRow = ({ task, status, steps, reason, differences: own }: Outcome) => [
     escapeMarkdown(locate(task)),
     escapeMarkdown(describeTask(task)),
     status,
     [...steps].map((name) => `\`${name}\``).join(", "),
-    status === "different"
-      ? [...own].map(([name, detail]) => `\`${name}\`${detail && `: ${escapeMarkdown(detail)}`}`).join(", ")
-      : escapeMarkdown(reason ?? ""),
+    status === "different" ? [...own].map(formatDifference).join(", ") : escapeMarkdown(reason ?? ""),
   ];
   const names = listDifferenceNames(outcomes);
   const owners = [...new Set(outcomes.map(({ owner }) => owner))];

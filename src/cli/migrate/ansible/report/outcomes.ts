@@ -9,8 +9,8 @@ export interface Outcome {
   /** The name of the role or playbook that contains the task. */
   readonly owner: string;
   status: Status;
-  /** The differences, each with a sentence about this task, which may be empty. */
-  readonly differences: Map<DifferenceName, string>;
+  /** The differences, each with any sentences about this task. */
+  readonly differences: Map<DifferenceName, Set<string>>;
   /** Why the task is manual or left out. */
   reason?: string | undefined;
   readonly steps: Set<string>;
@@ -48,7 +48,8 @@ export class Outcomes {
     const outcome = this.#byTask.get(task);
     if (outcome === undefined || outcome.status === "manual") return;
     const { differences } = this.record(task, outcome.owner, "different");
-    const known = differences.get(name) ?? "";
-    differences.set(name, known.includes(detail) ? known : `${known} ${detail}`.trim());
+    const sentences = differences.get(name) ?? new Set<string>();
+    if (detail !== "") sentences.add(detail);
+    differences.set(name, sentences);
   }
 }
