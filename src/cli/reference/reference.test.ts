@@ -16,12 +16,13 @@ const root = join(import.meta.dirname, "../../../docs/reference");
 const pages = referencePages();
 
 const handwrittenPages = [
+  "ansible.md",
   "fleet-storage.md",
   "fleet-trust.md",
   "hosts.md",
+  "jinja.md",
   "language.md",
   "opentofu-settings.md",
-  "ansible.md",
 ];
 
 const listCommittedPages = (): string[] =>

@@ -28,4 +28,10 @@ export const omittedKinds: Readonly<Record<string, string>> = {
   release_retention:
     "Its result depends on the order of earlier applies. test/e2e/circuits/release.test.ts covers it.",
   selinux: "It cannot change anything without SELinux in the kernel, so test/vm/selinux.test.ts covers it.",
+  ...Object.fromEntries(
+    ["find", "getent", "query", "read_file", "stat"].map((kind) => [
+      kind,
+      "It only reads the host, so a snapshot cannot check it. test/e2e/kinds/reads.test.ts covers it.",
+    ]),
+  ),
 };
