@@ -82,6 +82,7 @@ vault_token: !vault |
 - meta: end_role
 - ${log("after the end")}
 `,
+  "roles/counted/tasks/main.yml": `- ${log("counted {{ label | default('plain') }}")}\n`,
   "circuit.yml": `
 - hosts: web1
   gather_facts: false
@@ -97,5 +98,14 @@ vault_token: !vault |
     - { stat: { path: "{{ root }}/missing" }, register: missing, failed_when: not missing.stat.exists, ignore_errors: true }
     - { stat: { path: "{{ root }}" }, register: present, changed_when: present.stat.exists }
     - { shell: "touch {{ root }}/changed", when: present is changed }
+- hosts: web1
+  gather_facts: false
+  roles: [counted]
+  tasks:
+    - { include_role: { name: counted }, when: inventory_hostname == 'other' }
+    - include_role: { name: counted, allow_duplicates: false }
+    - import_role: { name: counted, allow_duplicates: false }
+    - { include_role: { name: counted, allow_duplicates: false }, vars: { label: other } }
+    - include_role: { name: counted }
 `,
 };

@@ -368,3 +368,79 @@ test("requires a variable that only a constant loop uses", async () => {
   expect((await run("migrate", "ansible", "site.yml")).status).toBe(0);
   expect(read("main.circuit.hcl")).toContain('variable "base" {\n}');
 });
+
+/** Translates `site.yml` with the inventory `hosts`, and returns the names of the tasks whose row in the report contains a string. */
+async function migrateSite(files: Readonly<Record<string, string>>) {
+  const { run, read } = createProject({ hosts: "web\n", ...files });
+  await run("migrate", "ansible", "site.yml", "-inventory", "hosts", "-plays", "circuits");
+  const rows = [...read("MIGRATION.md").matchAll(/^\| \S+:\d+ \| (.*?) \|(.*)/gm)];
+  const listTasks = (text: string) =>
+    rows.filter(([, , rest]) => rest!.includes(text)).map(([, name]) => name);
+  return { read, listTasks };
+}
+
+test("names the differences in key order, flattening and tags, and the handler that hides another", async () => {
+  const { listTasks } = await migrateSite({
+    "plain.yml": "- command: /bin/plain\n",
+    "tagged.yml": "- { command: /bin/tagged, tags: inner }\n",
+    "roles/shop/defaults/main.yml": "sorted: { a: 1, b: 2 }\nunsorted: { b: 1, a: 2 }\n",
+    "roles/shop/tasks/main.yml": `
+- { name: iterates, copy: { dest: /a, content: "{{ sorted | to_json }}" } }
+- { name: selects, copy: { dest: /b, content: "b={{ unsorted.b }}" }, tags: inner }
+`,
+    "site.yml": `
+- hosts: all
+  tasks:
+    - { name: tagged role, include_role: { name: shop } }
+    - { name: own tag, include_tasks: plain.yml, tags: outer }
+    - { name: inner tag, include_tasks: tagged.yml }
+    - { name: no tag, include_tasks: plain.yml }
+    - { name: applied, include_tasks: { file: plain.yml, apply: { tags: outer } }, tags: outer }
+    - { name: always, include_tasks: tagged.yml, tags: always }
+    - { name: import, import_tasks: tagged.yml, tags: outer }
+    - { name: any items, command: "echo {{ item }}", with_items: "{{ given }}" }
+    - { name: dictionaries, command: "echo {{ item.name }}", with_items: "{{ given }}" }
+    - { name: literal items, command: "echo {{ item }}", with_items: [a, [b]], notify: twin }
+    - { name: looped role, include_role: { name: shop, allow_duplicates: false }, loop: [a, b] }
+  handlers:
+    - { name: twin, command: /bin/one }
+    - { name: twin, command: /bin/two }
+    - { name: unused, command: /bin/three }
+`,
+  });
+  expect(listTasks("shared-key-order")).toEqual(["iterates"]);
+  expect(listTasks("include-tags")).toEqual(["tagged role", "own tag", "inner tag"]);
+  expect(listTasks("nested-lists")).toEqual(["any items"]);
+  expect(listTasks("allow_duplicates")).toEqual(["looped role"]);
+  expect(listTasks("site.yml:16 has the same name")).toEqual(["twin"]);
+  expect(listTasks("No task notifies it")).toEqual(["unused"]);
+});
+
+test("finds the user of a task, and reports assumptions and overridden inventory variables", async () => {
+  const cron = "cron: { name: job, job: /bin/job }";
+  const { read, listTasks } = await migrateSite({
+    hosts: "bare\nlogin ansible_user=deploy\nadmin ansible_user=deploy ansible_become=true\n",
+    "roles/jobs/tasks/main.yml": `- { name: in role, ${cron} }\n`,
+    "site.yml": `
+- hosts: bare
+  tasks:
+    - { name: unknown crontab, ${cron} }
+    - { name: unknown home, file: { path: ~/a, state: directory } }
+    - { name: unknown keys, known_hosts: { name: git.example, state: absent } }
+    - { name: named, cron: { name: other, job: /bin/job, user: shop } }
+    - { name: becomes, file: { path: ~/b, state: directory }, become: true }
+- { hosts: login, roles: [jobs] }
+- hosts: admin
+  roles: [jobs]
+  tasks:
+    - { name: agrees, command: /bin/a, become: true }
+    - { name: disagrees, command: /bin/b, become: false }
+`,
+  });
+  expect(listTasks("assumed-root")).toEqual(["unknown crontab", "unknown home", "unknown keys"]);
+  expect(listTasks("login-precedence")).toEqual(["disagrees"]);
+  expect(listTasks("manual")).toEqual([]);
+  expect(read("main.circuit.hcl")).toMatch(/ansible_user += .*inventory\[host\.name\]/);
+  expect(read("modules/jobs/jobs.circuit.hcl")).toMatch(/crontab += .*ansible_user/);
+  expect(read("modules/jobs_2/jobs_2.circuit.hcl")).toMatch(/crontab += "root"/);
+});

@@ -91,6 +91,8 @@ export interface Body {
   readonly topics: Map<string, readonly HandlerDefinition[]>;
   /** The input variables from which tasks compute the names of files, with the folder, such as `templates`. */
   readonly fileInputs: Map<string, "files" | "templates">;
+  /** The logins of the plays from which steps have taken the name of their user. */
+  readonly logins: Set<string>;
   /** The conditions under which no `meta` task has ended the circuit. Handlers still run after `end_role`. */
   readonly continues: { readonly condition: Expr; readonly skipsHandlers: boolean }[];
 }
@@ -105,6 +107,8 @@ export interface PlayState {
   readonly vars: Layer[];
   /** The roles that have run, with their parameters, and the condition of each call. */
   readonly completed: Map<string, readonly { readonly body: Body; readonly guard: Expr }[]>;
+  /** The condition of each include of a role. It is undefined if other tasks cannot test it. */
+  readonly includes: Map<string, readonly (Expr | undefined)[]>;
   /** The modules that have been called since handlers last ran, by their `module` block. */
   readonly called: Map<Member, RoleModule>;
   /** The frames of the roles that are part of the play's own circuit, for their handlers. */
@@ -189,6 +193,7 @@ export const createBody = (unit: Unit, role: Role | undefined, keywords: readonl
   notified: new Map(),
   topics: new Map(),
   fileInputs: new Map(),
+  logins: new Set(),
   continues: [],
 });
 

@@ -1,4 +1,5 @@
 /** @module Translates all plays of a project into the files of a configuration, without writing them. */
+
 import { join, relative } from "node:path";
 import { quote } from "../../../lang/hcl/print/quote.ts";
 import { reference } from "./expression/expr.ts";
@@ -14,6 +15,7 @@ import { isYamlName } from "./project/role.ts";
 import { isBlock } from "./project/task.ts";
 import { getEntries, listItems, type YamlNode } from "./project/yaml-node.ts";
 import { findReorderedVariables } from "./report/find-reordered-variables.ts";
+import { markKeyOrderConflicts } from "./report/mark-key-order-conflicts.ts";
 import { Outcomes } from "./report/outcomes.ts";
 import { vaultPasswordVariable } from "./variables/convert-value.ts";
 import { vaultPasswordInput } from "./variables/variable-scope.ts";
@@ -100,6 +102,7 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
     );
   if (run.plays.length === 0) abandon("The playbook has no plays.");
   markUnreachedTasks(run);
+  markKeyOrderConflicts(run, listUnits(run));
   addProjectNotes(run);
   const hasHostKeyOrder = [...(inventory?.hosts.values() ?? [])].some(
     ({ vars }) => "conn3x_key_order" in vars,
@@ -152,7 +155,11 @@ function markUnreachedTasks({ project, outcomes, osFamily }: Run): void {
       attempt(() => mark(listItems(project.files.readYaml(path)), role.name));
 }
 
-function addProjectNotes({ project, inventory, plays, modules, outcomes: { notes } }: Run): void {
+const listUnits = ({ plays, modules }: Run) => [...plays, ...modules.map(({ body }) => body.unit)];
+
+function addProjectNotes(run: Run): void {
+  const { project, inventory } = run;
+  const { notes } = run.outcomes;
   const { files, directory, settings } = project;
   if (!inventory && settings.has("inventory"))
     notes.add(
@@ -166,8 +173,7 @@ function addProjectNotes({ project, inventory, plays, modules, outcomes: { notes
     notes.add(
       "Each module receives the variables that the inventory defines now. If you add one to the inventory later, also pass it in the module block.",
     );
-  const units = [...plays, ...modules.map(({ body }) => body.unit)];
-  for (const name of inventory ? findReorderedVariables(inventory, units) : [])
+  for (const name of inventory ? findReorderedVariables(inventory, listUnits(run)) : [])
     notes.add(
       `A dictionary in the inventory variable ${name} has the same keys as one in a role or play, in another order. Jinja iterates over both in the order of the role or play. If the order matters, write the keys in the same order in both.`,
     );

@@ -225,7 +225,8 @@ const knownHosts: ModuleTranslator = {
     task.differ("other-host-keys");
     const path = task.takeString("path");
     const home = path && matchParts(path, /^~([^/]*)\/\.ssh\/known_hosts$/)?.[0];
-    const file = path && !home ? { path } : { user: home && literalValue(home) !== "" ? home : task.user };
+    const file =
+      path && !home ? { path } : { user: home && literalValue(home) !== "" ? home : task.findUser() };
     const settings = {
       name: takeRequired(task, "name", "host"),
       key: task.takeString("key"),

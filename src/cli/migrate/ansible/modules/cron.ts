@@ -28,7 +28,9 @@ function takeTable(task: ModuleTask): CronTable {
   const isPath = file !== undefined && (outline(file).includes("/") || hasSample(task, file, /\//));
   if (isPath && !outline(file).startsWith("/etc/cron.d/"))
     task.manual("Only files in /etc/cron.d are supported. Write a line step.");
-  return { user: orElse(task.takeString("user"), task.user), file: isPath ? baseName(file) : file };
+  const given = task.takeString("user");
+  const user = given && !given.nullable ? given : orElse(given, task.findUser());
+  return { user, file: isPath ? baseName(file) : file };
 }
 
 const listTable = ({ user, file }: CronTable): Expr =>

@@ -33,8 +33,8 @@ export interface ModuleTask {
   readonly usedResults: readonly string[];
   /** The value of `-os-family`, such as `Debian`. */
   readonly osFamily: string | undefined;
-  /** The user that the task runs as. It is `root` if the project does not specify one. */
-  readonly user: Expr;
+  /** Returns the user that the task runs as. If that is unknown, it returns `root` and records a difference. */
+  findUser(): Expr;
   /** The names of the parameters that have not been taken yet. */
   remaining(): readonly string[];
   has(...names: readonly string[]): boolean;

@@ -97,6 +97,8 @@ export class Unit {
   readonly memberNames = new Set<string>();
   /** The keys of the dictionaries whose order HCL would lose, as JSON. */
   readonly keyOrders = new Set<string>();
+  /** Like `keyOrders`, for the dictionaries whose keys are sorted. */
+  readonly sortedKeys = new Set<string>();
   /** The comments of tasks that have no step, which are printed above the next step. */
   readonly pendingComments: string[] = [];
   /** The handlers that must run before the next step. */

@@ -21,8 +21,7 @@ import { buildLogin, loginKeywords } from "../steps/step-keywords.ts";
 import { loadSelectedVariables } from "../tasks/assignments.ts";
 import { callRoleEntry, parseRoleEntry } from "../tasks/call-role.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
-import { addRoleHandlers, flushHandlers, listHandlers } from "../tasks/handlers.ts";
-import { markTasks } from "../tasks/mark-tasks.ts";
+import { addRoleHandlers, flushHandlers, listHandlers, markUnusedHandlers } from "../tasks/handlers.ts";
 import { selectFile } from "../tasks/select-file.ts";
 import { translateTasks } from "../tasks/translate-tasks.ts";
 import { bind } from "../variables/binding.ts";
@@ -71,6 +70,7 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
     roles: [],
     vars: [],
     completed: new Map(),
+    includes: new Map(),
     called: new Map(),
     roleFrames: new Map(),
   };
@@ -138,13 +138,7 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
     translateTasks(frame, listItems(keywords.get(section)));
     flushHandlers(frame, translateTasks);
   }
-  for (const handler of state.handlers)
-    markTasks(
-      { ...frame, roles: handler.role ? [handler.role] : [] },
-      [handler.node],
-      "left out",
-      "No task notifies it.",
-    );
+  markUnusedHandlers(frame);
   if (isProcedure)
     run.outcomes.notes.add(
       `The play at ${locate(node)} became a procedure. Run it with: conn3x procedure ${unit.name}`,

@@ -14,6 +14,8 @@ export type EvaluationResult =
 interface InventoryHost {
   readonly groups: readonly string[];
   readonly vars: PlainObject;
+  /** The connection settings that determine the effective user, such as `user` and `become`. */
+  readonly login: PlainObject;
   /** The variables that contain vaulted data. */
   readonly secrets: readonly string[];
 }
@@ -83,6 +85,11 @@ export function summarizeInventory(
       {
         groups,
         vars,
+        login: Object.fromEntries(
+          Object.entries(host as PlainObject).filter(
+            ([key, value]) => value !== null && /^(user|port|transport|become(_user|_method)?)$/.test(key),
+          ),
+        ),
         secrets: Object.keys(vars).filter((key) => needsPassword && result.isSensitive([name, "vars", key])),
       },
     ];

@@ -47,6 +47,16 @@ const keywordDifferences = {
     "A setting contains an encrypted value, and the state stores the setting in plain text. Use a secret setting if the step has one, or encrypt the state.",
   "visible-settings":
     "The task has `no_log`. Passwords and file contents stay secret, but the other settings appear in plans and in the state.",
+  "shared-key-order":
+    "Two dictionaries have the same keys, sorted in one and unsorted in the other. If the task iterates over the sorted one, it gets the order of the other. Write the keys in the same order in both.",
+  "nested-lists":
+    "The loop flattens all levels of its list, whereas Ansible flattens one. The items differ only if the list contains a list of lists.",
+  "include-tags":
+    "Ansible runs an included task only if the tags select both the include and the task. `-tags` and `-skip-tags` test only the tags of the step. A run without these options is not affected.",
+  "assumed-root":
+    "The task uses the crontab or the home directory of its user, but the project does not determine that user for all hosts. The step uses those of root. If the task runs as another user, edit the step.",
+  "login-precedence":
+    "A keyword such as `become` may disagree with a variable in the inventory. Ansible uses the variable, and the step uses the keyword. To use the variable, delete the setting from the `ssh` block of the step.",
   "ignored-keyword": "A keyword has no equivalent and was left out.",
   "facts-not-refreshed":
     "Conn3x gathers facts once, before the first step, and keeps its connection for the whole run.",

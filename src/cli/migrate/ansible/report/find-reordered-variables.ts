@@ -5,7 +5,8 @@ import type { Unit } from "../output/unit.ts";
 import type { InventorySummary } from "../project/inventory-summary.ts";
 
 /** Identifies the keys in the source of an HCL list of strings, without their order. */
-const identifyKeys = (source: string): string => (source.match(/"(?:[^"\\]|\\.)*"/g) ?? []).sort().join();
+export const identifyKeys = (source: string): string =>
+  (source.match(/"(?:[^"\\]|\\.)*"/g) ?? []).sort().join();
 
 /**
  * Returns the inventory variables that contain a sorted dictionary whose keys a role or play has in another order. The

@@ -1,6 +1,6 @@
 /** @module Translates the keywords that control where and how a task runs. */
 import { call, type Expr, literal, literalValue, object, template } from "../expression/expr.ts";
-import { asBool, asString } from "../expression/parameter-types.ts";
+import { asString } from "../expression/parameter-types.ts";
 import { type Frame, findKeyword } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { NestedBlock } from "../output/unit.ts";
@@ -8,24 +8,14 @@ import { getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { requireValue } from "../variables/convert-value.ts";
-import { createScope, listUpperLayers } from "../variables/variable-scope.ts";
+import { convertLogin, loginSettings, overridesInventory } from "./login.ts";
 import type { TaskContext } from "./task-context.ts";
-
-/** The settings of the `ssh` block, each with its keywords and the variable that overrides them. */
-const loginSettings = [
-  ["user", ["remote_user"], "ansible_user"],
-  ["port", ["port"], "ansible_port"],
-  ["become", ["become", "sudo"], "ansible_become"],
-  ["become_user", ["become_user", "sudo_user"], "ansible_become_user"],
-  ["become_method", ["become_method"], "ansible_become_method"],
-] as const;
 
 /** The keywords that a play sets in the `ssh` block of its circuit, so that its tasks need not inherit them. */
 export const loginKeywords: ReadonlySet<string> = new Set(loginSettings.flatMap(([, keywords]) => keywords));
 
 /** Returns the `ssh` block for the keywords and variables of a frame, or none if they set nothing. */
 export function buildLogin(frame: Frame): readonly NestedBlock[] {
-  const isOwn = (variable: string) => listUpperLayers(frame).some((layer) => layer.has(variable));
   const unsupported = [
     "ansible_host",
     "ansible_ssh_host",
@@ -35,17 +25,10 @@ export function buildLogin(frame: Frame): readonly NestedBlock[] {
     "ansible_password",
     "ansible_become_password",
     "ansible_become_pass",
-  ].find(isOwn);
+  ].find((variable) => overridesInventory(frame, variable));
   if (unsupported) abandon(`The play sets ${unsupported}. Set the connection in an ssh block or in run_on.`);
-  const settings = loginSettings.flatMap(([setting, keywords, variable]) => {
-    const value = isOwn(variable)
-      ? createScope(frame, false).lookup(variable).value
-      : keywords.map((one) => convertKeyword(frame, one)).find(Boolean);
-    return value === undefined || literalValue(value) === null
-      ? []
-      : [[setting, setting === "become" ? asBool(value) : value] as const];
-  });
-  return settings.length > 0 ? [{ type: "ssh", settings: new Map(settings) }] : [];
+  const settings = convertLogin(frame);
+  return settings.size > 0 ? [{ type: "ssh", settings }] : [];
 }
 
 export const localHost = object({ address: "localhost", transport: "local" });

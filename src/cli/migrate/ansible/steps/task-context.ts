@@ -4,16 +4,16 @@ import { type Expr, hcl, literal, literalValue } from "../expression/expr.ts";
 import { and, conjuncts, implies } from "../expression/logic.ts";
 import { asBool, asList, asString } from "../expression/parameter-types.ts";
 import { dependsOnChange, dependsOnItem, replaceItem } from "../expression/placeholders.ts";
-import { type Frame, findKeyword, type Scope } from "../frame.ts";
+import type { Frame, Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { ModuleTask, Settings } from "../modules/module-translator.ts";
 import type { Task } from "../project/task.ts";
 import { getScalar, type YamlNode } from "../project/yaml-node.ts";
 import type { DifferenceName } from "../report/differences.ts";
-import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
 import { evaluateConstant, sampleValues } from "../variables/constant-values.ts";
 import { requireValue } from "../variables/convert-value.ts";
 import { createScope } from "../variables/variable-scope.ts";
+import { findEffectiveUser } from "./login.ts";
 import { listUsedResults } from "./results.ts";
 import { findFile, findTemplate } from "./task-files.ts";
 
@@ -61,12 +61,10 @@ export class TaskContext implements ModuleTask {
     return this.scope.frame;
   }
 
-  get user(): Expr {
-    const { keywords } = this.frame.play.play;
-    const frame = { ...this.frame, keywords: [...this.frame.keywords, keywords] };
-    const isBecome =
-      findKeyword(frame, "become") === undefined || literalValue(convertFlag(frame, "become")) !== false;
-    return convertKeyword(frame, isBecome ? "become_user" : "remote_user") ?? literal("root");
+  findUser(): Expr {
+    const user = findEffectiveUser(this.frame);
+    if (user === undefined) this.differ("assumed-root");
+    return user ?? literal("root");
   }
 
   /** The conditions that select the items of the loop, as far as they are known while planning. */

@@ -22,6 +22,7 @@ import { addAssertion, addMember, nameTask, notifyHandlers, resolveNotifications
 import { buildHandler, buildStep, isServiceAction, toAction } from "./build-member.ts";
 import { applyKeywords, findFailureCondition, getConstantCondition } from "./command-settings.ts";
 import { controlModules } from "./control-modules.ts";
+import { listOverriddenVariables } from "./login.ts";
 import { resolveConflicts } from "./resolve-conflicts.ts";
 import { type BuiltStep, bindResult, getResultName, readKinds } from "./results.ts";
 import { checkKeywords } from "./step-keywords.ts";
@@ -52,6 +53,8 @@ function draftTask(frame: Frame, task: Task): DraftedTask {
   const remaining = context.remaining().map((name) => (name === "_raw_params" ? "in free form" : name));
   if (remaining.length > 0)
     abandon(`The parameter ${remaining.join(", ")} of ${task.module} has no translation.`);
+  for (const variable of drafts.some(({ kind }) => kind !== "assert") ? listOverriddenVariables(frame) : [])
+    context.differ("login-precedence", `It is ${variable}.`);
   // A task such as debug can exist only to notify handlers.
   const isSignal =
     drafts.length === 0 &&
@@ -236,11 +239,8 @@ function requireInputs(context: TaskContext): void {
   }
 }
 
-/** @throws MigrationError if the task is manual. The circuit then has no new members. */
-export function translateModuleTask(frame: Frame, task: Task): void {
-  const { body, run } = frame;
-  const drafted = draftLoop(frame, task);
-  const names = new Set(body.unit.memberNames);
+/** Builds the members for the drafts of a task, and adds their names to `names`. */
+function placeDrafts(task: Task, drafted: readonly DraftedTask[], names: Set<string>): readonly PlacedStep[] {
   const placed: PlacedStep[] = [];
   for (const { context, drafts, suffix } of drafted)
     for (const draft of drafts.filter(({ when }) => literalValue(when) !== false)) {
@@ -248,64 +248,35 @@ export function translateModuleTask(frame: Frame, task: Task): void {
       const read = draft.whenRead?.(referToInstance(placed.at(-1)!.member));
       placed.push(placeDraft(context, read ? { ...draft, when: and(draft.when, read) } : draft, name));
     }
-  const evaluate = (node: Task["node"]) =>
-    evaluateConstant(frame, requireValue(createScope(frame, false), node).value);
-  const handlers = resolveNotifications(frame, findKeyword(frame, "notify"), evaluate);
-  const [first] = drafted;
-  const isLooped = drafted.length !== 1 || first!.context.hasLoop;
-  const failedWhen = first && findFailureCondition(first.context);
-  const ignoresErrors = convertFlag(frame, "ignore_errors");
-  const mayIgnoreErrors = literalValue(ignoresErrors) !== false;
+  return placed;
+}
+
+/** Builds a step that makes a change if the `changed_when` of a read is true. */
+function placeSignal(context: TaskContext, names: Set<string>, change: Expr): PlacedStep {
+  const name = claimName(names, `${nameTask(context.task.node)}_changed`);
+  return { context, draft: signal, sources: [], member: buildStep(context, signal, name, change, []) };
+}
+
+/** Rejects a task with `ignore_errors` if its result would lack a failure that later tasks test. */
+function checkIgnoredFailure(context: TaskContext): void {
   if (
-    mayIgnoreErrors &&
-    first?.context.usedResults.includes("failed") &&
-    task.keywords.has("failed_when") &&
-    getConstantCondition(first.context, "failed_when") !== false
+    context.usedResults.includes("failed") &&
+    context.task.keywords.has("failed_when") &&
+    getConstantCondition(context, "failed_when") !== false
   )
     abandon(
       "Later tasks test a failure that failed_when defines and ignore_errors hides. Put the condition of failed_when into their when.",
     );
-  const resultName = getResultName(task);
-  const changedWhen = first && getConstantCondition(first.context, "changed_when");
-  const isObserved = handlers.length > 0 || resultName !== undefined;
-  const reportsChange =
-    isObserved &&
-    changedWhen !== false &&
-    task.keywords.has("changed_when") &&
-    placed.every(({ member }) => readKinds.has(member.kind));
-  if ((failedWhen || reportsChange) && (isLooped || first!.context.isHandler))
-    abandon("failed_when and changed_when cannot be translated for this loop or handler.");
-  const ran = or(...drafted.map(({ context }) => separateChanges(context).rest));
-  const bindSteps = (steps: readonly BuiltStep[], changes: readonly Member[], mayFail: boolean) =>
-    bindResult(first?.context.frame ?? frame, drafted.length === 1 ? steps : [], ran, changes, mayFail);
-  const own = createScope(
-    withVariables(
-      frame,
-      resultName ? { [resultName]: { ...bindSteps(placed, [], true), ran: literal(true) } } : {},
-    ),
-    literalValue(ran) !== true,
-  );
-  const failure = failedWhen && convertConditions(own, failedWhen);
-  const change = reportsChange
-    ? and(ran, convertConditions(own, task.keywords.get("changed_when")!))
-    : undefined;
-  const extra = change
-    ? [
-        {
-          context: first!.context,
-          draft: signal,
-          sources: [],
-          member: buildStep(
-            first!.context,
-            signal,
-            claimName(names, `${nameTask(task.node)}_changed`),
-            change,
-            [],
-          ),
-        },
-      ]
-    : [];
+}
 
+/** Records the status and the differences of a task, and asserts the requirements that no step checks. */
+function recordOutcome(
+  frame: Frame,
+  task: Task,
+  drafted: readonly DraftedTask[],
+  placed: readonly PlacedStep[],
+): void {
+  const { run } = frame;
   const outcome =
     drafted.some(({ context }) => literalValue(context.guard) !== false) || drafted.length === 0
       ? "translated"
@@ -331,23 +302,21 @@ export function translateModuleTask(frame: Frame, task: Task): void {
           `check_${nameTask(task.node)}`,
         );
   }
-  const steps = [...placed, ...extra].map((one) => {
-    const member = addMember(frame, one.member, getOwner(frame));
-    for (const source of one.sources) source.notify.add(member.name);
-    resolveConflicts(frame, member);
-    if (listMemberValues(member).some((value) => usesVariables(frame, value, run.decisions.supplied)))
-      run.outcomes.differ(task.node, "value-required");
-    return { ...one, member };
-  });
-  const changing = steps.filter(
-    ({ member, draft }) => !draft.isAuxiliary && !readKinds.has(member.kind) && changedWhen !== false,
-  );
-  const changes = [
-    ...new Set(changing.flatMap(({ member, sources }) => (member.type === "handler" ? sources : [member]))),
-  ];
-  notifyHandlers(frame, handlers, changes);
+}
+
+function addPlacedStep(frame: Frame, task: Task, one: PlacedStep): PlacedStep {
+  const { run } = frame;
+  const member = addMember(frame, one.member, getOwner(frame));
+  for (const source of one.sources) source.notify.add(member.name);
+  resolveConflicts(frame, member);
+  if (listMemberValues(member).some((value) => usesVariables(frame, value, run.decisions.supplied)))
+    run.outcomes.differ(task.node, "value-required");
+  return { ...one, member };
+}
+
+/** Reports the cases in which handlers and later tasks see other changes than in Ansible. */
+function reportChangeDifferences({ run }: Frame, task: Task, changing: readonly PlacedStep[]): void {
   if (
-    isObserved &&
     changing.some(
       ({ member, draft }) =>
         member.type === "handler" &&
@@ -361,8 +330,6 @@ export function translateModuleTask(frame: Frame, task: Task): void {
     );
   if (
     task.keywords.has("changed_when") &&
-    changedWhen !== false &&
-    isObserved &&
     changing.some(({ member }) => member.kind !== "command" && member.type !== "handler")
   )
     run.outcomes.differ(
@@ -370,19 +337,15 @@ export function translateModuleTask(frame: Frame, task: Task): void {
       "ignored-keyword",
       "It is changed_when. The handlers run when the step makes a change.",
     );
-  if (failure)
-    addAssertion(
-      frame,
-      task.node,
-      or(ignoresErrors, not(and(ran, failure))),
-      literal("The condition in failed_when is true."),
-      `check_${nameTask(task.node)}`,
-    );
+}
+
+/**
+ * Returns the variables that the module of a task sets.
+ *
+ * @param ran the condition under which the task runs
+ */
+function assignFacts(steps: readonly PlacedStep[], ran: Expr, isLooped: boolean): Map<string, Assignment> {
   const assigned = new Map<string, Assignment>();
-  if (resultName) {
-    const result = bindSteps(steps, changes, mayIgnoreErrors && !task.keywords.has("failed_when"));
-    assigned.set(resultName, () => result);
-  }
   for (const { member, draft } of steps)
     for (const [name, value] of Object.entries(draft.facts?.(reference(`step.${member.name}`)) ?? {})) {
       const assign: Assignment = isLooped
@@ -395,5 +358,72 @@ export function translateModuleTask(frame: Frame, task: Task): void {
         .set(name, assign)
         .set(`ansible_facts.${name}`, isLooped ? assign : () => ({ value, defined: ran }));
     }
+  return assigned;
+}
+
+/** @throws MigrationError if the task is manual. The circuit then has no new members. */
+export function translateModuleTask(frame: Frame, task: Task): void {
+  const { body } = frame;
+  const drafted = draftLoop(frame, task);
+  const names = new Set(body.unit.memberNames);
+  const placed = placeDrafts(task, drafted, names);
+  const evaluate = (node: Task["node"]) =>
+    evaluateConstant(frame, requireValue(createScope(frame, false), node).value);
+  const handlers = resolveNotifications(frame, findKeyword(frame, "notify"), evaluate);
+  const [first] = drafted;
+  const isLooped = drafted.length !== 1 || first!.context.hasLoop;
+  const failedWhen = first && findFailureCondition(first.context);
+  const ignoresErrors = convertFlag(frame, "ignore_errors");
+  const mayIgnoreErrors = literalValue(ignoresErrors) !== false;
+  if (mayIgnoreErrors && first) checkIgnoredFailure(first.context);
+  const resultName = getResultName(task);
+  const changedWhen = first && getConstantCondition(first.context, "changed_when");
+  const isObserved = handlers.length > 0 || resultName !== undefined;
+  const reportsChange =
+    isObserved &&
+    changedWhen !== false &&
+    task.keywords.has("changed_when") &&
+    placed.every(({ member }) => readKinds.has(member.kind));
+  if ((failedWhen || reportsChange) && (isLooped || first!.context.isHandler))
+    abandon("failed_when and changed_when cannot be translated for this loop or handler.");
+  const ran = or(...drafted.map(({ context }) => separateChanges(context).rest));
+  const bindSteps = (steps: readonly BuiltStep[], changes: readonly Member[], mayFail: boolean) =>
+    bindResult(first?.context.frame ?? frame, drafted.length === 1 ? steps : [], ran, changes, mayFail);
+  const own = createScope(
+    withVariables(
+      frame,
+      resultName ? { [resultName]: { ...bindSteps(placed, [], true), ran: literal(true) } } : {},
+    ),
+    literalValue(ran) !== true,
+  );
+  const failure = failedWhen && convertConditions(own, failedWhen);
+  const change = reportsChange
+    ? and(ran, convertConditions(own, task.keywords.get("changed_when")!))
+    : undefined;
+  const extra = change ? [placeSignal(first!.context, names, change)] : [];
+
+  recordOutcome(frame, task, drafted, placed);
+  const steps = [...placed, ...extra].map((one) => addPlacedStep(frame, task, one));
+  const changing = steps.filter(
+    ({ member, draft }) => !draft.isAuxiliary && !readKinds.has(member.kind) && changedWhen !== false,
+  );
+  const changes = [
+    ...new Set(changing.flatMap(({ member, sources }) => (member.type === "handler" ? sources : [member]))),
+  ];
+  notifyHandlers(frame, handlers, changes);
+  if (isObserved) reportChangeDifferences(frame, task, changing);
+  if (failure)
+    addAssertion(
+      frame,
+      task.node,
+      or(ignoresErrors, not(and(ran, failure))),
+      literal("The condition in failed_when is true."),
+      `check_${nameTask(task.node)}`,
+    );
+  const assigned = assignFacts(steps, ran, isLooped);
+  if (resultName) {
+    const result = bindSteps(steps, changes, mayIgnoreErrors && !task.keywords.has("failed_when"));
+    assigned.set(resultName, () => result);
+  }
   if (assigned.size > 0) body.facts.unshift(assigned);
 }

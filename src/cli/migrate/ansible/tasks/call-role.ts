@@ -39,8 +39,12 @@ interface RoleCall {
   readonly entry: string;
   /** Whether the rest of the play can use the role's variables. */
   readonly isPublic: boolean;
-  /** Whether the role runs even if it has already run with the same parameters. */
-  readonly isRepeatable: boolean;
+  /** The properties of an `include_role` or `import_role` task. */
+  readonly include?: {
+    /** Distinguishes the includes of a role that Ansible does not regard as duplicates. */
+    readonly identity: string;
+    readonly allowsDuplicates: boolean;
+  };
 }
 
 /** Splits an entry of `roles` or `dependencies`. */
@@ -76,9 +80,34 @@ export function callRoleEntry(outer: Frame, node: YamlNode, translate: TaskListT
       parameters: [parameters, ...outer.parameters],
       depth: outer.depth + 1,
     };
-    callRole(frame, { node, name, entry: "main", isPublic: true, isRepeatable: false }, translate);
+    callRole(frame, { node, name, entry: "main", isPublic: true }, translate);
   });
   if (error instanceof MigrationError) addManualTask(outer, node, error.message);
+}
+
+/** Like {@link skipRepeatedCall}, for an include. Only other includes count as its duplicates. */
+function skipRepeatedInclude(
+  caller: Frame,
+  role: Role,
+  { identity, allowsDuplicates }: NonNullable<RoleCall["include"]>,
+): Frame | undefined {
+  const { run, play, body } = caller;
+  const key = `${role.directory} ${identity}`;
+  const earlier = play.includes.get(key) ?? [];
+  const guard = attempt(() => computeGuard(caller));
+  const isPlain =
+    !(guard instanceof MigrationError || dependsOnChange(guard)) &&
+    !(body.role || caller.loop || caller.notifiers) &&
+    caller.section === "step";
+  play.includes.set(key, [...earlier, isPlain ? guard : undefined]);
+  if (allowsDuplicates) return caller;
+  if (body.role) run.decisions.inlined.set(body.role, "It includes a role with allow_duplicates: false.");
+  const guards = earlier.filter((one) => one !== undefined);
+  if (guards.some((one) => literalValue(one) === true)) return undefined;
+  if (!isPlain || guards.length < earlier.length)
+    abandon("allow_duplicates is false, and the role may already have run. Call its module only once.");
+  if (guards.some((one) => implies(guard, one))) return undefined;
+  return { ...caller, conditions: [...caller.conditions, ...guards.map(not)] };
 }
 
 /**
@@ -88,7 +117,8 @@ export function callRoleEntry(outer: Frame, node: YamlNode, translate: TaskListT
  */
 function skipRepeatedCall(caller: Frame, role: Role, call: RoleCall): Frame | undefined {
   const { play, body } = caller;
-  if (call.isRepeatable || role.allowsDuplicates) return caller;
+  if (call.include) return skipRepeatedInclude(caller, role, call.include);
+  if (role.allowsDuplicates) return caller;
   const identity = `${role.directory} ${call.node.kind === "map" ? [...call.node.entries].filter(([key]) => key !== "role" && key !== "name").map(([key, node]) => key + describeValue(node)) : ""}`;
   const earlier = play.completed.get(identity) ?? [];
   // The condition of a call in another circuit refers to that circuit's values.
@@ -178,6 +208,7 @@ function callModule(frame: Frame, role: Role, call: RoleCall, translate: TaskLis
     if (value) settings.set(input.name, value);
   }
   for (const order of body.unit.keyOrders) unit.keyOrders.add(order);
+  for (const order of body.unit.sortedKeys) unit.sortedKeys.add(order);
   const tags = buildTags(listTags(frame.keywords));
   const options = new Map([
     ["source", literal(`./${unit.directory}`)],

@@ -1,11 +1,20 @@
 /** @module Collects the handlers of a play, and translates those that have been notified. */
+
 import { dirname, join, resolve } from "node:path";
 import { enterFrame, type Frame, type HandlerDefinition } from "../frame.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
 import type { Role } from "../project/role.ts";
 import { isBlock } from "../project/task.ts";
-import { getEntries, getScalar, listItems, type YamlEntries, type YamlNode } from "../project/yaml-node.ts";
+import {
+  getEntries,
+  getScalar,
+  listItems,
+  locate,
+  type YamlEntries,
+  type YamlNode,
+} from "../project/yaml-node.ts";
 import { selectHandler } from "../steps/add-member.ts";
+import { markTasks } from "./mark-tasks.ts";
 
 /** Translates a list of tasks. It is a parameter because lists of tasks, roles and handlers contain each other. */
 export type TaskListTranslator = (frame: Frame, tasks: readonly YamlNode[]) => void;
@@ -93,6 +102,27 @@ export function flushHandlers(frame: Frame, translate: TaskListTranslator): void
       };
       translate(handler.enclosing.reduce(enterFrame, base), [handler.node]);
     }
+}
+
+/** Records why the handlers of a play that have not been translated are left out. */
+export function markUnusedHandlers(frame: Frame): void {
+  const { handlers } = frame.play;
+  const getName = (node: YamlNode) => getScalar(getEntries(node).get("name"));
+  const reached = new Set(
+    frame.run.outcomes.all.filter(({ status }) => status !== "left out").map(({ task }) => task),
+  );
+  const used = new Map(
+    handlers.filter(({ node }) => reached.has(node)).map(({ node }) => [getName(node), node]),
+  );
+  for (const { node, role } of handlers) {
+    const other = getName(node) === undefined ? undefined : used.get(getName(node));
+    markTasks(
+      { ...frame, roles: role ? [role] : [] },
+      [node],
+      "left out",
+      other ? `The handler at ${locate(other)} has the same name, and runs instead.` : "No task notifies it.",
+    );
+  }
 }
 
 /** Checks whether a later handler with the same name does something else. */

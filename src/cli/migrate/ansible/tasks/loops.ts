@@ -5,7 +5,7 @@ import { call, type Expr, hcl, index, list, literal, literalValue, object } from
 import { conditional, firstValid, listBranches } from "../expression/logic.ts";
 import { asBool } from "../expression/parameter-types.ts";
 import { itemPlaceholder } from "../expression/placeholders.ts";
-import { type Frame, type Loop, withVariables } from "../frame.ts";
+import { type Frame, getOwner, type Loop, withVariables } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { Task } from "../project/task.ts";
 import { getEntries, getOriginalText, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
@@ -36,6 +36,15 @@ export const findLoopKeyword = ({ keywords }: Task): string | undefined =>
 export const getLoopVariable = ({ keywords }: Task): string =>
   String(getScalar(getEntries(keywords.get("loop_control")).get("loop_var")) ?? "item");
 
+/** Checks whether the text of a task contains the loop variable, followed by a match of a pattern. */
+const usesItem = (task: Task, pattern: string): boolean =>
+  new RegExp(String.raw`(?<!loop_var: )\b${escapeRegExp(getLoopVariable(task))}${pattern}`).test(
+    getOriginalText(task.node).join("\n"),
+  );
+
+const attribute = String.raw`(\.[A-Za-z_]|\[["'])`;
+const notAttribute = String.raw`(?!\w|${attribute})`;
+
 /** Returns the frames of a task's loop, or undefined if it has none. */
 export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
   const keyword = findLoopKeyword(task);
@@ -53,8 +62,12 @@ export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
       ? undefined
       : requireValue(createScope(frame, frame.conditions.length > 0), node);
   const loop = terms ? convertItems(frame, task, keyword, terms.value) : selectFirstFound(frame, task, node);
-  // Only a template can iterate over the keys of a literal item.
-  if (node.kind === "list" && task.module !== "template")
+  // The order of a literal item's keys matters only if the item is used as a whole.
+  if (
+    node.kind === "list" &&
+    task.module !== "template" &&
+    !usesItem(task, String.raw`(${notAttribute}|\.(items|keys|values)\()`)
+  )
     for (const order of unit.keyOrders)
       if (
         !orders.has(order) &&
@@ -141,22 +154,33 @@ function findLengthBound({ body: { unit } }: Frame, items: Expr, isFlattened: bo
 
 const isFlat = ({ type }: Expr): boolean => type !== "list" && type !== "any";
 
+const mayHoldLists = (value: Expr): boolean =>
+  !isFlat(value) && !isFlat({ ...value, type: value.element ?? "any" });
+
+/** Checks whether the types allow a list to remain after one level has been flattened. */
+const mayNestLists = (terms: Expr): boolean =>
+  terms.shape?.kind === "list" ? terms.shape.items.some(mayHoldLists) : mayHoldLists(terms);
+
 function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): Loop {
   const parts = terms.shape?.kind === "list" ? terms.shape.items : undefined;
   const evaluate = (text: string) =>
     callJinja(createScope(withVariables(frame, { terms: bind(terms) }), false), text, "list").value;
-  // HCL flattens all levels, which differs only if the items are themselves lists. `listUse` matches such a use of an item.
-  const flattenOnce = (listUse: string): Expr => {
-    const all = terms.type === "list" ? terms : list([terms]);
+  // HCL flattens all levels, which differs only if the items are themselves lists. `access` selects the item from the
+  // loop variable.
+  const flattenOnce = (access: string): Expr => {
     const hasLists =
-      new RegExp(String.raw`\b${escapeRegExp(getLoopVariable(task))}${listUse}`).test(
-        getOriginalText(task.node).join("\n"),
-      ) || sampleValues(frame, terms)?.flat(2).some(Array.isArray);
-    return hasLists
-      ? evaluate(
-          "{{ ([terms] if terms is string or terms is mapping else terms) | flatten(levels=1, skip_nulls=false) }}",
-        )
-      : call("list", "flatten", all);
+      usesItem(task, String.raw`${access}(\.\d|\[\d|\s*\|\s*(join|first|last)\b)`) ||
+      sampleValues(frame, terms)?.flat(2).some(Array.isArray);
+    if (hasLists)
+      return evaluate(
+        "{{ ([terms] if terms is string or terms is mapping else terms) | flatten(levels=1, skip_nulls=false) }}",
+      );
+    const hasDictionaries = usesItem(task, access + attribute) && !usesItem(task, access + notAttribute);
+    if (!hasDictionaries && mayNestLists(terms) && evaluateConstant(frame, terms) === undefined) {
+      frame.run.outcomes.record(task.node, getOwner(frame), "translated");
+      frame.run.outcomes.differ(task.node, "nested-lists");
+    }
+    return call("list", "flatten", terms.type === "list" ? terms : list([terms]));
   };
   switch (keyword) {
     case "loop":
@@ -168,15 +192,13 @@ function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): L
         return { items: list(spliced) };
       if (!parts && terms.type === "list" && isFlat({ ...terms, type: terms.element ?? "any" }))
         return { items: terms };
-      return { items: flattenOnce(String.raw`(\.\d|\[\d|\s*\|\s*(join|first|last)\b)`) };
+      return { items: flattenOnce("") };
     }
     case "with_flattened":
       return { items: call("list", "flatten", list([terms])) };
     case "with_indexed_items":
       return {
-        items: hcl(
-          "list",
-        )`[for index, item in ${flattenOnce(String.raw`(\.1|\[1\])(\.\d|\[\d)`)} : [index, item]]`,
+        items: hcl("list")`[for index, item in ${flattenOnce(String.raw`(\.1|\[1\])`)} : [index, item]]`,
       };
     case "with_dict": {
       if (terms.shape?.kind === "object")

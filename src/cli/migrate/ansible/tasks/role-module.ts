@@ -1,4 +1,5 @@
 /** @module Translates a role into a module. */
+
 import { join } from "node:path";
 import { createBody, type Frame, type RoleModule } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
@@ -6,6 +7,7 @@ import { claimName, type Input, toIdentifier, toInputName, Unit } from "../outpu
 import { findYamlFile, type Role } from "../project/role.ts";
 import { getComments, isConstant, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { findHandlers } from "../steps/add-member.ts";
+import { describePlayLogin } from "../steps/login.ts";
 import { convertValue } from "../variables/convert-value.ts";
 import { inferInputType } from "../variables/input-types.ts";
 import { createScope } from "../variables/variable-scope.ts";
@@ -49,7 +51,11 @@ export function getRoleModule(
       const now = findHandlers({ ...caller, roles: [role] }, topic);
       return now.length === handlers.length && now.every(({ node }, at) => node === handlers[at]!.node);
     });
-  const existing = run.modules.find((one) => one.role === role && one.key === key && hasSameHandlers(one));
+  const hasSameLogin = ({ body }: RoleModule) =>
+    [...body.logins].every((one) => one === describePlayLogin(caller));
+  const existing = run.modules.find(
+    (one) => one.role === role && one.key === key && hasSameHandlers(one) && hasSameLogin(one),
+  );
   if (existing) return existing;
   const tasks = readEntry(caller, role, entry);
   const name = claimName(

@@ -1,8 +1,8 @@
 /** @module Translates tags. The tag `never` becomes an input variable. */
-import { type Expr, list, literal, reference } from "../expression/expr.ts";
+import { type Expr, list, literal, literalValue, reference } from "../expression/expr.ts";
 import type { Frame } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
-import { toIdentifier } from "../output/unit.ts";
+import { type Member, toIdentifier } from "../output/unit.ts";
 import { getScalar, isConstant, listItems, type YamlEntries } from "../project/yaml-node.ts";
 
 /** Returns the tags in layers of keywords, outermost first. */
@@ -22,6 +22,30 @@ export const listTags = (layers: readonly YamlEntries[]): readonly string[] => [
 
 export const buildTags = (tags: readonly string[]): Expr | undefined =>
   tags.some((tag) => tag !== "never") ? list(tags.filter((tag) => tag !== "never")) : undefined;
+
+/** Returns the tags of each step, including the steps of modules. */
+const listStepTags = (frame: Frame, members: readonly Member[]): readonly (readonly string[])[] =>
+  members.flatMap(({ type, kind, options }) => {
+    if (type === "handler" || kind === "manual") return [];
+    const own = [...(options.get("tags")?.source ?? "").matchAll(/"([^"]+)"/g)].map(([, tag]) => tag!);
+    if (type !== "module") return [own];
+    const source = literalValue(options.get("source"));
+    const { unit } = frame.run.modules.find(({ body }) => `./${body.unit.directory}` === source)!.body;
+    return listStepTags(frame, unit.members).map((tags) => [...own, ...tags]);
+  });
+
+/**
+ * Checks whether `-tags` or `-skip-tags` may select other steps of a dynamic include than in Ansible, which runs an included
+ * task only if both the include and the task are selected.
+ */
+export function selectsOtherSteps(frame: Frame, included: readonly Member[]): boolean {
+  const own = listTags(frame.keywords).filter((tag) => tag !== "never");
+  return listStepTags(frame, included).some(
+    (tags) =>
+      own.some((tag) => tag !== "always" && !tags.includes(tag)) ||
+      (!own.includes("always") && tags.some((tag) => !own.includes(tag))),
+  );
+}
 
 /** Returns the name of the input variable that enables a task with the tag `never`. The tag `always` overrides that tag. */
 export function findOptInName({ keywords }: Frame): string | undefined {

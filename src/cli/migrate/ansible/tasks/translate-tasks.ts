@@ -33,11 +33,11 @@ import { translateIncludeVars, translateSetFact } from "./assignments.ts";
 import { callRole } from "./call-role.ts";
 import { computeGuard, computeSharedGuard, convertFlag, isNeverRun, skippedResult } from "./conditions.ts";
 import { countTask } from "./count-task.ts";
-import { flushHandlers } from "./handlers.ts";
+import { describeValue, flushHandlers } from "./handlers.ts";
 import { expandLoop, findLoopKeyword, getLoopVariable } from "./loops.ts";
 import { markTasks, taskIncludes } from "./mark-tasks.ts";
 import { findFirstFoundTerms, selectFile, testSelection } from "./select-file.ts";
-import { findOptInName } from "./tags.ts";
+import { findOptInName, selectsOtherSteps } from "./tags.ts";
 
 const maximumDepth = 30;
 
@@ -116,8 +116,11 @@ function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
   if (control === undefined) return void translateModuleTask(frame, task);
   checkControlKeywords(frame, task);
   const optIn = findOptInName(frame);
+  const count = body.unit.members.length;
   control(frame, task, outer);
   run.outcomes.record(node, getOwner(frame), "translated");
+  if (/^include_(tasks|role)$/.test(task.module) && selectsOtherSteps(frame, body.unit.members.slice(count)))
+    run.outcomes.differ(node, "include-tags");
   if (optIn) run.outcomes.differ(node, "never-tag", `It is ${optIn}.`);
   const result = getResultName(task);
   if (result)
@@ -281,6 +284,12 @@ function includeRole(frame: Frame, task: Task, outer: Frame): void {
       ),
   );
   if (unknown) abandon(`The parameter ${unknown} of ${task.module} has no translation.`);
+  const duplicates = convertFlag({ ...frame, keywords: [task.parameters] }, "allow_duplicates");
+  const allowsDuplicates = !task.parameters.has("allow_duplicates") || literalValue(duplicates) === true;
+  const loop = findLoopKeyword(task);
+  if (!allowsDuplicates && (loop || literalValue(duplicates) === undefined))
+    abandon("allow_duplicates is computed, or is false in a loop. Call the role's module only once.");
+  const vars = task.keywords.get("vars");
   for (const inner of enterInclude(frame, task, outer, false)) {
     const [name, entry = "main"] = [
       task.parameters.get("name") ?? task.parameters.get("role"),
@@ -301,7 +310,10 @@ function includeRole(frame: Frame, task: Task, outer: Frame): void {
         name: name ?? abandon("The task names no role."),
         entry,
         isPublic,
-        isRepeatable: true,
+        include: {
+          identity: [task.parameters.has("tasks_from") && entry, vars && describeValue(vars), loop].join(),
+          allowsDuplicates,
+        },
       },
       translateTasks,
     );

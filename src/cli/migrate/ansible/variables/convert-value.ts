@@ -125,8 +125,8 @@ export function convertValue(scope: Scope, node: Definition, isName = false): Bi
       ([key, value]) => [key, convertValue(scope, value, /^(name|path|src|dest)$/.test(key))] as const,
     );
     const keys = [...node.entries.keys()];
-    if (keys.join("\n") !== [...keys].sort().join("\n"))
-      scope.frame.body.unit.keyOrders.add(list(keys).source);
+    const { keyOrders, sortedKeys } = scope.frame.body.unit;
+    (keys.join("\n") === keys.toSorted().join("\n") ? sortedKeys : keyOrders).add(list(keys).source);
     return derive(
       object(new Map(entries.map(([key, { value }]) => [key, value]))),
       ...entries.map(([, binding]) => binding),

@@ -18,10 +18,11 @@ export interface FileAttributes {
 
 /** Takes a required path on the host. The home directory of root is the only one that is known without a host. */
 export function takePath(task: ModuleTask, ...names: readonly [string, ...string[]]): Expr {
-  const home = literalValue(task.user) === "root" ? /^~(?:root)?(?=\/)/ : /^~root(?=\/)/;
-  return mapValue(takeRequired(task, ...names), (path) =>
-    outline(path).startsWith("~") ? editOutline(path, (text) => text.replace(home, "/root")) : path,
-  );
+  return mapValue(takeRequired(task, ...names), (path) => {
+    if (!outline(path).startsWith("~")) return path;
+    const isOwn = outline(path).startsWith("~/") && literalValue(task.findUser()) === "root";
+    return editOutline(path, (text) => text.replace(isOwn ? /^~/ : /^~root(?=\/)/, "/root"));
+  });
 }
 
 /** Matches paths that are directories on every host, such as `/usr/local/bin` and `/etc/sudoers.d`. */
