@@ -444,3 +444,17 @@ test("finds the user of a task, and reports assumptions and overridden inventory
   expect(read("modules/jobs/jobs.circuit.hcl")).toMatch(/crontab += .*ansible_user/);
   expect(read("modules/jobs_2/jobs_2.circuit.hcl")).toMatch(/crontab += "root"/);
 });
+
+test("reports that a declarative step whose failure is ignored stays in the plan", async () => {
+  const { listTasks } = await migrateSite({
+    "site.yml": `
+- hosts: all
+  tasks:
+    - { name: never fails, apt: { name: a }, failed_when: false }
+    - { name: ignores errors, apt: { name: b }, ignore_errors: true }
+    - { name: strict, apt: { name: c }, ignore_errors: false }
+    - { name: read, stat: { path: /a }, register: a, ignore_errors: true }
+`,
+  });
+  expect(listTasks("ignored-failure")).toEqual(["never fails", "ignores errors"]);
+});

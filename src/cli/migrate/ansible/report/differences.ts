@@ -57,6 +57,8 @@ const keywordDifferences = {
     "The task uses the crontab or the home directory of its user, but the project does not determine that user for all hosts. The step uses those of root. If the task runs as another user, edit the step.",
   "login-precedence":
     "A keyword such as `become` may disagree with a variable in the inventory. Ansible uses the variable, and the step uses the keyword. To use the variable, delete the setting from the `ssh` block of the step.",
+  "ignored-failure":
+    "The task ignores errors. If the step fails on a host, the apply continues, but every later plan lists the step again. Add a `when` that excludes the hosts on which it cannot succeed.",
   "ignored-keyword": "A keyword has no equivalent and was left out.",
   "facts-not-refreshed":
     "Conn3x gathers facts once, before the first step, and keeps its connection for the whole run.",

@@ -162,6 +162,9 @@ export function buildStep(
         convertFlag(frame, "ignore_errors"),
         literal(getConstantCondition(context, "failed_when") === false),
       );
+  const isDeclarative = !readKinds.has(draft.kind) && !["command", "assert", "wait_for"].includes(draft.kind);
+  if (literalValue(ignoresErrors) !== false && isDeclarative && !context.inProcedure)
+    context.differ("ignored-failure");
   const isConditional =
     literalValue(and(when, filter)) !== true ||
     (frame.body.role !== undefined && frame.run.decisions.conditional.has(frame.body.role));
