@@ -13,6 +13,7 @@ import type {
 } from "../../lang/hcl/syntax-tree.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { literalKey, literalString } from "../hosts/literal-expressions.ts";
+import { rewriteExpression } from "../lower/rewrite-expression.ts";
 
 /**
  * Converts an ordinary expression to OpenTofu's JSON syntax. OpenTofu interprets every string in the result as a
@@ -72,7 +73,15 @@ function objectToJson(
   );
 }
 
-const formatInterpolation = (expression: Expression): string => `\${${printExpression(expression)}}`;
+const formatInterpolation = (expression: Expression): string =>
+  `\${${printExpression(rewriteExpression(expression, quoteHeredoc))}}`;
+
+/** Converts a heredoc to a quoted template, so that the output is the same for both syntaxes of the source. */
+function quoteHeredoc(node: Expression): Expression | undefined {
+  if (node.kind !== "template" || node.form !== "heredoc") return undefined;
+  const { heredoc: _, ...template } = node;
+  return { ...template, form: "quoted" };
+}
 
 /**
  * Converts a number literal to a JSON number if its text stays exactly the same. Returns undefined for `0755`, `1E-3`
