@@ -1,3 +1,4 @@
+#!/bin/sh
 # Prints everything that site.yml changes.
 export LC_ALL=C
 find /srv /etc/cron.d /etc/apt/sources.list.d -path /srv/lab-apt -prune -o -printf '%p %y %m %u %g %l\n' | sort

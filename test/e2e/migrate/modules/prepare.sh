@@ -1,3 +1,4 @@
+#!/bin/sh
 # Creates the objects that site.yml edits or removes.
 set -e
 apt-get install -qq -y --no-install-recommends python3 python3-apt >/dev/null

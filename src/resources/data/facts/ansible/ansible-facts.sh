@@ -24,6 +24,7 @@
   c3x_tag_file xen /proc/xen/capabilities
   c3x_tag_file bios_vendor /sys/class/dmi/id/bios_vendor
   sed -n 's/^SELINUX/selinux_config &/p' /etc/selinux/config
+  # shellcheck disable=SC3013 # Every supported shell has -ef, and POSIX.1-2024 includes it.
   [ /usr/bin/dnf -ef /usr/bin/dnf5 ] && echo 'exists dnf5'
   for a in /.dockerenv /proc/vz /proc/xen /dev/kvm /run/ostree-booted /sys/kernel/security/apparmor \
     /sys/module/kvm/initstate /sys/module/vboxdrv/initstate /sys/module/virtio/initstate \
