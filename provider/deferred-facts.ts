@@ -6,10 +6,7 @@
 import type { Provider } from "../src/core/index.ts";
 import { getFields } from "../src/revision/proposed-new-state.ts";
 import { wasSkipped } from "../src/revision/skipped-instances.ts";
-import { isEntries } from "../src/values/compact-entries.ts";
-import { rebuild } from "../src/values/nested-values.ts";
-import { dynamicType } from "../src/values/type.ts";
-import { objectValue, unknownValue, type Value } from "../src/values/value.ts";
+import { objectValue, unknownValue } from "../src/values/value.ts";
 
 /**
  * Wraps a provider so that host facts that a step could change are planned as "known after apply" when a `conn3x_facts`
@@ -28,21 +25,10 @@ export const withDeferredFacts = (provider: Provider): Provider => ({
     for (const [name, { observed }] of Object.entries(
       provider.schema.resources.get(request.type)!.attributes,
     ))
-      if (observed && !stableFacts.has(name)) planned.set(name, defer(name, planned.get(name)!));
+      if (observed && !stableFacts.has(name)) planned.set(name, unknownValue(planned.get(name)!.type));
     return { ...response, planned: objectValue(planned) };
   },
 });
-
-/** Ansible's facts are deferred one by one, so that a template that reads only the distribution has known content. */
-function defer(name: string, value: Value): Value {
-  if (name !== "ansible" || !isEntries(value.data)) return unknownValue(value.type);
-  return rebuild(value, (fact, step) =>
-    "attribute" in step && stableAnsibleFacts.test(step.attribute) ? fact : unknownValue(dynamicType),
-  );
-}
-
-const stableAnsibleFacts =
-  /^(?:distribution(?:_major_version|_release)?|os_family|system|architecture|machine|processor_\w+|virtualization_\w+|(?:pkg|service)_mgr)$/;
 
 const stableFacts = new Set([
   "os",

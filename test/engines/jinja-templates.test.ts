@@ -128,18 +128,18 @@ const circuit = (source: string) => `circuit "web" {
 const open = providerWorkspaces();
 
 test.each(withTitles(findEngines()))(
-  "plain %s shows stable facts in the first plan, and rejects an outdated scan",
+  "plain %s shows a template in the first plan, and rejects an outdated scan",
   async (_, engine) => {
     const workspace = open(engine, {
       "a.circuit.hcl": circuit('"a.j2"'),
-      "a.j2": "system={{ ansible_system }}",
+      "a.j2": "named={{ inventory_hostname is string }}",
     });
     const plan = async () => {
       const { stdout, stderr } = await workspace.run(["plan", "-no-color"]);
       return (stdout + stderr).replace(/\s+/g, " ");
     };
     expect(await builtProgram.run(["compile"], { cwd: workspace.directory })).toMatchObject({ status: 0 });
-    expect(await plan()).toContain('content = "system=Linux"');
+    expect(await plan()).toContain('content = "named=True"');
     workspace.write("a.j2", "{{ port | default(8080) }}");
     expect(await plan()).toMatch(/a\.j2:1: The host variable "port" was not passed.*conn3x compile/);
   },
