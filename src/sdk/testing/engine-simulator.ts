@@ -65,6 +65,8 @@ export function normalizeSettings({ blocks }: BlockSchema, settings: PlainObject
 /** The provider under test, which is called either in-process or over gRPC. */
 export interface ProviderUnderTest
   extends Pick<Provider, "schema" | "readResource" | "planResource" | "applyResource" | "close"> {
+  /** Forgets the changes that have been planned so far, as a new run would. */
+  startRun?(): void;
   validate(type: string, config: Value): Promise<readonly Diagnostic[]>;
   /**
    * Runs the provider's state upgrade on a JSON-encoded resource instance that is already at the current schema

@@ -3,6 +3,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../core/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { formatPath } from "../../values/path.ts";
+import { fromPlain } from "../../values/plain-data.ts";
+import { schemaType } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { type ProviderUnderTest, type StoredInstance, toContractProvider } from "./engine-simulator.ts";
@@ -21,8 +23,11 @@ import {
   defineUnknownValueTests,
 } from "./protocol-tests.ts";
 
-const openInProcess = (): ProviderUnderTest =>
-  toContractProvider(createProvider({ sessions: createSessionPool() }));
+function openInProcess(): ProviderUnderTest {
+  const provider = createProvider({ sessions: createSessionPool() });
+  const settings = fromPlain({}, schemaType(provider.schema.provider));
+  return { ...toContractProvider(provider), startRun: () => void provider.configure(settings) };
+}
 
 /** The optional parameters of {@link defineContractTests}. */
 export interface ContractTestOptions {
@@ -54,6 +59,8 @@ export function defineContractTests(
   describe.each(cases.map((row) => [[row.type, row.title].join(" ").trim(), row] as const))(
     "%s",
     (_, row) => {
+      // A read is deferred if a change that was planned earlier in the same run can affect it.
+      beforeAll(() => provider.startRun?.());
       const fixture = createFixture(row, getHost, () => provider, getTags?.(row));
       defineFullLifecycleTest(fixture);
       defineExternalChangeTests(fixture);
