@@ -64,7 +64,7 @@ export const jinjaFunctions: readonly ProviderFunction[] = [
     description:
       "Evaluates a string with Jinja expressions as Ansible evaluates a variable. A string that consists of one expression returns the value of that expression, such as a list or a number, and `omit` returns null. The result is an HCL value, so the keys of its dictionaries are sorted strings, and `1.0` becomes `1`.",
     example: `locals {
-  settings = provider::conn3x::jinja_value("{{ a | combine(b, recursive=true) }}", { a = var.defaults, b = var.overrides })
+  settings = provider::conn3x::jinja_value("{{ a | combine(b, recursive=true) }}", { a = { port = 80 }, b = { tls = true } })
 }`,
     params: [
       { name: "string", type: stringType, description: "The string to evaluate." },

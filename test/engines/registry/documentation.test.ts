@@ -102,6 +102,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       const inputs = {
         "inventory/production": "[web]\nweb1\n",
         "ssh/config": "",
+        "functions/jinja/motd.j2": "{{ owner }}",
         "secrets.yaml": tools.sops("secrets.yaml", "db: { password: a }\n", "--age", recipient),
         "tls.key.age": tools.age("a", "--armor", "--recipient", recipient).toString(),
         "vars/vault.yml": tools.ansibleVault("a", "encrypt", "--output=-", tools.write("vault", "a: b\n")),
