@@ -28,15 +28,21 @@ test.each([
 });
 
 test.each([
-  ["fails", "", 1, "victim"],
-  ["runs GNU mv if the caller allows a copy", "copy", 0, "new"],
-])("after EXDEV in a shared directory, %s", (_, option, status, content) => {
+  ["Perl", "perl"],
+  ["Python", "python3"],
+  ["mv --no-copy", "mv"],
+])("in a shared directory, renames with %s and stops at the first failure", (_, program) => {
   const cwd = mkdtempSync(join(tmpdir(), "conn3x-rename-"));
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-  writeFileSync(join(cwd, "mv"), copyingMv.replace("0.0.17", "(GNU coreutils) 9.1"), { mode: 0o755 });
-  writeFileSync(join(cwd, "perl"), "#!/bin/sh\nexit 18\n", { mode: 0o755 });
-  for (const file of ["new", "victim"]) writeFileSync(join(cwd, file), file);
-  const input = `set -e; PATH=$PWD:$PATH c3x_shared=y\n${renameOver.text}\nc3x_rename ./new ./victim ${option}`;
-  expect(spawnSync("/bin/sh", { input, cwd }).status).toBe(status);
-  expect(readFileSync(join(cwd, "victim"), "utf8")).toBe(content);
+  mkdirSync(join(cwd, "bin"));
+  // GNU mv has --no-copy only since 9.2.
+  const dropOption = '[ "$1" != --no-copy ] || exit 0; [ "$2" = --no-copy ] || exit 1; set -- "$1" "$4" "$5"';
+  const wrapper = `#!/bin/sh\n${program === "mv" ? dropOption : ""}\nPATH=$REAL_PATH exec ${program} "$@"\n`;
+  writeFileSync(join(cwd, "bin", program), wrapper, { mode: 0o755 });
+  for (const file of ["new", "later", "victim"]) writeFileSync(join(cwd, file), file);
+  symlinkSync("victim", join(cwd, "link"));
+  const input = `export REAL_PATH="$PATH" PATH="$PWD/bin"\n${renameOver.text}
+c3x_rename_shared ./new ./link ./missing ./other ./later ./victim`;
+  expect(spawnSync("/bin/sh", { input, cwd }).status).not.toBe(0);
+  expect(["victim", "link"].map((file) => readFileSync(join(cwd, file), "utf8"))).toEqual(["victim", "new"]);
 });

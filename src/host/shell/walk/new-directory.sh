@@ -1,5 +1,5 @@
 # Creates a directory and verifies that it was not swapped before the script entered it. Any user with write access to
-# the parent could replace the directory between mkdir and cd. Needs ancestors.sh.
+# the parent could replace the directory between mkdir and cd. Needs ancestors.sh and print-error.sh.
 
 # c3x_is_empty
 # Succeeds if the working directory is empty. The trailing dot stops $(...) from stripping a file name that consists
@@ -9,13 +9,15 @@ c3x_is_empty() { [ "$(ls -A && echo .)" = . ]; }
 # c3x_mkdir UMASK NAME
 # Creates a directory inside the working directory, and passes on the error output and exit status.
 # The uutils version of mkdir calls chmod(2) by path afterwards, which allows a symlink attack. If other users can
-# modify the directory, Perl (always installed on Debian and Ubuntu) is used instead. BusyBox mkdir prints no version
-# string.
+# modify the directory, Perl (always installed on Debian and Ubuntu) is required instead. BusyBox mkdir prints no
+# version string.
 c3x_mkdir() (
   umask "$1"
   [ -z "$c3x_shared" ] || case $(exec mkdir --version 2>/dev/null) in
     '' | *GNU*) ;;
-    *) ! command -v perl >/dev/null || exec perl -e 'mkdir shift or die "mkdir: $!\n"' -- "$2"
+    *)
+      command -v perl >/dev/null || { c3x_report_unsafe_tool mkdir; exit 1; }
+      exec perl -e 'mkdir shift or die "mkdir: $!\n"' -- "$2"
   esac
   exec mkdir -- "$2"
 )

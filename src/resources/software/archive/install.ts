@@ -81,6 +81,13 @@ ${requireTrustedContent(path, "can be modified by other users, who could then co
 else (${trustChecks}
 c3x_require_trusted ${path}) || c3x_fail 'To extract a file that another user can modify, set checksum.'; fi`;
 
+/**
+ * Returns a script that exits with an error if another user can modify a manifest in the effective user's home. That user could
+ * otherwise redirect the write, or choose the files that are deleted.
+ */
+const requireTrustedManifest = (manifest: string): Script => script`[ -O /var/lib ] || (${trustChecks}
+c3x_require_trusted ${posix.dirname(manifest)} ${manifest}) || exit`;
+
 /** Returns a script that downloads or copies the archive to `./archive` and verifies it. */
 function fetchArchive(desired: Desired<ArchiveSettings>, manifest: string): Script {
   const file = raw("archive");
@@ -140,6 +147,7 @@ export function installArchive(
   const { path, owner, group } = desired;
   return script`${programCheckFunctions}
 trap ${script`rm -f -- ${uploadPath(manifest)}`.text} EXIT
+${requireTrustedManifest(manifest)}
 (
 ${enterOrCreate(path, owner)}
 ${safetyCheckFunctions}
@@ -159,6 +167,7 @@ c3x_mkdir 077 "$stage" || exit
   exec 8<.
   staged=/proc/self/fd/8
   touch .conn3x-staging obsolete previous || exit
+  c3x_drop_inherited ${owner ?? ""}
 ${fetchArchive(desired, manifest)}
 ${extract(desired)}
   [ -z "$owners" ] || chown -hR -- "$owners" tree || exit
@@ -236,7 +245,8 @@ export const uninstallArchive = (
     readonly keepsDirectory: boolean;
     readonly edited: readonly string[] | undefined;
   },
-): Script => script`${enterDirectory(path, true)}
+): Script => script`${requireTrustedManifest(manifest)}
+${enterDirectory(path, true)}
 ${statListedFunction}
 ${removeListedFunction}
 ${stagingFunctions(manifest)}

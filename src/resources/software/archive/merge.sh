@@ -1,4 +1,4 @@
-# Moves the extracted files into the destination directory. Needs c3x_rename, c3x_is_squatted, safe-walk.sh and
+# Moves the extracted files into the destination directory. Needs rename-over.sh, c3x_is_squatted, safe-walk.sh and
 # programs.sh. The caller sets $wanted to the desired UID:GID, and $c3x_squatted_reason to the error message for a
 # directory that another user has pre-created.
 
@@ -6,9 +6,23 @@
 # Moves entries into the working directory. uutils cannot move a dangling link into a directory, so after a failure the remaining
 # entries are renamed one by one.
 c3x_move_here() {
+  if [ -n "$c3x_shared" ]; then c3x_move_into_shared "$@"; return; fi
   mv -f -- "$@" . 2>/dev/null || for moved do
-    if [ -e "$moved" ] || [ -L "$moved" ]; then c3x_rename "$moved" "./${moved##*/}" copy || return; fi
+    if [ -e "$moved" ] || [ -L "$moved" ]; then c3x_rename "$moved" "./${moved##*/}" || return; fi
   done
+}
+
+# c3x_move_into_shared PATH...
+# Like c3x_move_here, but for a directory that other users can modify. They could redirect a copy, so it only renames.
+c3x_move_into_shared() {
+  for moved do
+    shift
+    set -- "$@" "$moved" "./${moved##*/}"
+  done
+  # shellcheck disable=SC2015 # The error branch is meant to run if either command fails.
+  [ "$(c3x_stat %d .)" = "$(c3x_stat %d "$from/.")" ] && c3x_rename_shared "$@" ||
+    c3x_fail "the files could not be renamed into $here, and they are not copied because other users can modify it." \
+      'If it is on another file system or in another quota project, extract into it in a separate step, or set become_user to its owner.'
 }
 
 # c3x_merge DIRECTORY
@@ -17,6 +31,8 @@ c3x_move_here() {
 # or by the owner in $wanted.
 c3x_merge() (
   from=$1 here=$PWD
+  # A failure leaves $c3x_shared set, which is the safe choice.
+  c3x_check_ancestors "${here%/}" || :
   set --
   for entry in "$from"/* "$from"/.[!.]* "$from"/..?*; do
     name=${entry##*/}
@@ -25,7 +41,7 @@ c3x_merge() (
         ! c3x_is_squatted .. . || [ "$(c3x_stat %u .)" = "${wanted%:*}" ] ||
           c3x_fail "$PWD (owner $(c3x_stat %U .)) $c3x_squatted_reason"
         c3x_merge "$entry" ) || exit
-    elif [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then c3x_rename "$entry" "./$name" copy || exit
+    elif [ -z "$c3x_shared" ] && [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then c3x_rename "$entry" "./$name" || exit
     elif [ -e "$entry" ] || [ -L "$entry" ]; then set -- "$@" "$entry"; fi
     if [ $# -ge 200 ]; then c3x_move_here "$@" || exit; set --; fi
   done
