@@ -107,6 +107,7 @@ ${replaceFile(
 [ "\${result%%:*}" = written ]`,
     temporary,
     request,
+    true,
   )}
 hashed=$(c3x_print_version <&3)
 c3x_hash=\${result#*:}
@@ -125,7 +126,7 @@ renamed=$(c3x_print_version <&3)
 export const produceFile = (request: PutFileRequest, produce: Script): Script =>
   script`(${putFunctions}${replaceFile(
     request,
-    script`${writeTemporary(raw(":"), temporaryName(request.path), request)}
+    script`${writeTemporary(raw(":"), temporaryName(request.path), request, true)}
 ( ${produce}
 ) || exit`,
   )})`;
@@ -182,6 +183,8 @@ const refuseInPlace = raw(
   `[ -z "$c3x_shared" ] || [ -z "$old" ] || refuse 'overwriting it in place is unsafe because other users can write to its directory. Remove unsafe_write'`,
 );
 
+const makePrivate = raw('c3x_make_private "$temp" "$held"');
+
 /**
  * Writes the temporary file and sets `$held` to a path to it that is safe from symlink attacks.
  *
@@ -193,11 +196,13 @@ const refuseInPlace = raw(
  * the directory.
  *
  * @param copy a command that writes the content to descriptor 4
+ * @param isAlwaysPrivate whether to check the default ACL in any case, because the file stays open for a long time
  */
 const writeTemporary = (
   copy: Script,
   temporary: Script,
   { mode }: PutFileRequest,
+  isAlwaysPrivate = false,
 ): Script => script`temp=./${temporary}
 set -C
 exec 4>"$temp" || { temp=; exit 1; }
@@ -207,7 +212,7 @@ if ! [ -e "$held" ]; then
   [ -z "$c3x_shared" ] || refuse 'other users can write to its directory, so a safe write requires /proc'
   held=$temp
 fi
-case $c3x_shared:${mode === undefined ? raw("$like_mode") : octal(mode)} in : | :*[4-7]) ;; *) c3x_make_private "$temp" "$held"; esac
+${isAlwaysPrivate ? makePrivate : script`case $c3x_shared:${mode === undefined ? raw("$like_mode") : octal(mode)} in : | :*[4-7]) ;; *) ${makePrivate}; esac`}
 ${copy} || exit 1
 exec 3<"$held" 4>&- || exit 1
 [ "$held" = "$temp" ] || held=/proc/self/fd/3`;
