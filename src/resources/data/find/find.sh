@@ -1,10 +1,20 @@
-# Lists directory entries for the find step. Requires c3x_section.
+# Lists directory entries for the find step. Requires c3x_section and safe-walk.sh.
 
 # c3x_find_entries DIRECTORY EXPRESSION...
-# Prints the matching paths below DIRECTORY, each followed by a NUL byte. Prints nothing if it is not a directory.
+# Prints DIRECTORY and the matching paths below it, each in the form ./NAME and followed by a NUL byte. Prints nothing if it is not
+# a directory. Only trusted links lead to DIRECTORY, because another user could otherwise choose the paths that later steps change.
 c3x_find_entries() {
   [ -d "$1" ] || return 0
-  c3x_searched=$1; shift
-  c3x_section entries
-  find "${c3x_searched%/}/" -mindepth 1 "$@" -print0 2>/dev/null || c3x_section failed "$c3x_searched"
+  c3x_searched=$1 c3x_followed=0
+  shift
+  if ! c3x_resolve "$c3x_searched"; then
+    c3x_section refused "$c3x_searched $c3x_reason"
+    c3x_section cause "$c3x_cause"
+  else
+    c3x_section directory "${c3x_searched%/}/"
+    c3x_section entries
+    (cd -P -- "${c3x_reached:-/}" && [ "$PWD" = "${c3x_reached:-/}" ] && exec find . -mindepth 1 "$@" -print0) 2>/dev/null ||
+      c3x_section failed "$c3x_searched"
+  fi
+  cd / || exit
 }

@@ -7,9 +7,11 @@ import {
   defineRead,
   defineRecordsQuery,
   knownStrings,
+  lines,
   number,
   oneOf,
   type Planned,
+  parseFailureCause,
   type ReadResult,
   raw,
   readResult,
@@ -18,6 +20,7 @@ import {
   script,
   stringList,
   unreadable,
+  walkFunctions,
 } from "../../framework/index.ts";
 import findFunction from "./find.sh";
 
@@ -25,7 +28,7 @@ const findSettings = {
   paths: stringList({
     required: true,
     description:
-      "The absolute paths of the directories to search. A path that is not a directory is skipped.",
+      "The absolute paths of the directories to search. A path that is not a directory is skipped. A symbolic link in a path is an error if another user can modify it.",
     check: (paths, show) => paths.map((path) => checkAbsolutePath(path, show)).find(Boolean),
   }),
   patterns: stringList({
@@ -86,7 +89,7 @@ step "no_samples" {
   query: defineRecordsQuery({
     subject: (settings: Planned<typeof findSettings>) =>
       [knownStrings(settings.paths), buildExpression(settings)] as const,
-    functions: raw(findFunction),
+    functions: lines([walkFunctions, raw(findFunction)]),
     print: ([paths, expression]) =>
       script`for c3x_top in ${paths}; do c3x_find_entries "$c3x_top" ${expression}; done`,
     parse: parseEntries,
@@ -110,8 +113,16 @@ function buildExpression(settings: Planned<typeof findSettings>): readonly strin
 }
 
 function parseEntries(record: Sections): ReadResult<readonly string[]> {
+  if (record.has("refused"))
+    return unreadable(`could not be read: ${record.get("refused")}`, parseFailureCause(record.get("cause")));
   if (record.has("failed"))
     return unreadable(`could not be read: find failed to search all of ${record.get("failed")}`);
-  const files = record.all("entries").flatMap((entries) => entries.split("\0").slice(0, -1));
+  const directories = record.all("directory");
+  const files = record.all("entries").flatMap((entries, i) =>
+    entries
+      .split("\0")
+      .slice(0, -1)
+      .map((entry) => directories[i] + entry.slice("./".length)),
+  );
   return { state: "present", facts: [...new Set(files)].sort(compareText) };
 }

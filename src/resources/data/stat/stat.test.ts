@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { prepareDirectory, readLocally } from "../../framework/testing/read-locally.ts";
 import { statKind } from "./stat.ts";
 
@@ -30,4 +30,18 @@ test("counts a dangling link as missing only if it is followed", () => {
 test("does not open a FIFO for its checksum", () => {
   const path = `${prepareDirectory("mkfifo pipe")}/pipe`;
   expect(readLocally(statKind, { path, checksum: true })).toMatchObject({ type: "fifo", sha256: null });
+});
+
+test("gives up if a file in a shared directory becomes a FIFO before it is hashed", {
+  tags: ["exhaustive"],
+  timeout: 30_000,
+}, () => {
+  const root = prepareDirectory(`chmod 777 .; touch file; mkdir bin
+printf '%s\\n' '#!/bin/sh' "case \\$* in *%u\\ %f*) rm $PWD/file; mkfifo $PWD/file; esac" 'PATH=\${PATH#*:} exec stat "$@"' >bin/stat
+chmod +x bin/stat`);
+  vi.stubEnv("PATH", `${root}/bin:${process.env.PATH}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(readLocally(statKind, { path: `${root}/file`, checksum: true }).why).toContain(
+    "changed while it was being read",
+  );
 });

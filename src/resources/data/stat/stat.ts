@@ -6,18 +6,22 @@ import {
   defineRead,
   defineRecordsQuery,
   formatMode,
+  lines,
   number,
   type PartialValues,
   type Planned,
+  parseFailureCause,
   type ReadResult,
   ResponseError,
   raw,
   readResult,
   readSettings,
   type Sections,
+  safetyCheckFunctions,
   script,
   string,
   unreadable,
+  walkFunctions,
 } from "../../framework/index.ts";
 import statFunction from "./stat.sh";
 
@@ -32,7 +36,11 @@ const statSettings = {
     description:
       "Whether to describe the target of a symbolic link instead of the link. A link without a target then counts as missing. Defaults to `false`.",
   }),
-  checksum: bool({ optional: true, description: "Whether to compute `sha256`. Defaults to `false`." }),
+  checksum: bool({
+    optional: true,
+    description:
+      "Whether to compute `sha256`. A symbolic link in the path is then an error if another user can modify it. Defaults to `false`.",
+  }),
   ...readSettings,
   exists: flag("Whether the path exists. If it does not, the other results except `real_path` are null."),
   type: text("One of `file`, `directory`, `link`, `fifo`, `socket`, `block_device` and `character_device`."),
@@ -77,7 +85,7 @@ step "generate_key" {
   query: defineRecordsQuery({
     subject: ({ path, follow, checksum }: Planned<StatSettings>) =>
       [String(path), follow === true ? "y" : "n", checksum === true ? "y" : "n"] as const,
-    functions: raw(statFunction),
+    functions: lines([walkFunctions, safetyCheckFunctions, raw(statFunction)]),
     print: (words) => script`c3x_stat_path ${words}`,
     parse: parseStat,
   }),
@@ -99,6 +107,11 @@ const fileTypes: ReadonlyMap<string, string> = new Map([
 function parseStat(record: Sections): ReadResult<PartialValues<StatSettings>> {
   if (record.has("denied"))
     return unreadable("is in a directory that the user cannot access", "search-denied");
+  if (record.has("refused"))
+    return unreadable(
+      `has no checksum, because the path ${record.get("refused")}`,
+      parseFailureCause(record.get("cause")),
+    );
   const getLine = (name: string) => record.get(name)?.replace(/\n$/, "") || null;
   const real_path = getLine("real");
   if (!record.has("stat")) return { state: "present", facts: { exists: false, real_path } };
