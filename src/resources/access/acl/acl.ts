@@ -20,9 +20,11 @@ import {
   defineStep,
   definiteValue,
   enterDirectory,
+  enterParentDirectory,
   errorAt,
   forEachPinnedEntry,
   getPrivateFileRequirement,
+  lines,
   missingProgramError,
   type Operation,
   type PartialValues,
@@ -36,13 +38,17 @@ import {
   readFailureRefusal,
   refusePrivateFile,
   reportKept,
+  requireNoSquattedParent,
   type Script,
   script,
+  squattedReason,
+  squattingCheckFunctions,
   type ValidateRequest,
 } from "../../framework/index.ts";
 import editLibrary from "./edit.sh";
 import { formatEntry, matchesPermissions, normalisePermissions, parseEntry } from "./entry.ts";
 import { type AclFacts, aclFacts, aclFollowUp } from "./facts.ts";
+import revokeLibrary from "./revoke.sh";
 import { type AclSettings, aclSettings } from "./schema.ts";
 
 export const aclKind = defineStep({
@@ -262,7 +268,9 @@ function setEntry(
   const edit = { entry: numeric, permissions, removesDefaultAcl };
   // Removing an entry that already grants read access cannot expose a private file.
   const onlyRevokes =
-    permissions === undefined && facts.deniesOthers === true && effective?.startsWith("r") === true;
+    permissions === undefined &&
+    (facts.deniesOthers === true || isDirectory) &&
+    effective?.startsWith("r") === true;
   const privateFile = onlyRevokes ? undefined : facts.privateFile;
   const refusal = refusePrivateFile(path);
   if (privateFile?.hidden) return [refusal];
@@ -278,31 +286,39 @@ c3x_act() { ${onlyRevokes ? requireReadAccess(numeric) : raw("")}${buildEditComm
   const scripts = recurses ? [buildRecursiveScript(path, edit), pathScript] : [pathScript];
   return scripts.map((editScript) => ({
     do: "script",
-    script: editScript,
+    script: permissions === undefined ? editScript : lines([requireNotSquatted(path), editScript]),
     purpose,
     dedicatedChannel: editScript !== pathScript,
     needsTrustedPath: privateFile && getPrivateFileRequirement(path, privateFile, refusal),
   }));
 }
 
+/** Returns a script that fails if another user may have created the path or a parent in advance, in a directory such as `/tmp`. */
+const requireNotSquatted = (path: string): Script => script`(${enterParentDirectory(path, true)}
+${squattingCheckFunctions}
+${requireNoSquattedParent(undefined)}
+! c3x_is_squatted . "./$c3x_name" || c3x_refuse ${squattedReason("owner")}) || exit`;
+
 /** Returns a command that fails unless the file in `$1` still has the entry with read access, because it may be another file. */
 const requireReadAccess = (entry: string): Script =>
   script`getfacl -cpnE -- "$1" | grep -q ${`^${entry}:r`} || c3x_refuse 'changed while it was being read'; `;
 
 function buildRecursiveScript(path: string, edit: AclEdit): Script {
+  const revokes = edit.permissions === undefined;
   const action = script`${raw(editLibrary)}
+${raw(revokes ? revokeLibrary : "")}
 c3x_act() {
   for c3x_file do
     shift
     [ -L "$c3x_file" ] || set -- "$@" "$c3x_file"
   done
-  ${buildEditCommand(edit)} "$@"
+  ${revokes ? script`c3x_revoke_acl ${edit.entry} ${Number(edit.removesDefaultAcl)}` : buildEditCommand(edit)} "$@"
 }`;
   const types = edit.entry.startsWith("default:")
     ? ["-type", "d"]
     : ["(", "-type", "d", "-o", "-type", "f", ")"];
   return script`${enterDirectory(path, true)}
-find . -mindepth 1 -xdev -depth ${types} -print0 | ${forEachPinnedEntry(path, action, "give")}`;
+find . -mindepth 1 -xdev -depth ${types} -print0 | ${forEachPinnedEntry(path, action, revokes ? "touch" : "give")}`;
 }
 
 /**
