@@ -27,7 +27,7 @@ c3x_print_links() (
     p=./$1 h=$2 n=$((n - 2))
     shift 2
     # shellcheck disable=SC2012,SC3013 # ls is only used to test for an empty directory. dash, bash and BusyBox support -ef.
-    if [ -L "$p" ] && c3x_is_squatted . "$p"; then echo squatted
+    if [ -L "$p" ] && { [ -n "$c3x_squatted_dir" ] || c3x_is_squatted . "$p"; }; then echo squatted
     elif [ -L "$p" ]; then echo link; set -- "$@" "$p"
     elif [ -d "$p" ]; then if [ -z "$(ls -A -- "$p" 2>/dev/null | head -n 1)" ]; then echo empty; else echo directory; fi
     elif [ -f "$p" ]; then if [ -n "$h" ] && [ "$p" -ef "$h" ]; then echo same; else echo file; fi

@@ -49,7 +49,7 @@ export function describeEntry(facts: LinkFacts): string {
     case "directory":
       return "a directory that is not empty";
     case "squatted":
-      return "a symbolic link owned by another user, who may have created it in advance and can change it";
+      return "a symbolic link that another user can change, because that user owns it or a parent directory and may have created it in advance";
     case "other":
       return "neither a file nor a directory";
   }

@@ -26,6 +26,7 @@ import {
   pathLock,
   type ReadRequest,
   type ReadResult,
+  refuseUntrustedEntry,
   reportReadFailure,
   requireOwnerAndGroup,
   withRealNames,
@@ -85,7 +86,11 @@ export const permissionsKind = defineStep({
     needs: ({ planned }) => (planned.ignore_missing ? [] : requireOwnerAndGroup(planned)),
     sideEffects: ({ planned, facts }) => ({ text: listLostPrivileges(planned, facts) }),
   },
-  apply: ({ desired, facts: { target } }) => (target ? setPermissions(desired, target) : []),
+  apply({ desired, facts: { target } }) {
+    if (target === undefined) return [];
+    const refusal = refuseUntrustedEntry(desired.path, target, desired.owner ?? undefined);
+    return refusal ? [refusal] : setPermissions(desired, target);
+  },
   import: pathImport,
   display: { title: ({ settings }) => `of ${settings.path}` },
 });

@@ -170,7 +170,7 @@ function writeEntry(
   const asPart = (part: TreeUploadPart["entry"]) => ({ treePart: { destination, entry: part } });
   if (entry.type === "link")
     return {
-      ...makeLink({ path, target: entry.target }, type ?? "new"),
+      ...makeLink({ path, target: entry.target, directoryOwner: destination.owner }, type ?? "new"),
       ...(type === undefined && asPart({ name, ...entry })),
     };
   const settings = { path, mode: entry.mode, owner: tree.owner, group: tree.group };

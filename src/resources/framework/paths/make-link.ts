@@ -12,6 +12,8 @@ export interface LinkToCreate {
   readonly target: string;
   /** The type of the link. Defaults to `symbolic`. */
   readonly kind?: "symbolic" | "hard";
+  /** The user whose directories are accepted as parents in a directory such as `/tmp`. */
+  readonly directoryOwner?: string | undefined;
 }
 
 /**
@@ -23,7 +25,7 @@ export interface LinkToCreate {
  * @param over the type of the existing object that the link replaces, or `new` if the path is free
  */
 export function makeLink(
-  { path, target, kind }: LinkToCreate,
+  { path, target, kind, directoryOwner }: LinkToCreate,
   over: "new" | "link" | "file" | "directory",
 ): ScriptOperation {
   return {
@@ -34,6 +36,7 @@ ${kind === "hard" ? findTarget(path, target) : raw("")}
 trap c3x_remove_created EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${enterParent(path, false, over === "new")}
+${requireNoSquattedParent(directoryOwner)}
 t=${temporaryName(path)}
 trap 'rm -f -- "./$t"; c3x_remove_created' EXIT
 ${kind === "hard" ? linkTarget : script`ln -s -- ${target} "./$t"`}
