@@ -273,6 +273,29 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
       expect(await fails("link", settings)).toContain("may have created it in advance");
     });
 
+    test.each<[string, string, PlainObject]>([
+      ["permissions", "", { mode: "0750" }],
+      ["permissions", "/page", { owner: "deploy" }],
+      ["acl", "", { entry: "user:mail", permissions: "rwx" }],
+      ["acl", "/page", { entry: "user:mail", permissions: "r" }],
+      ["link", "/new", { target: "/srv" }],
+      ["link", "/link", { target: "/srv" }],
+    ])("%s uses a user's directory%s only as that user", async (kind, name, more) => {
+      await asPlain(`mkdir ${path}; cd ${path}; touch page; ln -s /srv link`);
+      const settings = { ...more, path: path + name };
+      expect(await fails(kind, settings)).toContain("may have created it in advance");
+      if (more.owner) await made(kind, { ...settings, owner: "plain" });
+      else await made(kind, { ...settings, ssh: ssh({ become_user: "plain" }) });
+    });
+
+    test("cwd is checked on a host without find", async () => {
+      await prepareDirectory();
+      await sh("mv /usr/bin/find /usr/bin/find.off");
+      onTestFinished(async () => void (await sh("mv /usr/bin/find.off /usr/bin/find")));
+      expect(await fails("command", { run: "true", cwd: path })).toContain("may have created it in advance");
+      await made("command", { run: "true", cwd: path, user: "plain" });
+    });
+
     test("link does not adopt a user's link with the right target", async () => {
       await asPlain(`ln -s /srv ${path}`);
       expect(await planned("link", { path, target: "/srv" })).toContain("may have created it in advance");
