@@ -25,4 +25,6 @@ const isRoot = process.getuid?.() === 0;
 ownershipSuite(
   stage,
   ownershipCases.filter(({ lab, needsRoot }) => lab !== true && (isRoot || needsRoot !== true)),
+  [],
+  true,
 );

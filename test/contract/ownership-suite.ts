@@ -1,5 +1,5 @@
 /**
- * @module Tests externally managed settings. The external value must survive an edit of other settings, and the next
+ * @module Tests externally managed settings. The external value must survive an edit of other settings and an adoption, and the next
  * plan must be empty.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -17,11 +17,13 @@ import type { OwnershipCase } from "./kind-contract.ts";
  * @param stage returns the host, and is only called inside tests
  * @param repeatTags the Vitest tags of the tests whose code another test covers: the `warn` mode, which the core
  * implements for all kinds, and the cases that set `ignoreOnly`
+ * @param checksAdoption whether to also adopt each object with a new instance
  */
 export function ownershipSuite(
   stage: () => ContractHost,
   cases: readonly OwnershipCase[],
   repeatTags: string[] = [],
+  checksAdoption = false,
 ): void {
   let provider: Provider;
   beforeAll(() => {
@@ -38,7 +40,8 @@ export function ownershipSuite(
       const root = await stage().makeRoot();
       const driver = createDriver(provider, type);
       const shell = async (script: string) => expect(await stage().shell(script), script).toBe(0);
-      const settings = { ...row.settings(root), drift, ssh: stage().ssh };
+      const managed = { ...row.settings(root), ssh: stage().ssh };
+      const settings = { ...managed, drift };
       const edited = { ...settings, ...row.beside };
       const warnings = async (stored: StoredInstance, config: PlainObject) => {
         const response = await provider.planResource({
@@ -50,7 +53,11 @@ export function ownershipSuite(
         return response.diagnostics.length;
       };
       await shell(row.prepare?.(root) ?? "true");
-      const made = await driver.apply(undefined, settings);
+      const hasObject = "on_remove" in provider.schema.resources.get(type)!.attributes;
+      // An object that already exists, such as a service, would keep its value if the setting were ignored from the start.
+      const differs =
+        mode === "ignore" && (await driver.plan(undefined, managed)).decision.found === "different";
+      const made = await driver.apply(differs ? await driver.apply(undefined, managed) : undefined, settings);
       expect(made.diagnostics).toEqual([]);
 
       await shell(row.byHand(root));
@@ -67,6 +74,16 @@ export function ownershipSuite(
       const after = await driver.read(changed);
       expect((await driver.plan(after, edited)).decision.action).toBe("none");
       expect((await warnings(after, edited)) > 0).toBe(mode === "warn");
+
+      // A new instance adopts the object, unless it must be absent or the external change has deleted it.
+      const canAdopt =
+        checksAdoption && mode === "ignore" && hasObject && row.settings(root).state !== "absent";
+      if (canAdopt && (await driver.plan(undefined, edited)).decision.found !== undefined) {
+        const adopted = await driver.apply(undefined, edited);
+        expect(adopted.diagnostics).toEqual([]);
+        await shell(row.theirs(root));
+        expect((await driver.plan(await driver.read(adopted), edited)).decision.action).toBe("none");
+      }
       await driver.apply(after, undefined);
     }
   });

@@ -114,6 +114,36 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     },
   );
 
+  test(
+    "does not take a file with ignored content as evidence, and never overwrites or deletes it",
+    options,
+    async () => {
+      const ignoring = file("config", 'drift {\nignore = ["content"]\n}', '"initial"');
+      const { directory, write, apply } = setUp(circuit("a", ignoring + command("init")), "a/config");
+      expect(await apply()).toBe("init-a");
+      write("main.circuit.hcl", circuit("a", command("init")));
+      await apply();
+      expect(readFileSync(join(directory, "a/config"), "utf8")).toBe("x");
+    },
+  );
+
+  test("stores and prints no secret, and restarts after a later rotation", options, async () => {
+    const render = (secret: string) =>
+      circuit(
+        "a",
+        block("step", "key", "file", `path = ${path("key")}\nsecret_content = "${secret}"`, notify()) +
+          command("init", 'secret_environment = { TOKEN = "s3cret-token" }') +
+          handler(),
+      );
+    const { directory, write, run, apply } = setUp(render("s3cret-old"), "a/key");
+    write("a/key", "s3cret-old");
+    const output = await run("apply -auto-approve -adopt");
+    expect(output).toContain("will be recorded without running");
+    expect(output + readFileSync(join(directory, "terraform.tfstate"), "utf8")).not.toContain("s3cret");
+    write("main.circuit.hcl", render("s3cret-new"));
+    expect(await apply()).toBe("restart-a");
+  });
+
   test("lets the output of a command decide only the steps that depend on it", options, async () => {
     const check = `run = "echo check-\${host.name} >>\${path.cwd}/log; test ! -e \${path.cwd}/\${host.name}/fault"`;
     const failed = "when = step.check.exit_code != 0";

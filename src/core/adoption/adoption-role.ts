@@ -1,6 +1,7 @@
 /** @module Classifies steps by their part in a run with `-adopt` (rule C18). */
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
@@ -37,5 +38,7 @@ export function getAdoptionRole(type: string, planned: Value): AdoptionRole {
   if (recordedResults.has(type)) return (read("creates") ?? read("unless")) === null ? "once" : "guarded";
   const isSpecific =
     type === "conn3x_file" ? fileContentSettings.some((name) => read(name)) : evidenceTypes.has(type);
-  return isSpecific && read("state") !== "absent" ? "evidence" : "object";
+  // An object with ignored settings is up to date even if it only has the content that a package has installed.
+  const isCompared = parseDriftPolicy(getFields(planned) ?? new Map()).ignore.size === 0;
+  return isSpecific && isCompared && read("state") !== "absent" ? "evidence" : "object";
 }

@@ -119,6 +119,7 @@ export function createStepApply(
     request,
     progress,
     warnings: warnings,
+    creation: {},
   };
 }
 
@@ -193,7 +194,9 @@ export async function buildStepResponse(
     context.objects.recordWrite(getHostIdentity(session), kind, applied);
     if (!isCreate(localRequest) || !after.wasUpToDate)
       context.changedLocks.add(lockKey(context, session, kind, desired));
-    const ignored = isCreate(localRequest) ? new Set<string>() : getIgnoredSettings(kind, localRequest);
+    const ignored = isCreate(localRequest)
+      ? (work.creation.preserved ?? new Set<string>())
+      : getIgnoredSettings(kind, localRequest);
     const secrets = await hashAppliedSecrets(
       context.hashes,
       kind,

@@ -12,6 +12,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import { recordedResults } from "../adoption/adoption-role.ts";
+import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-list-items.ts";
@@ -53,6 +54,8 @@ export interface StepApplyContext extends GuardedStep {
   readonly progress: OperationRunState & RunningCommandCheckOptions;
   /** The warnings that have been collected for the response. */
   readonly warnings: Diagnostic[];
+  /** The ignored settings that a create leaves unchanged. They are set once the object has been read. */
+  readonly creation: { preserved?: ReadonlySet<string> };
 }
 
 /** The state of a managed object, such as a file or package, after its step has been applied. */
@@ -179,9 +182,10 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     request.shared,
   );
   const changing = prior && (await determineUpdateChanges(context.hashes, kind, request));
+  const preserved = findPreservedSettings(work, found);
   const desired =
     found.state === "present"
-      ? preserveIgnoredSettings(withCurrentMetadata(work, found.facts), found.facts)
+      ? preserveIgnoredSettings(kind, withCurrentMetadata(work, found.facts).desired, found.facts, preserved)
       : work.desired;
   const operations = kind.operate(
     desired,
@@ -304,21 +308,24 @@ function withCurrentMetadata(work: StepApplyContext, facts: unknown): StepApplyC
 }
 
 /**
- * Returns the desired settings for an update, adjusted so that ignored settings, such as those in `drift.ignore`, keep
- * their current values on the host.
+ * Returns the settings that must keep their current values on the host. For a create, the first read decides whether the
+ * object is adopted, because later reads can find an object that the step itself has begun to create.
  */
-function preserveIgnoredSettings({ kind, desired, request }: StepApplyContext, facts: unknown): PlainObject {
-  if (isCreate(request)) return desired;
-  const ignored = getIgnoredSettings(kind, request);
-  if (ignored.size === 0) return desired;
-  const observed = kind.observe(facts, desired);
-  const preserved = (name: string) => (kind.inheritsHostValue?.includes(name) ? observed[name]! : null);
-  const settings = Object.entries(desired).map(([name, value]) => [
-    name,
-    ignored.has(name) ? preserved(name) : value,
-  ]);
-  return {
-    ...Object.fromEntries(settings),
-    drift: { ...(desired.drift as PlainObject), ignore: [...ignored] },
-  };
+function findPreservedSettings(
+  { kind, desired, request, creation }: StepApplyContext,
+  found: ReadResult<unknown>,
+): ReadonlySet<string> {
+  if (!isCreate(request)) return getIgnoredSettings(kind, request);
+  creation.preserved ??= continuesOwnObject(kind, request)
+    ? new Set()
+    : findIgnoredOnAdoption(kind, request.planned, desired, found);
+  return creation.preserved;
 }
+
+/** Checks whether a create finds an object that Conn3x created, in an interrupted apply or for the replaced instance. */
+export const continuesOwnObject = (
+  { schema }: AnyStepImplementation,
+  { plannedPrivate, inheritedPrivate }: ApplyRequest,
+): boolean =>
+  decodePlanned(plannedPrivate).begun === true ||
+  (inheritedPrivate !== undefined && decodePrivate(schema, inheritedPrivate).existedBefore === false);

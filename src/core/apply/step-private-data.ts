@@ -11,7 +11,7 @@ import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts"
 import { decodePrivate, lastApplied, noPrivateData, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { getSshBlock } from "./apply-response.ts";
-import { isCreate, type StepApplyContext } from "./converge.ts";
+import { continuesOwnObject, isCreate, type StepApplyContext } from "./converge.ts";
 import type { InitialHostState } from "./initial-host-state.ts";
 
 /**
@@ -44,11 +44,8 @@ export function buildPrivateData(work: StepApplyContext, before: InitialHostStat
         })
       : updated;
   }
-  const { inheritedPrivate } = request;
   const { begun = false } = decodePlanned(request.plannedPrivate);
-  const isCreatedByConn3x =
-    begun ||
-    (inheritedPrivate !== undefined && decodePrivate(kind.schema, inheritedPrivate).existedBefore === false);
+  const isCreatedByConn3x = continuesOwnObject(kind, request);
   const holderMade = (begun && planned.holderMade === true) || kind.createsContainer?.(found) === true;
   const existedBefore = (recreate || !isCreatedByConn3x) && countsAsExisting(kind, found, desired);
   const own = { ...data, holderMade, existedBefore };

@@ -6,6 +6,7 @@ import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { isUnknown, Unknown, type Value } from "../../values/value.ts";
+import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
 import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
 import type { PlanCheckResult } from "./plan-check-result.ts";
 
@@ -29,16 +30,18 @@ export function describeExistingObject(
   if (!(kind.isPresent?.(found.facts) ?? true)) return { existedBefore: true };
   // The object exists, but it cannot be compared with a configuration that contains unknown values.
   if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
-  const desired = Object.fromEntries(
+  const known = Object.fromEntries(
     Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
   );
+  const ignored = findIgnoredOnAdoption(kind, planned, known, found);
+  const desired = preserveIgnoredSettings(kind, known, found.facts, ignored);
   const operations = kind.operate(desired, found);
   if (operations.length === 0) return { existedBefore: true, found: "as_wanted" };
   const removing = kind.removes && hashNames(kind.removes(object, found.facts));
   return {
     existedBefore: true,
     found: "different",
-    existing: existingObject(kind, planned, kind.observe(found.facts, desired)),
+    existing: existingObject(kind, planned, kind.observe(found.facts, known), ignored),
     ...(removing === undefined ? {} : { removing }),
   };
 }
@@ -47,14 +50,19 @@ export function describeExistingObject(
  * Returns the planned object with the values observed on the host. The observed value of a sensitive setting is marked
  * as sensitive too.
  */
-function existingObject(kind: AnyStepImplementation, planned: Value, observed: PlainObject): Value {
+function existingObject(
+  kind: AnyStepImplementation,
+  planned: Value,
+  observed: PlainObject,
+  ignored: ReadonlySet<string>,
+): Value {
   return rebuild(planned, (value, step) => {
     const name = "attribute" in step ? step.attribute : "";
     const attribute = kind.schema.attributes[name];
     // A setting that is not configured keeps its value on the host, so it is not a difference.
     if (attribute?.observed !== true || observed[name] === undefined || isUnknown(value)) return value;
     // A plan never contains a write-only value. Its companion attribute shows whether it differs.
-    if (attribute.writeOnly !== undefined) return value;
+    if (attribute.writeOnly !== undefined || ignored.has(name)) return value;
     const there = fromPlain(observed[name], attribute.type);
     return containsAnyMark(value) || attribute.sensitive === true ? withMark(there, "sensitive") : there;
   });

@@ -26,6 +26,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { pinnedAttributes } from "../../values/schema/attribute-flags.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, type Value } from "../../values/value.ts";
+import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
 import { isSkippedByGuard } from "../adoption/is-skipped-by-guard.ts";
 import {
   getPlannedRemovals,
@@ -214,6 +215,7 @@ async function checkAgainstHost(
       kind.claims?.(object, found.realNames) ?? [],
     ),
   );
+  const ignored = isNew ? findIgnoredOnAdoption(kind, planned, object, found) : new Set<string>();
   const advised = checked.map((one) => withPermissionAdvice(session.login, one));
   return {
     diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(advised, String(object.id), found), others),
@@ -239,11 +241,20 @@ async function checkAgainstHost(
           ],
     ...getSideEffects(kind, found, object, removals, changes),
     ...(found.state === "present" && { facts: found.facts }),
-    contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,
+    contents:
+      found.state === "present" && !ignored.has("sha256")
+        ? kind.contents?.(found.facts, object, local)
+        : undefined,
     fileDiffs:
       found.state === "present"
         ? kind.diffFiles?.(found.facts, object, (known) =>
-            kind.operate(known, found, isNew ? undefined : stored, undefined, removals),
+            kind.operate(
+              preserveIgnoredSettings(kind, known, found.facts, ignored),
+              found,
+              isNew ? undefined : stored,
+              undefined,
+              removals,
+            ),
           )
         : undefined,
     ...(found.realNames === undefined ? {} : { realNames: found.realNames }),

@@ -26,7 +26,7 @@ export const driftBlock: BlockSchema = {
     ignore: stringList({
       optional: true,
       description:
-        "The names of externally managed settings. Conn3x sets them when it creates the object or adopts an existing one, but does not compare or update them afterwards.",
+        "The names of externally managed settings. Conn3x sets them when it creates the object, but does not compare or update them afterwards. If the object already exists, they keep their values. A kind without `on_remove`, such as `permissions`, has no object of its own and sets them in its first apply.",
     }),
   },
   blocks: {},

@@ -165,10 +165,12 @@ export class TypedSettingsConverter<S> {
   /**
    * Returns the settings for an apply, with defaults applied and externally managed settings marked as {@link ignored}.
    *
-   * @param isUpdate whether the object already exists. No setting is externally managed during creation.
+   * @param isUpdate whether a stored object is updated. Otherwise, settings are externally managed only if the provider has
+   *   preserved them because it adopts an existing object.
    */
   desired(object: PlainObject, isUpdate: boolean): Desired<S> {
-    const names = isUpdate ? ignoredSettings(object).filter((name) => this.#isMarkedWhenIgnored(name)) : [];
+    const exists = isUpdate || (isPlainObject(object.drift) && object.drift.isPreserved === true);
+    const names = exists ? ignoredSettings(object).filter((name) => this.#isMarkedWhenIgnored(name)) : [];
     if (names.length === 0) return this.#withDefaults(object) as Desired<S>;
     const marks = Object.fromEntries(names.map((name) => [name, ignored]));
     return { ...this.#withDefaults(object), ...marks } as Desired<S>;

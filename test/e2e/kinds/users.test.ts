@@ -377,11 +377,13 @@ END`);
     },
   );
 
-  test("adopting an account sets an ignored password, and the plan contains neither hash", async () => {
+  test("an adopted account keeps its password while it is ignored, and the plan contains neither hash", async () => {
     await sh("useradd -p '$6$salt$old' adopted");
-    const settings = { name: "adopted", password_hash: "$6$salt$new", drift: { ignore: ["password_hash"] } };
-    const { decision } = await made("user", settings);
-    expect(toPlain(decision.existing!)).toMatchObject({ password_hash: null, password_intact: false });
+    const settings = { name: "adopted", password_hash: "$6$salt$new", comment: "Kim" };
+    const first = await made("user", { ...settings, drift: { ignore: ["password_hash"] } });
+    expect(toPlain(first.decision.existing!)).toMatchObject({ password_hash: null, comment: "" });
+    expect(await sh("grep ^adopted: /etc/shadow | cut -d: -f2")).toBe("$6$salt$old");
+    await made("user", settings, first);
     expect(await sh("grep ^adopted: /etc/shadow | cut -d: -f2; userdel adopted")).toBe("$6$salt$new");
   });
 

@@ -119,7 +119,7 @@ export const userSettings = {
     writeOnly: "password_intact",
     keepsOnHost: "value",
     description:
-      "The password hash in crypt(5) format, as printed by `openssl passwd -6`, or `*` for no password. The hash never appears in a plan, the state or the process list. With an external engine, this setting requires OpenTofu or Terraform 1.11 or newer. If omitted, a new user has no password but can log in with an SSH key. To let the user change the password later, list this setting in `drift.ignore`. The first apply of the step still sets the password, even if the account already exists. To keep that password, import the account first.",
+      "The password hash in crypt(5) format, as printed by `openssl passwd -6`, or `*` for no password. The hash never appears in a plan, the state or the process list. With an external engine, this setting requires OpenTofu or Terraform 1.11 or newer. If omitted, a new user has no password but can log in with an SSH key. To let the user change the password later, list this setting in `drift.ignore`. An account that already exists then keeps its password.",
     check: (hash) =>
       /^(\*|\$\w+(\$[\w./=,+-]*){2,})$/.test(hash)
         ? undefined

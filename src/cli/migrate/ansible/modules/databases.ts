@@ -104,8 +104,6 @@ const postgresqlUser: ModuleTranslator = {
     const password = task.takeString("password");
     // Ansible lets every new role log in, and Conn3x only one with a password.
     const needsLogin = and(not(isSet(attributes.login)), not(isSet(password)));
-    if (isPossible(needsLogin))
-      task.differ("initial-value", "A role without a password and without NOLOGIN gets LOGIN.");
     const settings = {
       name: takeRequired(task, "name", "user"),
       password,
@@ -259,7 +257,6 @@ const mysqlUser: ModuleTranslator = {
     };
     const key = template(name, "@", orElse(host, "localhost"));
     const isInitial = setsPasswordOnce(task) && password !== undefined;
-    if (isInitial) task.differ("initial-value", "It is the password.");
     const priv = task.take("priv");
     if (
       priv?.type === "map" ||

@@ -20,8 +20,6 @@ export const moduleDifferences = {
     "An account is not removed while it has running processes, and an existing SSH key is not overwritten.",
   "ignored-parameter":
     "A parameter has no equivalent and was left out. It does not affect the resulting state of the host.",
-  "initial-value":
-    "A value that Ansible sets only for a new object is also set when Conn3x adopts an existing one.",
   "key-file-group":
     "A new authorized keys file and its directory do not get the primary group of the user. Their modes give the group no access.",
   "key-format":

@@ -1,0 +1,50 @@
+/** @module Keeps the externally managed settings of an object that already exists on the host (rules D2 and D3). */
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { nullValue, type Value } from "../../values/value.ts";
+import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
+
+/**
+ * Returns the settings that a new instance must leave unchanged because it adopts an existing object. The result is empty
+ * if the object is missing or must be absent, or if the kind has no object of its own.
+ */
+export function findIgnoredOnAdoption(
+  kind: AnyStepImplementation,
+  planned: Value,
+  desired: PlainObject,
+  found: ReadResult<unknown>,
+): ReadonlySet<string> {
+  const fields = getFields(planned)!;
+  const adopts =
+    parseDriftPolicy(fields).ignore.size > 0 &&
+    "on_remove" in kind.schema.attributes &&
+    desired.state !== "absent" &&
+    found.state === "present" &&
+    belongsToInstance(kind, found.facts, desired) &&
+    (kind.isPresent?.(found.facts) ?? true);
+  if (!adopts) return new Set();
+  const unset = new Map([...fields].map(([name, { type }]) => [name, nullValue(type)]));
+  return findExternallyManagedSettings(kind.schema, fields, unset);
+}
+
+/** Returns the desired settings, adjusted so that the ignored ones keep their current values on the host. */
+export function preserveIgnoredSettings(
+  kind: AnyStepImplementation,
+  desired: PlainObject,
+  facts: unknown,
+  ignored: ReadonlySet<string>,
+): PlainObject {
+  if (ignored.size === 0) return desired;
+  const observed = kind.observe(facts, desired);
+  const preserved = (name: string) => (kind.inheritsHostValue?.includes(name) ? observed[name]! : null);
+  const settings = Object.entries(desired).map(([name, value]) => [
+    name,
+    ignored.has(name) ? preserved(name) : value,
+  ]);
+  return {
+    ...Object.fromEntries(settings),
+    drift: { ...(desired.drift as PlainObject), ignore: [...ignored], isPreserved: true },
+  };
+}
