@@ -85,7 +85,8 @@ export async function destroyObject(
     // A retry needs the other circuits as they were, for example a load balancer that still lists the host.
     if (drainsRemovedHost(change)) failureTracker.blockOtherCircuits(instance, because);
     emitEnd("apply_errored");
-    const advice = isOnGoneHost(instance) ? [unreachableHostError(instance)] : [];
+    const hasResponded = existing?.unreached === true && existing.isHostUnreachable !== true;
+    const advice = isOnGoneHost(instance) && !hasResponded ? [unreachableHostError(instance)] : [];
     failInstance(context, instance, [...problems, ...advice]);
     return;
   }

@@ -45,6 +45,13 @@ test("forgets the objects on an unreachable removed host if on_host_gone is forg
   );
 });
 
+test("does not forget an unreadable object of a removed host that responds", () => {
+  const deletion = removedHostDeletion("a", "web2");
+  const plan = handleGoneHosts(fakePlan([deletion]), loaded("forget"), createProviderLog(), () => false);
+  expect(plan.changes).toEqual([deletion]);
+  expect(plan.diagnostics).toMatchObject([{ summary: "Failed to read a removed host" }]);
+});
+
 test("warns about each unreachable removed host if on_host_gone is fail", () => {
   expect(planGoneHosts("fail", removedHostDeletion("a", "web2"), removedHostDeletion("a", "web3"))).toEqual({
     keeps: [undefined, undefined],

@@ -28,8 +28,9 @@ export function handleGoneHosts(
     if (!isChangeOnGoneHost({ host, unread, decision })) return change;
     if (isListed(change)) return change;
     const stored = unmarkDeep(change.before).value;
-    const forgets = forgetsGoneHosts(loaded, change) && log.wasUnreachable(change.type, stored);
-    reported.set(`${change.circuit} ${host}`, goneHostWarning(change, forgets));
+    const isUnreachable = log.wasUnreachable(change.type, stored);
+    const forgets = isUnreachable && forgetsGoneHosts(loaded, change);
+    reported.set(`${change.circuit} ${host}`, goneHostWarning(change, isUnreachable, forgets));
     if (!forgets) return change;
     log.keep(change.type, stored, "host_gone");
     return { ...change, decision: { ...decision, keeps: "host_gone" } };

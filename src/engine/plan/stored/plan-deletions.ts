@@ -125,8 +125,9 @@ function forgetIfRequested(
   const block = removed.find((one) => matchesRemovedBlock(one, instance));
   if (block !== undefined) return block.destroy ? instance : withKeptObject(instance, "forgotten");
   if (!planning.refresh || !isOnGoneHost(instance) || isHostListed(loaded, instance.subject)) return instance;
-  const forgets = instance.existing?.isHostUnreachable === true && forgetsGoneHosts(loaded, instance.subject);
-  problems.report(goneHostWarning(instance.subject, forgets));
+  const isUnreachable = instance.existing?.isHostUnreachable === true;
+  const forgets = isUnreachable && forgetsGoneHosts(loaded, instance.subject);
+  problems.report(goneHostWarning(instance.subject, isUnreachable, forgets));
   return forgets ? withKeptObject(instance, "host_gone") : instance;
 }
 
@@ -170,11 +171,18 @@ export const forgetsGoneHosts = (
 ): boolean => circuit !== undefined && circuits.get(circuit)?.circuit.onHostGone === "forget";
 
 /**
- * Returns the warning for an unreachable host that was removed from the configuration.
+ * Returns the warning for an object that cannot be read from a host that was removed from the configuration.
+ * @param isUnreachable whether the read failed because the host did not respond
  * @param forgets whether `on_host_gone = "forget"` is set
  */
-export const goneHostWarning = (subject: InstanceIdentity, forgets: boolean): Diagnostic =>
-  forgets ? forgottenHostWarning(subject) : unreachableHostWarning(subject);
+export const goneHostWarning = (
+  subject: InstanceIdentity,
+  isUnreachable: boolean,
+  forgets: boolean,
+): Diagnostic =>
+  forgets
+    ? forgottenHostWarning(subject)
+    : (isUnreachable ? unreachableHostWarning : unreadObjectWarning)(subject);
 
 /**
  * Returns advice for the user when a host was removed from the configuration but cannot be reached to destroy its
@@ -189,6 +197,14 @@ const unreachableHostWarning = (subject: InstanceIdentity): Diagnostic =>
     "Removed host is unreachable",
     `${subject.host} is no longer in the configuration and is unreachable. Its objects cannot be destroyed, so the apply will fail. ${goneHostAdvice(subject)}`,
     { host: subject.host! },
+  );
+
+const unreadObjectWarning = ({ host, circuit }: InstanceIdentity): Diagnostic =>
+  warningDiagnostic(
+    "removed-host-unreachable",
+    "Failed to read a removed host",
+    `${host} is no longer in the configuration, and some of its objects could not be read, so the apply may fail to destroy them. on_host_gone only applies to a host that does not respond. Fix the cause of the failed read and apply again. To leave the objects on the host, run "conn3x state rm '${circuit}/*' -limit ${host}".`,
+    { host: host! },
   );
 
 const forgottenHostWarning = (subject: InstanceIdentity): Diagnostic =>
