@@ -54,7 +54,7 @@ export { amendsFile } from "./forecast/removed-prerequisites.ts";
 export { confirmForecasts } from "./forecast/planned-sequence.ts";
 
 // Detection of conflicts between instances that manage the same object.
-export { findKeptParts, type KeptParts, withKeptParts } from "./claims/shared-parts.ts";
+export { findKeptParts, type KeptParts, mayDeleteContents, withKeptParts } from "./claims/shared-parts.ts";
 export { withDeliveredFiles } from "./objects/unlisted-file-conflicts.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";
 export { hasLaterEdits } from "./later-edits/conceal-edits.ts";

@@ -192,6 +192,8 @@ export interface Decision {
   readonly adoption?: AdoptionDecision;
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */
   readonly deletesData?: true;
+  /** Set if the change keeps the data that it would delete, because another step manages a path in that directory. */
+  readonly keepsData?: true;
   /**
    * True if a handler runs as an in-place update. Handlers normally run by being replaced, but that is not possible
    * once all the steps that notify them have been removed. It is also true if `-replace` runs a handler that no step

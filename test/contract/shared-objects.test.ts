@@ -1,4 +1,5 @@
 /** Objects that pass from one step to another in the embedded engine, and the data loss that its plans report. */
+import { execFileSync } from "node:child_process";
 import {
   existsSync,
   lstatSync,
@@ -97,6 +98,64 @@ test("keeps a directory's data if a partial run does not select the step that de
   expect((await embedded.apply(circuit, { selection: { step: ["a"] } })).failed).toEqual([]);
   expect(existsSync(at("d/data"))).toBe(true);
 });
+
+test("keeps a directory's data if a partial run does not select the step of a file in it", async () => {
+  await apply(directory("a") + file("b", "d/f"));
+  writeFileSync(at("d/data"), "");
+  const circuit = directory("a", "when = false") + file("b", "d/f");
+  expect((await embedded.apply(circuit, { selection: { step: ["a"] } })).failed).toEqual([]);
+  expect(existsSync(at("d/data"))).toBe(true);
+});
+
+describe.each(["tree", "archive"])("a file that passes from a %s to another step", (kind) => {
+  /** Returns the delivering step, after replacing the files of its source. */
+  function deliver(names: readonly string[], meta = "", settings = ""): string {
+    const source = join(embedded.directory, "source");
+    rmSync(source, { recursive: true, force: true });
+    mkdirSync(source);
+    for (const name of names) writeFileSync(join(source, name), "text");
+    execFileSync("tar", ["-cf", `${source}.tar`, "-C", source, ...names]);
+    const from = kind === "tree" ? source : `${source}.tar`;
+    return step("a", kind, `path = "${at("d")}"\nsource = "${from}"\n${settings}`, meta);
+  }
+
+  test.each<[string, string, () => string, string[]?]>([
+    ["the step is removed", "", () => file("b", "link/d/kept")],
+    ["the step is removed with its modified files", 'on_remove = "delete"', () => file("b", "d/kept")],
+    ["the source no longer has it", "", () => file("b", "d/kept") + deliver(["new"])],
+    [
+      "the other step is not selected",
+      "",
+      () => deliver(["kept", "old"], "when = false") + file("b", "d/kept"),
+      ["a"],
+    ],
+  ])("stays if %s", async (_, settings, circuit, selected) => {
+    await apply(deliver(["kept", "old"], "", settings));
+    const { failed } = await embedded.apply(circuit(), selected && { selection: { step: selected } });
+    expect(failed).toEqual([]);
+    expect([existsSync(at("d/kept")), existsSync(at("d/old"))]).toEqual([true, false]);
+  });
+});
+
+test.each([
+  ["stat", () => `path = "${at("flag")}"`, "step.read.exists", ""],
+  ["query", () => `run = "cat ${at("flag")} || :"`, 'step.read.stdout != ""', ""],
+  ["stat", () => `path = "${at("flag")}"`, "step.read.exists", " if when turns out to be false"],
+])(
+  "reports the data loss if a condition on a %s turns false (%#)",
+  async (kind, settings, when, condition) => {
+    const circuit = step("read", kind, settings()) + directory("a", `when = ${when}`);
+    writeFileSync(at("flag"), "set");
+    await apply(circuit);
+    writeFileSync(at("d/data"), "");
+    const removal = step("remove", "command", `run = "rm ${at("flag")}"`);
+    if (condition === "") rmSync(at("flag"));
+    expect(await apply((condition && removal) + circuit)).toContain(
+      `"data_loss":"all data in the directory is deleted${condition}"`,
+    );
+    expect(existsSync(at("d"))).toBe(false);
+  },
+);
 
 test("keeps a directory's data if only one of two steps is destroyed", async () => {
   const circuit = directory("a") + directory("b");

@@ -6,14 +6,17 @@ import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { isNull } from "../../values/value.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { removalDeletesData } from "../objects/data-loss-warning.ts";
 import { findRetentions, type ManagedObject } from "../objects/object-claims.ts";
 import { possibleIdentities } from "../objects/object-identity.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
+import { listOccupiedPaths } from "../objects/path-conflicts.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { indexDeclaredClaims } from "./shared-claims.ts";
 import { indexDeclaredEntries } from "./shared-entries.ts";
+import { createSharedPathFinder } from "./shared-paths.ts";
 
 /** The parts that one change keeps. */
 export interface KeptParts {
@@ -22,6 +25,8 @@ export interface KeptParts {
   readonly retainedBy: string | undefined;
   /** Whether other instances declare everything that an update gives up. */
   readonly keepsAll: boolean;
+  /** The location of the data that the change keeps because other instances declare a path in it. */
+  readonly keptData?: string;
 }
 
 /** Returns what an update gives up: its previous object, or the parts that it no longer claims, such as a group membership. */
@@ -60,13 +65,26 @@ const changesId = (change: PlannedObjectChange): boolean =>
   removesObject(change) !== "yes" &&
   getFields(change.before)!.get("id")?.data !== getFields(change.after)!.get("id")?.data;
 
+const deliversDirectory = ({ schema, delivery }: AnyStepImplementation, object: Value): boolean =>
+  delivery !== undefined &&
+  listOccupiedPaths(schema, object).some(({ occupant }) => occupant?.fileType === "directory");
+
+/** Checks whether a change can delete data, or some of the files that its step has delivered to a directory. */
+export function mayDeleteContents(change: PlannedObjectChange): boolean {
+  const { type, decision, before } = change;
+  const kind = kinds.get(type);
+  if (kind?.role !== "step" || decision.action === "none" || isNull(before)) return false;
+  if (decision.deletesData || deliversDirectory(kind, before)) return true;
+  return removesObject(change) !== "no" && removalDeletesData(type, before);
+}
+
 /** Checks whether a change can give up an object or a claim that it had before. */
 function canRelease(change: PlannedObjectChange): boolean {
   const { type, decision, before } = change;
   const kind = kinds.get(type);
   if (kind?.role !== "step" || decision.action === "none" || isNull(before) || wasSkipped(getFields(before)))
     return false;
-  return kind.claims !== undefined || changesId(change);
+  return kind.claims !== undefined || deliversDirectory(kind, before) || changesId(change);
 }
 
 /**
@@ -75,11 +93,13 @@ function canRelease(change: PlannedObjectChange): boolean {
  *
  * @param describe returns a change in the engine-independent form, and a function that returns its stored object
  * @param listDeclared returns the planned objects, including unchanged ones
+ * @param unselected the objects of the instances that a partial run excludes. Only their paths are kept.
  */
 export function findKeptParts<C>(
   changes: readonly C[],
   describe: (change: C) => PlannedObjectChange & { readonly getStored: () => ManagedObject },
   listDeclared: () => readonly ManagedObject[],
+  unselected: readonly ManagedObject[] = [],
 ): ReadonlyMap<C, KeptParts> {
   const releasing = changes.flatMap((change) => {
     const described = describe(change);
@@ -96,15 +116,17 @@ export function findKeptParts<C>(
   const retentions = moved.length === 0 ? [] : findRetentions(moved, declared);
   const holders = new Map(moved.map((stored, i) => [stored, retentions[i]]));
   const indexes = [indexDeclaredClaims(declared), indexDeclaredEntries(declared)];
+  const findSharedPaths = createSharedPathFinder([...declared, ...unselected]);
   return new Map(
     releasing.flatMap(({ change, described, stored }) => {
       const holder = holders.get(stored);
       const retainedBy = holder?.keeps === "shared" ? holder.retainedBy : undefined;
       const keys = indexes.flatMap((index) => index.listSharedKeys(stored));
-      const shared = { isWhole: retainedBy !== undefined, keys };
-      if (!shared.isWhole && keys.length === 0) return [];
-      const keepsAll = shared.isWhole || releasesOnly(keys, stored, described);
-      return [[change, { shared, retainedBy, keepsAll }] as const];
+      const { keys: paths, keptData } = findSharedPaths(stored, described);
+      const shared = { isWhole: retainedBy !== undefined, keys: [...keys, ...paths] };
+      if (!shared.isWhole && shared.keys.length === 0) return [];
+      const keepsAll = shared.isWhole || (keys.length > 0 && releasesOnly(keys, stored, described));
+      return [[change, { shared, retainedBy, keepsAll, ...(keptData && { keptData }) }] as const];
     }),
   );
 }
@@ -115,10 +137,16 @@ const overlaps = (stored: ManagedObject, planned: ManagedObject | undefined): bo
   possibleIdentities(planned).some((name) => possibleIdentities(stored).includes(name));
 
 /**
- * Adjusts an update that leaves its previous object, or all the parts that it gives up, to other steps. File diffs and side
- * effects are dropped if they show a removal that does not happen.
+ * Adjusts a change that leaves its previous object, its data, or all the parts that it gives up, to other steps. File diffs
+ * and side effects are dropped if they show a removal that does not happen.
  */
 export function withKeptParts(decision: Decision, kept: KeptParts | undefined): Decision {
+  if (kept?.keptData !== undefined && decision.keeps === undefined)
+    return {
+      ...decision,
+      keepsData: true,
+      besides: [`keeps ${kept.keptData}, because another step manages a path in it`],
+    };
   if (!kept?.keepsAll) return decision;
   const { fileDiffs: _diffs, ...withoutDiffs } = decision;
   if (!decision.needsNoOperationIfShared) return kept.shared.isWhole ? withoutDiffs : decision;

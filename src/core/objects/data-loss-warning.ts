@@ -9,7 +9,8 @@ import { isUnknown, type Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { type PlannedObjectChange, removesObject } from "./object-removal.ts";
 
-function getDataLossDeclaration(type: string) {
+/** Returns the `dataLoss` declaration of a resource type, if it has one. */
+export function getDataLossDeclaration(type: string) {
   const kind = kinds.get(type);
   return kind?.role === "step" ? kind.dataLoss : undefined;
 }
@@ -29,7 +30,7 @@ export function removalDeletesData(type: string, stored: Value): boolean {
 export function describeDataLoss(change: PlannedObjectChange): string | undefined {
   const { type, decision, before, after } = change;
   const declaration = getDataLossDeclaration(type);
-  if (declaration === undefined) return undefined;
+  if (declaration === undefined || decision.keepsData) return undefined;
   const loss = `all data in ${declaration.location} is deleted`;
   const removes = decision.keeps === undefined ? removesObject(change) : "no";
   const isRemoved = removes !== "no" && removalDeletesData(type, before);

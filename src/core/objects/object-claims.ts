@@ -77,10 +77,28 @@ export class ManagedObjectRegistry {
  *
  * @param removed stored objects that the plan removes
  * @param declared planned objects, including unchanged ones
+ * @param unselected the objects of the instances that a partial run excludes. They only prevent removals that delete data,
+ *   because the next complete run restores any other object.
  * @returns for each removed object the reason to keep it, or undefined if it may be deleted
  */
 export function findRetentions(
-  removed: readonly (ManagedObject & { readonly isDeletedLast?: boolean })[],
+  removed: readonly RemovedObject[],
+  declared: readonly ManagedObject[],
+  unselected: readonly ManagedObject[] = [],
+): readonly (ObjectRetentionReason | undefined)[] {
+  const retentions = matchDeclared(removed, declared);
+  if (unselected.length === 0) return retentions;
+  const forUnselected = matchDeclared(removed, unselected);
+  return removed.map(
+    ({ type, planned }, i) =>
+      retentions[i] ?? (removalDeletesData(type.name, planned) ? forUnselected[i] : undefined),
+  );
+}
+
+type RemovedObject = ManagedObject & { readonly isDeletedLast?: boolean };
+
+function matchDeclared(
+  removed: readonly RemovedObject[],
   declared: readonly ManagedObject[],
 ): readonly (ObjectRetentionReason | undefined)[] {
   const claims = new ManagedObjectRegistry();

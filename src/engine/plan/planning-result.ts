@@ -107,14 +107,16 @@ export function assemblePlan(
   const ending = [...deletions, ...configured].filter(
     (instance) => removesObject(toObjectChange(instance)) !== "no",
   );
-  const shared = findSharedObjects(ending, managing, findUnselectedObjects(planning, ending));
-  const keptParts = findSharedParts([...deletions, ...configured], managing);
+  const unselected = findUnselectedObjects(planning, [...deletions, ...configured]);
+  const shared = findSharedObjects(ending, managing, unselected);
+  const keptParts = findSharedParts([...deletions, ...configured], managing, unselected);
   const getKeptParts = (instance: PlannedInstance) =>
     keptParts.size === 0 ? undefined : keptParts.get(objectName(instance));
-  const adjusted = withAdoptions(planning, deletions, configured).map((instance) => {
+  const adjust = (instance: PlannedInstance) => {
     const decision = withKeptParts(instance.decision, getKeptParts(instance));
     return decision === instance.decision ? instance : { ...instance, decision };
-  });
+  };
+  const adjusted = withAdoptions(planning, deletions, configured).map(adjust);
   const getSuccessor = (instance: PlannedInstance) =>
     (shared.get(objectName(instance)) ?? getKeptParts(instance))?.retainedBy;
   const markIdle = applyForecasts(
@@ -124,7 +126,7 @@ export function assemblePlan(
     problems,
     planning.shard?.importNotifiers(adjusted),
   );
-  const [deletes, others] = [deletions.map(markIdle), adjusted.map(markIdle)];
+  const [deletes, others] = [deletions.map(markIdle).map(adjust), adjusted.map(markIdle)];
   const staying = ending.flatMap((instance) => {
     const retention = shared.get(objectName(instance));
     const { subject, decision } = instance;

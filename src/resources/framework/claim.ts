@@ -71,6 +71,12 @@ export interface SharedParts {
   readonly keys: readonly ClaimKey[];
 }
 
+/**
+ * The segment type of the shared keys that name a path which another step declares in the step's directory. The path is
+ * relative to that directory.
+ */
+export const declaredPathType = "declared-path";
+
 /** An object that a step creates implicitly if it is missing, such as the section of an INI key. */
 export interface ImplicitParent {
   readonly key: ClaimKey;
@@ -118,3 +124,7 @@ export const listSharedNames = (shared: SharedParts | undefined, type: string): 
     ),
   ),
 ];
+
+/** Returns the relative paths in a step's directory that other steps declare, and that a change must not delete. */
+export const listSharedPaths = (shared: SharedParts | undefined): readonly string[] =>
+  listSharedNames(shared, declaredPathType);

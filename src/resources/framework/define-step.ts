@@ -419,6 +419,7 @@ function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     weakens: weakens && ((prior) => weakens({ prior: requests.stored(prior) })),
     dataLoss: dataLoss && {
       location: dataLoss.location,
+      ...(dataLoss.directory && { getDirectory: (object) => dataLoss.directory!(requests.object(object)) }),
       ...(onDelete && { onRemoval: (prior) => onDelete({ prior: requests.stored(prior) }) }),
       ...(onApply && { onApply: (object, facts) => onApply({ ...requests.config(object), facts }) }),
     },

@@ -12,6 +12,7 @@ export {
   getPathKey,
   type ImplicitParent,
   listSharedNames,
+  listSharedPaths,
   type PathClaim,
   type SharedParts,
 } from "./claim.ts";

@@ -34,6 +34,8 @@ export interface DataLossDeclaration<F> {
    * setting's value.
    */
   readonly location: string;
+  /** See `DataLossHooks.directory`. */
+  readonly getDirectory?: (object: PlainObject) => string | undefined;
   /** Returns whether removing the stored object with `on_remove = "delete"` deletes data. Defaults to true. */
   readonly onRemoval?: (prior: PlainObject) => boolean;
   /**

@@ -464,6 +464,11 @@ export interface DataLossHooks<S, F> {
    * setting's value.
    */
   readonly location: string;
+  /**
+   * Returns the directory that holds the data, if it is not one of the step's paths. If another step declares a path in it,
+   * `listSharedPaths` returns that path during the change, and the kind must keep the whole directory.
+   */
+  readonly directory?: (request: ObjectRequest<S>) => string | undefined;
   /** Returns whether destroying this resource causes data loss. Default: true. */
   readonly onDelete?: (request: { readonly prior: Stored<S> }) => boolean;
   /**

@@ -25,9 +25,21 @@ import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 /**
  * Finds planned deletions of host objects that another resource instance still manages. Marks them as kept in the plan,
  * and instructs the provider to leave those objects on the host.
+ *
+ * @param excluded the changes of the whole configuration that options such as `-step` exclude from the run. Their
+ *   configured objects count as declared, or their stored objects in a destroy run.
  */
-export const keepSharedObjects = (plan: Plan, log: ProviderSideChannel): Plan =>
-  keepSharedParts(keepRemovedObjects(plan, log), log);
+export function keepSharedObjects(
+  plan: Plan,
+  log: ProviderSideChannel,
+  excluded: Plan["changes"] = [],
+): Plan {
+  const side = plan.mode === "destroy" ? "before" : "after";
+  const unselected = listConn3xChanges({ ...plan, changes: excluded })
+    .filter((change) => !isNull(change[side]))
+    .map((change) => toManagedObject(change, side, log));
+  return keepSharedParts(keepRemovedObjects(plan, log, unselected), log, unselected);
+}
 
 const listConn3xChanges = (plan: Plan): readonly PlannedChange[] =>
   plan.changes.filter(({ type }) => providerSchema.resources.has(type));
@@ -38,7 +50,7 @@ const listDeclared = (plan: Plan, log: ProviderSideChannel): readonly ManagedObj
     .map((change) => toManagedObject(change, "after", log));
 
 /** Instructs the provider to keep the parts of changed objects that other instances still declare. */
-function keepSharedParts(plan: Plan, log: ProviderSideChannel): Plan {
+function keepSharedParts(plan: Plan, log: ProviderSideChannel, unselected: readonly ManagedObject[]): Plan {
   const kept = findKeptParts(
     listConn3xChanges(plan).filter(({ decision }) => decision.action !== "none"),
     (change) => ({
@@ -48,6 +60,7 @@ function keepSharedParts(plan: Plan, log: ProviderSideChannel): Plan {
       getStored: () => toManagedObject(change, "before", log),
     }),
     () => listDeclared(plan, log),
+    unselected,
   );
   if (kept.size === 0) return plan;
   for (const [{ type, before }, { shared }] of kept) log.keepParts(type, unmarkDeep(before).value, shared);
@@ -64,12 +77,17 @@ function keepSharedParts(plan: Plan, log: ProviderSideChannel): Plan {
   };
 }
 
-function keepRemovedObjects(plan: Plan, log: ProviderSideChannel): Plan {
+function keepRemovedObjects(
+  plan: Plan,
+  log: ProviderSideChannel,
+  unselected: readonly ManagedObject[],
+): Plan {
   const removals = listConn3xChanges(plan).filter((change) => removesObject(change) !== "no");
   if (removals.length === 0) return plan;
   const found = findRetentions(
     removals.map((change) => toManagedObject(change, "before", log)),
     listDeclared(plan, log),
+    unselected,
   );
   const retentions = new Map(removals.map((change, i) => [change, found[i]]));
   const staying: RetainedObject[] = [];

@@ -189,7 +189,9 @@ async function checkAndNarrowPlan(
     ...checkReplaceAddresses(options.replace ?? [], stored),
   ];
   if (hasErrors(refusals)) return { refusals };
-  const shared = keepRetainedObjects(keepSharedObjects({ ...fullPlan, changes }, log), loaded, log);
+  const selected = new Set(fullPlan.changes.map(({ address }) => address));
+  const excluded = everything?.changes.filter(({ address }) => !selected.has(address));
+  const shared = keepRetainedObjects(keepSharedObjects({ ...fullPlan, changes }, log, excluded), loaded, log);
   const reachable = options.refresh
     ? handleGoneHosts(shared, loaded, log, (change) => isHostListed(loaded, change))
     : shared;

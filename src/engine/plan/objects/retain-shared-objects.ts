@@ -35,7 +35,8 @@ export function findSharedObjects(
         isDeletedLast: isDeletedAfterReplacement(instance),
       };
     }),
-    [...staying.map((one) => toManagedObject(one, one.realNames ?? one.existing?.realNames)), ...unselected],
+    staying.map((one) => toManagedObject(one, one.realNames ?? one.existing?.realNames)),
+    unselected,
   );
   return new Map(retentions.flatMap((one, i) => (one ? [[objectName(ending[i]!), one] as const] : [])));
 }
@@ -43,11 +44,13 @@ export function findSharedObjects(
 /**
  * Finds the changes that must keep parts of their previous objects for other instances.
  * @param changes the deletions, followed by the instances in `staying`
+ * @param unselected the objects of instances that options such as `-target` exclude
  * @returns the parts, indexed by {@link objectName}
  */
 export function findSharedParts(
   changes: readonly PlannedInstance[],
   staying: readonly PlannedInstance[],
+  unselected: readonly ManagedObject[],
 ): ReadonlyMap<string, KeptParts> {
   const kept = findKeptParts(
     changes.filter(({ decision }) => decision.action !== "none"),
@@ -59,6 +62,7 @@ export function findSharedParts(
       }),
     }),
     () => staying.map((one) => toManagedObject(one, one.realNames ?? one.existing?.realNames)),
+    unselected,
   );
   return new Map([...kept].map(([instance, parts]) => [objectName(instance), parts]));
 }

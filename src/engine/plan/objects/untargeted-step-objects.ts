@@ -2,12 +2,13 @@
  * @module Finds the objects managed by steps that a targeted run excludes. If a targeted step that manages the same
  * object is deleted, the object and its data must be preserved.
  */
-import { configuredWithId, type ManagedObject, removalDeletesData } from "../../../core/index.ts";
+import { configuredWithId, type ManagedObject, mayDeleteContents } from "../../../core/index.ts";
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
 import { evaluateInstanceConfig } from "../instance-config.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { PlannerWorkingState } from "../planning-state.ts";
+import { toObjectChange } from "./retain-shared-objects.ts";
 
 /**
  * Registers the instances that a targeted run excludes with the provider, so that the targeted steps do not delete keys
@@ -25,21 +26,22 @@ export function recordUnselected({ selection, refreshed, provider }: PlannerWork
 
 /**
  * Returns the objects managed by instances that a targeted run excludes, so that they can be protected from deletion.
- * It only considers resource types for which the plan would delete data. The values come from the configuration, or
- * from the state in a destroy run.
- * @param ending the instances whose objects the plan removes
+ * The result is empty unless the plan can delete data or delivered files. The values come from the configuration, or from
+ * the state in a destroy run.
+ * @param changes the deletions and the configured instances of the plan
  */
 export function findUnselectedObjects(
   { mode, selection, refreshed, unapplied, planned, scopes, bypassed, expansions }: PlannerWorkingState,
-  ending: readonly PlannedInstance[],
+  changes: readonly PlannedInstance[],
 ): readonly ManagedObject[] {
   if (!selection.isPartial) return [];
-  const withData = ending.filter(({ type, existing }) => removalDeletesData(type.name, existing!.object));
-  const types = new Set(withData.map(({ type }) => type.name));
+  const deleting = changes.filter((instance) => mayDeleteContents(toObjectChange(instance)));
+  if (deleting.length === 0) return [];
+  const types = new Set(deleting.map(({ type }) => type.name));
   if (mode === "destroy")
     return [...refreshed.values()]
       .flatMap((instances) => [...instances.values()])
-      .filter(({ type, resource, subject }) => types.has(type.name) && !selection.includes(resource, subject))
+      .filter(({ object, resource, subject }) => !isNull(object) && !selection.includes(resource, subject))
       .map(({ type, object, subject: { address, host } }) => ({ type, planned: object, address, host }));
   const stored = [...planned.values()]
     .flat()
@@ -49,7 +51,6 @@ export function findUnselectedObjects(
   return [...unapplied.all(), ...stored, ...bypassed.listConfigured(types, expansions)].flatMap(
     (instance) => {
       const { type } = instance.loaded;
-      if (!types.has(type.name)) return [];
       // Ignore evaluation errors, because this instance is not targeted by the current run.
       const configured = evaluateInstanceConfig(
         instance,

@@ -18,10 +18,12 @@ import { createHash } from "node:crypto";
 import {
   asAbsent,
   type BatchPredictRequest,
+  type Desired,
   defineStep,
   findGroupById,
   isDesiredAbsent,
   listSharedNames,
+  listSharedPaths,
   mayBeDesiredAbsent,
   nameImport,
   normalizeSlashes,
@@ -29,6 +31,7 @@ import {
   type ReadRequest,
   type ReadResult,
   requireAccounts,
+  type SharedParts,
   subtractStrings,
 } from "../../framework/index.ts";
 import { accountsLock } from "../shared/accounts/account-script-builder.ts";
@@ -93,17 +96,19 @@ export const userKind = defineStep({
     sideEffects: ({ planned, facts, changes }) => ({ text: describeSideEffects(planned, facts, changes) }),
   },
   apply: ({ desired, facts, changing, shared }) =>
-    applyUser(desired, facts, changing?.changes, listSharedNames(shared, "group")),
-  delete({ prior, facts, isCreatedParent }) {
+    applyUser(keepSharedHome(desired, shared), facts, changing?.changes, listSharedNames(shared, "group")),
+  delete({ prior, facts, isCreatedParent, shared }) {
     if (isDesiredAbsent(prior)) return [];
     const cleanup = isCreatedParent(getPrivateGroupKey(prior.name)) ? deleteFormerGroup(facts) : [];
-    return [...applyUser(asAbsent(prior), facts), ...cleanup];
+    return [...applyUser(keepSharedHome(asAbsent(prior), shared), facts), ...cleanup];
   },
   removal: {
     keepsByDefault: true,
     asSettings: () => ({ state: "absent" as const }),
     dataLoss: {
       location: "the home directory",
+      directory: ({ settings }) =>
+        isDesiredAbsent(settings) || typeof settings.home !== "string" ? undefined : settings.home,
       onDelete: ({ prior }) => prior.remove_home === true && !isDesiredAbsent(prior),
       // If `remove_home` is unknown until apply, assume that the home directory will be deleted.
       onApply: ({ config, facts }) =>
@@ -117,6 +122,13 @@ export const userKind = defineStep({
     batch: { group: ({ config }) => (isDesiredAbsent(config) ? undefined : "users"), predict: predictFacts },
   },
 });
+
+/** Turns `remove_home` off if another step declares a path in the home directory. The account is still deleted. */
+const keepSharedHome = (
+  desired: Desired<UserSettings>,
+  shared: SharedParts | undefined,
+): Desired<UserSettings> =>
+  listSharedPaths(shared).length > 0 ? { ...desired, remove_home: false } : desired;
 
 /**
  * Returns the cached account data if it is still valid after the earlier users in the same batch have been applied.

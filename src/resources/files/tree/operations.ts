@@ -14,6 +14,7 @@ import {
   forEachEntry,
   knownStrings,
   lines,
+  listSharedPaths,
   makeLink,
   memoize,
   normalizeSlashes,
@@ -83,11 +84,14 @@ const listObsoleteNames = memoize((old: ReadonlyMap<string, TreeEntry>) =>
 /**
  * Returns the operations that update a tree. Obsolete entries are deleted last, so that a website keeps working during
  * the update.
+ *
+ * @param sharedNames the entries that other steps declare. They are kept even if the source no longer has them.
  */
 export function updateTree(
   tree: PlannedTreeSettings,
   facts: TreeFacts | null,
   prior: Stored<TreeSettings> | undefined,
+  sharedNames: readonly string[] = [],
 ): readonly Operation[] {
   // A null `files` attribute means that changes to the files are ignored, so there is nothing to update.
   if (tree.files === null) return [];
@@ -112,7 +116,7 @@ export function updateTree(
     ...writes,
     ...removeEntries(
       tree,
-      obsolete.filter((name) => !isRetyped(name)),
+      obsolete.filter((name) => !isRetyped(name) && !sharedNames.includes(name)),
     ),
     ...purge(
       tree,
@@ -246,19 +250,21 @@ function purge(tree: PlannedTreeSettings, leaves: readonly Buffer[]): readonly O
 /**
  * Returns the operations that delete the copied files and directories. A path is kept if its type has changed, for
  * example from a file to a directory. A file whose content has changed is kept too, unless `on_remove` is `delete`.
- * The root directory is only deleted if Conn3x created it and it is empty.
+ * A path that another step declares is always kept. The root directory is only deleted if Conn3x created it and it is empty.
  */
 export function removeTree({
   prior,
   facts,
   createdContainer,
   keepsDirectory,
+  shared,
 }: DeleteRequest<TreeSettings, TreeFacts | null>): readonly Operation[] {
   if (facts === null) return [];
   const root = getRootPath(prior);
+  const sharedNames = new Set(listSharedPaths(shared));
   const copiedEntries = [...parseManifest(prior)].filter(([name, { type }]) => {
     const existing = facts.entries.get(name);
-    return existing !== undefined && getEntryType(existing) === type;
+    return existing !== undefined && getEntryType(existing) === type && !sharedNames.has(name);
   });
   const removeRoot: Operation = {
     do: "script",

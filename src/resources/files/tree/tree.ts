@@ -24,6 +24,7 @@ import {
   describeEach,
   describeLaterEdits,
   hasUnknown,
+  listSharedPaths,
   type Planned,
   type Problems,
   pathImport,
@@ -97,7 +98,8 @@ export const treeKind = defineStep({
     check: checkPlan,
     needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
-  apply: (request) => updateTree(withEditedFiles(request), request.facts, request.prior),
+  apply: (request) =>
+    updateTree(withEditedFiles(request), request.facts, request.prior, listSharedPaths(request.shared)),
   delete: removeTree,
   removal: { describe: describeTreeRemoval },
   import: pathImport,

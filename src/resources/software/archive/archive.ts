@@ -27,6 +27,7 @@ import {
   getPathKey,
   knownEntries,
   listRevertedDrift,
+  listSharedPaths,
   type ModifyRequest,
   type Operation,
   type Problems,
@@ -237,13 +238,17 @@ function planArchive({ diff, localFiles }: ModifyRequest<ArchiveSettings>): void
   diff.setNew("differing", []);
 }
 
-function applyArchive({ desired, facts }: ApplyRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
+function applyArchive({
+  desired,
+  facts,
+  shared,
+}: ApplyRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
   const { manifest, fingerprint, differing } = facts;
   const wanted = computeFingerprint(desired);
   if (fingerprint === wanted && (differing.length === 0 || desired.differing === null)) return [];
   const unpack: Operation = {
     do: "script",
-    script: installArchive(desired, manifest, wanted),
+    script: installArchive(desired, manifest, wanted, listSharedPaths(shared)),
     purpose: `extract the archive into ${desired.path}`,
     dedicatedChannel: true,
     timeout: getTimeout(desired),
@@ -263,6 +268,7 @@ function deleteArchive({
   prior: { path, on_remove },
   facts,
   keepsDirectory,
+  shared,
 }: DeleteRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
   const { manifest } = facts;
   if (facts.hasStaleManifest)
@@ -275,6 +281,7 @@ function deleteArchive({
         keepsModified: on_remove !== "delete",
         keepsDirectory,
         edited: facts.edited,
+        sharedNames: listSharedPaths(shared),
       }),
       purpose: `remove the archive's files from ${path}`,
       dedicatedChannel: true,

@@ -135,14 +135,21 @@ const keepChangedExclusions = (patterns: readonly string[]): Script =>
     printf '%s\n' "$line"
   done <obsolete >removable && mv -f removable obsolete || exit`;
 
+/** Returns a filter that drops the manifest lines of the paths that other steps declare. Run it with `c3x_root` set. */
+const dropShared = (names: readonly string[]): Script =>
+  script`c3x_shared=${`\n${names.join("\n")}\n`} awk ${`${parseEntryRule} !index(ENVIRON["c3x_shared"], "\\n" substr(path, length(ENVIRON["c3x_root"]) + 2) "\\n")`}`;
+
 /**
  * Returns a script that fetches and extracts the archive and removes files left over from the previous version. It then
  * saves the list of extracted files and a hash of the settings, so that later runs can detect changes.
+ *
+ * @param sharedNames the relative paths that other steps declare. They are kept even if the archive no longer has them.
  */
 export function installArchive(
   desired: Desired<ArchiveSettings>,
   manifest: string,
   fingerprint: string,
+  sharedNames: readonly string[],
 ): Script {
   const { path, owner, group } = desired;
   return script`${programCheckFunctions}
@@ -180,6 +187,7 @@ ${extract(desired)}
   c3x_stat_listed entries | awk ${reconcileProgram} made="$c3x_created" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
     c3x_fail 'Nothing was changed. Remove the conflicting path from the host, or add it to exclude.'
   ${keepChangedExclusions(desired.exclude ?? [])}
+  ${sharedNames.length === 0 ? raw("") : script`${dropShared(sharedNames)} obsolete >removable && mv -f removable obsolete || exit`}
   cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was modified during the operation'
   mkdir -p -- "\${manifest%/*}" && umask 077 && cat "$staged/next" >"$manifest.new" && rm -f -- "$manifest.done" || exit
   [ ! -s "$staged/obsolete" ] || c3x_remove_listed <"$staged/obsolete" || exit
@@ -215,7 +223,7 @@ c3x_select 1 | cut -d ' ' -f 2-`;
 
 const removeUnmodified = script`${selectFunction}
 modified=$(c3x_select 1) || exit
-c3x_select 0 | c3x_remove_listed || exit
+c3x_select 0 | c3x_remove_unshared || exit
 [ -z "$modified" ] || ${reportKept}`;
 
 const removeCreatedDestination = script`if grep -q ^new:4000: "$manifest"; then name=\${PWD##*/}; cd -P .. && rmdir -- "./$name" 2>/dev/null; fi`;
@@ -232,6 +240,7 @@ rmdir -- "\${manifest%/*}" "\${manifest%/*/*}" 2>/dev/null || :`;
  * @param options.keepsModified whether files that were modified after the extraction are kept and reported
  * @param options.keepsDirectory whether the destination directory is kept in any case
  * @param options.edited the paths of the files that only later steps have modified
+ * @param options.sharedNames the relative paths that other steps declare, which are kept
  */
 export const uninstallArchive = (
   path: string,
@@ -240,10 +249,12 @@ export const uninstallArchive = (
     keepsModified,
     keepsDirectory,
     edited = [],
+    sharedNames,
   }: {
     readonly keepsModified: boolean;
     readonly keepsDirectory: boolean;
     readonly edited: readonly string[] | undefined;
+    readonly sharedNames: readonly string[];
   },
 ): Script => script`${requireTrustedManifest(manifest)}
 ${enterDirectory(path, true)}
@@ -251,7 +262,8 @@ ${statListedFunction}
 ${removeListedFunction}
 ${stagingFunctions(manifest)}
 c3x_clean
-export c3x_edited=${`\n${edited.join("\n")}\n`}
-${keepsModified ? removeUnmodified : raw('c3x_remove_listed <"$manifest" || exit')}
+export c3x_root="$PWD" c3x_edited=${`\n${edited.join("\n")}\n`}
+c3x_remove_unshared() { ${sharedNames.length === 0 ? raw("") : script`${dropShared(sharedNames)} |`} c3x_remove_listed; }
+${keepsModified ? removeUnmodified : raw('c3x_remove_unshared <"$manifest" || exit')}
 ${keepsDirectory ? raw("") : removeCreatedDestination}
 ${removeManifest(manifest)}`;
