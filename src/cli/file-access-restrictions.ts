@@ -2,17 +2,17 @@
  * @module Restricts the local files that a command may access, and enforces `-untrusted`. The restrictions take effect
  * before the configuration is read.
  */
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
-import { findWorkingTree, isProtected } from "../platform/files/checkout-directories.ts";
+import { leavesCheckout } from "../platform/files/checkout-directories.ts";
 import {
   confineFiles,
   type FileAccessMode,
   grantAccess,
   isBoundaryError,
 } from "../platform/files/file-access-boundary.ts";
-import { isInside, resolvePath } from "../platform/files/resolve-path.ts";
+import { resolvePath } from "../platform/files/resolve-path.ts";
 import { historyPath } from "../platform/files/state-paths.ts";
 import { mayStartPrograms } from "../platform/process/start.ts";
 import type { CommandDefinition } from "./command.ts";
@@ -58,15 +58,9 @@ export function checkDirectoryChange(
   directory: string,
   options: ParsedOptions<OptionSpec>,
 ): Diagnostic | undefined {
-  const start = process.cwd();
   try {
-    const { links, target } = resolvePath(directory);
-    const leaves = (link: string): boolean => {
-      const isSuspect = getNoExecFlag(options) !== undefined && isInside(link, start);
-      const checkout = findWorkingTree(dirname(link)) ?? (isSuspect ? start : undefined);
-      return checkout !== undefined && (!isInside(target, checkout) || isProtected(target, checkout));
-    };
-    if (!links.some(leaves)) return undefined;
+    const fallback = getNoExecFlag(options) === undefined ? undefined : process.cwd();
+    if (!leavesCheckout(resolvePath(directory), fallback)) return undefined;
     const detail = `The path in -chdir=${directory} follows a symbolic link that points outside the checkout. If that is intended, pass the link's target instead.`;
     return errorDiagnostic("untrusted-path", "Unsafe path", detail);
   } catch (error) {

@@ -3,6 +3,7 @@ import { createFunctions } from "../../engine/index.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import type { Scope } from "../../lang/eval/scope.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
+import { guardReads } from "../../platform/files/file-access-boundary.ts";
 import { containsAnyMark } from "../../values/marks.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { toPlain } from "../../values/plain-data.ts";
@@ -17,11 +18,21 @@ function isSensitiveAt(value: Value, [first, ...rest]: readonly string[]): boole
   return isMarked(value, "sensitive") || (child !== undefined && isSensitiveAt(child, rest));
 }
 
+/** Reports the paths that an action reads. The translator cannot do this itself, because it is in another bundle. */
+function observeReads<T>(onRead: ((path: string) => void) | undefined, action: () => T): T {
+  guardReads(onRead);
+  try {
+    return action();
+  } finally {
+    guardReads(undefined);
+  }
+}
+
 /** Creates the function with which the translator evaluates the expressions that it generates. */
 export function createHclEvaluator(): HclEvaluator {
   const functions = createFunctions(".", { planTime: new Date() });
   const unknown = unknownValue(dynamicType);
-  return (source, define) => {
+  return (source, define, onRead) => {
     const values = new Map<string, Value>();
     const run = (text: string) => {
       const parsed = parseExpression(new SourceFile("", text));
@@ -44,7 +55,7 @@ export function createHclEvaluator(): HclEvaluator {
         return { value, consumed: 1 };
       },
     };
-    const { value, diagnostics } = run(source);
+    const { value, diagnostics } = observeReads(onRead, () => run(source));
     if (diagnostics[0]) return { error: diagnostics[0].detail };
     return isWhollyKnown(value)
       ? { value: toPlain(value), isSensitive: (attributes) => isSensitiveAt(value, attributes) }

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { homedir, userInfo } from "node:os";
 import { dirname, join, relative } from "node:path";
-import { isInside, resolvePath } from "./resolve-path.ts";
+import { isInside, type ResolvedPath, resolvePath } from "./resolve-path.ts";
 
 /**
  * Returns the root of the Git working tree that contains `directory`, or undefined outside a repository. A repository
@@ -24,6 +24,17 @@ export function findWorkingTree(directory: string): string | undefined {
 export const isProtected = (path: string, root: string): boolean =>
   /(?:^|\/)\.git(?:\/|$)/i.test(relative(root, path)) ||
   resolveInHomes(".ssh").some((directory) => isInside(path, directory));
+
+/**
+ * Checks whether a path follows a symbolic link in a checkout to a location that is outside that checkout or protected.
+ * @param fallback the directory that counts as the checkout of its links if they are not in a Git working tree
+ */
+export const leavesCheckout = ({ links, target }: ResolvedPath, fallback: string | undefined): boolean =>
+  links.some((link) => {
+    const isSuspect = fallback !== undefined && isInside(link, fallback);
+    const checkout = findWorkingTree(dirname(link)) ?? (isSuspect ? fallback : undefined);
+    return checkout !== undefined && (!isInside(target, checkout) || isProtected(target, checkout));
+  });
 
 const resolvedInHomes = new Map<string, readonly string[]>();
 

@@ -57,8 +57,8 @@ export const notBundledCode = "ERR_CHECKOUT_NOT_BUNDLED";
 
 let readGuard: ((path: string) => void) | undefined;
 
-/** Sets a function that is called before each checked read, and that throws to refuse it. */
-export function guardReads(guard: (path: string) => void): void {
+/** Sets or removes a function that is called before each checked read, and that throws to refuse it. */
+export function guardReads(guard: typeof readGuard): void {
   readGuard = guard;
 }
 

@@ -142,6 +142,88 @@ test("reads nothing outside the project, and survives recursive includes", async
   expect(readdirSync(join(cwd, "conn3x")).sort()).toEqual(["MIGRATION.md", "main.circuit.hcl"]);
 });
 
+const copyTask = (source: string) => `- hosts: all\n  tasks: [{ copy: { src: "${source}", dest: /a } }]\n`;
+
+test.each<{ name: string; links: object; files?: object; args: string[]; message?: string }>([
+  {
+    name: "a link with .. after another link",
+    links: { directory: "OUTSIDE/tasks", "files/link": "../directory/../secret" },
+    files: { "site.yml": copyTask("link"), secret: "decoy", "files/other": "" },
+    args: ["site.yml"],
+    message: "link was not found",
+  },
+  { name: "a linked playbook", links: { "site.yml": "OUTSIDE/site.yml" }, args: ["site.yml"] },
+  { name: "a linked role", links: { role: "OUTSIDE" }, args: ["role"] },
+  {
+    name: "a linked role path",
+    links: { vendor: "OUTSIDE" },
+    files: { "site.yml": copyTask("vendor/secret") },
+    args: ["-roles-path=vendor", "site.yml"],
+  },
+  {
+    name: "a linked inventory",
+    links: { inventory: "OUTSIDE/hosts" },
+    files: { "site.yml": copyTask("/{{ token }}") },
+    args: ["-inventory=inventory", "site.yml"],
+  },
+  {
+    name: "linked variables of the inventory",
+    links: { "group_vars/all.yml": "OUTSIDE/variables.yml" },
+    files: { "site.yml": copyTask("/{{ token }}"), hosts: "web1", "group_vars/other.yml": "" },
+    args: ["-inventory=hosts", "site.yml"],
+  },
+  {
+    name: "a lookup of the vault password in the inventory",
+    links: {},
+    files: {
+      "site.yml": copyTask("/{{ token }}"),
+      hosts: "web1",
+      "group_vars/all.yml": `token: "{{ lookup('file', '.password') }}"`,
+      ".password": "planted\n",
+    },
+    args: ["-inventory=hosts", "-vault-password-file=.password", "site.yml"],
+    message: "contains the vault password",
+  },
+])("discloses no private file through $name", async ({ links, files, args, message }) => {
+  const { cwd: outside } = createProject({
+    secret: "planted",
+    "site.yml": copyTask("secret"),
+    "tasks/main.yml": "- copy: { src: secret, dest: /a }",
+    "variables.yml": "token: planted",
+    hosts: "web1 token=planted",
+  });
+  const { cwd, run } = createProject({ ...files });
+  for (const [name, target] of Object.entries(links))
+    symlinkSync(target.replace("OUTSIDE", outside), join(cwd, name));
+  const { stdout, stderr } = await run("migrate", "ansible", ...args);
+  const output = join(cwd, "conn3x");
+  const written = (existsSync(output) ? readdirSync(output, { recursive: true, withFileTypes: true }) : [])
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => readFileSync(join(parentPath, name), "utf8"));
+  expect([stdout, stderr, ...written].join()).not.toContain("planted");
+  expect((stdout + stderr).replace(/\s+/g, " ")).toContain(message ?? "leads out of the project");
+});
+
+test("follows the links of an inventory inside the project and its role paths", async () => {
+  const { cwd: shared } = createProject({ "web1.yml": "second: 2" });
+  const { cwd, run } = createProject({
+    "site.yml": '- hosts: all\n  tasks: [{ copy: { content: "{{ first }}{{ second }}", dest: /a } }]',
+    "common/all.yml": "first: 1",
+    "production/hosts": "web1",
+  });
+  symlinkSync("../common", join(cwd, "production/group_vars"));
+  symlinkSync(shared, join(cwd, "production/host_vars"));
+  symlinkSync("production", join(cwd, "default"));
+  const { stdout } = await run(
+    "migrate",
+    "ansible",
+    "-inventory=default",
+    `-roles-path=${shared}`,
+    "site.yml",
+  );
+  expect(stdout).toContain("Review the differences");
+});
+
 test("copies no credentials, and no neighbours of a downloaded project", async () => {
   const { cwd, run, read, listResults } = createProject({
     "neighbour.txt": "private",

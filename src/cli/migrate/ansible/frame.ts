@@ -18,6 +18,8 @@ import type { Outcomes } from "./report/outcomes.ts";
 export type HclEvaluator = (
   source: string,
   define: (root: string, name: string) => string | undefined,
+  /** Receives the path of each file or directory that the evaluation accesses. */
+  onRead?: (path: string) => void,
 ) => EvaluationResult;
 
 /** Findings that affect code which has already been generated. A new one makes the translation start again. */

@@ -74,12 +74,12 @@ export function translateProject(
 
 function translateOnce(project: Project, options: TranslationOptions, decisions: Decisions): Translation {
   const { evaluate, osFamily, vaultPassword } = options;
-  const evaluateWithPassword = (source: string) =>
-    evaluate(source, () => (vaultPassword === undefined ? undefined : quote(vaultPassword)));
+  const evaluateWithPassword = (source: string, onRead: (path: string) => void) =>
+    evaluate(source, () => (vaultPassword === undefined ? undefined : quote(vaultPassword)), onRead);
   const inventory =
     options.inventory === undefined
       ? undefined
-      : summarizeInventory(options.inventory, project.directory, decisions.deferred, evaluateWithPassword);
+      : summarizeInventory(options.inventory, project, decisions.deferred, evaluateWithPassword);
   const run: Run = {
     project,
     inventory,

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import type { Plain, PlainObject } from "../../../../values/plain-data.ts";
 import { call, type Expr, object, reference } from "../expression/expr.ts";
 import { abandon } from "../migration-error.ts";
-import { findRealPath, ProjectFiles } from "./project-files.ts";
+import { findNamedPath, ProjectFiles } from "./project-files.ts";
 
 /** The result of evaluating HCL. `isSensitive` checks the part of the value below some attributes. */
 export type EvaluationResult =
@@ -43,11 +43,11 @@ const noPassword = "";
  */
 export function summarizeInventory(
   given: string,
-  playbookDirectory: string,
+  { directory: playbookDirectory, files: projectFiles }: { directory: string; files: ProjectFiles },
   deferred: ReadonlySet<string>,
-  evaluate: (source: string) => EvaluationResult,
+  evaluate: (source: string, onRead: (path: string) => void) => EvaluationResult,
 ): InventorySummary {
-  const path = findRealPath(given) ?? abandon(`The inventory ${given} does not exist.`);
+  const path = findNamedPath(given) ?? abandon(`The inventory ${given} does not exist.`);
   const files = new ProjectFiles(dirname(path), [playbookDirectory], undefined);
   const folders = [dirname(path), playbookDirectory].flatMap((base) => [
     join(base, "group_vars"),
@@ -72,7 +72,10 @@ export function summarizeInventory(
     });
     return call("map", "provider::conn3x::ansible_inventory", convertPath(path), options);
   };
-  const result = evaluate(toCall((one) => one).source);
+  // The paths are checked afterwards, because the inventory turns the error of a lookup into an unevaluated value.
+  const readPaths = new Set<string>();
+  const result = evaluate(toCall((one) => one).source, (one) => void readPaths.add(one));
+  for (const one of readPaths) projectFiles.checkIndirectRead(one);
   if (result === undefined)
     abandon(
       "The inventory contains data that is encrypted with Ansible Vault. Pass -vault-password-file, so that the names of its variables can be read.",

@@ -3,9 +3,9 @@
 import { readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { decryptInventoryData } from "../../../../host/inventory/ansible/vault.ts";
-import { isProtected } from "../../../../platform/files/checkout-directories.ts";
+import { isProtected, leavesCheckout } from "../../../../platform/files/checkout-directories.ts";
 import { readRegularSync } from "../../../../platform/files/read-regular.ts";
-import { isInside } from "../../../../platform/files/resolve-path.ts";
+import { isInside, resolvePath } from "../../../../platform/files/resolve-path.ts";
 import { abandon } from "../migration-error.ts";
 import { parseYaml, type YamlNode } from "./yaml-node.ts";
 
@@ -14,10 +14,25 @@ const maximumTextBytes = 8 * 1024 * 1024;
 /** Returns a path without symbolic links, or undefined if it does not exist or cannot be accessed. */
 export function findRealPath(path: string): string | undefined {
   try {
-    return realpathSync(path);
+    // Unlike the kernel, the default implementation removes `link/..` from a link's target without following `link`.
+    return realpathSync.native(path);
   } catch {
     return undefined;
   }
+}
+
+const describeLink = (path: string): string =>
+  `${path} follows a symbolic link that leads out of the project.`;
+
+/**
+ * Returns a path from the command line without symbolic links, or undefined if it does not exist.
+ * @throws MigrationError if a link in the project, which its author controls, selects a path outside it
+ */
+export function findNamedPath(path: string): string | undefined {
+  const real = findRealPath(path);
+  if (real !== undefined && leavesCheckout(resolvePath(path), process.cwd()))
+    abandon(`${describeLink(path)} If that is intended, pass the link's target instead.`);
+  return real;
 }
 
 /** The files of a project. All paths are absolute, and all methods throw `MigrationError`. */
@@ -68,11 +83,27 @@ export class ProjectFiles {
   read(path: string): Buffer {
     if (this.typeOf(path) !== "file")
       abandon(`${this.name(path)} is not a file inside the project or its role paths.`);
-    const content = readRegularSync(path);
+    this.#refusePasswordFile(path);
+    return readRegularSync(path);
+  }
+
+  /** Checks a path that another module has read for the project. It may be outside the project. */
+  checkIndirectRead(path: string): void {
+    if (findRealPath(path) === undefined) return;
+    if (!this.isAllowed(path) && leavesCheckout(resolvePath(path), this.root))
+      abandon(
+        `${describeLink(path)} If that is intended, pass the directory of the link's target with -roles-path.`,
+      );
+    this.#refusePasswordFile(path);
+  }
+
+  #refusePasswordFile(path: string): void {
     const password = this.#vaultPassword;
-    if (password && content.length < password.length + 100 && content.toString().trim() === password)
+    if (!password) return;
+    const stats = statSync(path);
+    const isCandidate = stats.isFile() && stats.size < Buffer.byteLength(password) + 100;
+    if (isCandidate && readRegularSync(path).toString().trim() === password)
       abandon(`${this.name(path)} contains the vault password, which is never copied to the output.`);
-    return content;
   }
 
   readText(path: string): string {

@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { isInside } from "../../../../platform/files/resolve-path.ts";
 import { abandon } from "../migration-error.ts";
-import { findRealPath, ProjectFiles } from "./project-files.ts";
+import { findNamedPath, findRealPath, ProjectFiles } from "./project-files.ts";
 import { isRoleDirectory, loadRole, type Role } from "./role.ts";
 import {
   getEntries,
@@ -56,7 +56,7 @@ export class Project {
   /** @throws MigrationError if a playbook cannot be read */
   constructor({ path: given, rolesPaths, vaultPassword }: ProjectOptions) {
     const path =
-      findRealPath(given) ?? abandon(`${given} does not exist. Pass a playbook or the directory of a role.`);
+      findNamedPath(given) ?? abandon(`${given} does not exist. Pass a playbook or the directory of a role.`);
     this.isBareRole = statSync(path).isDirectory();
     this.directory = this.isBareRole ? path : dirname(path);
     const working = process.cwd();
@@ -67,7 +67,7 @@ export class Project {
       !isInside(homedir(), working) &&
       rootMarkers.some((name) => findRealPath(join(working, name)));
     const named = rolesPaths.flatMap(
-      (one) => findRealPath(one) ?? abandon(`The role path ${one} does not exist.`),
+      (one) => findNamedPath(one) ?? abandon(`The role path ${one} does not exist.`),
     );
     this.files = new ProjectFiles(isWorkingRoot ? working : this.directory, named, vaultPassword);
     const settingsFile = [this.files.root, this.directory]
