@@ -207,6 +207,25 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("resolves the same
     }
   });
 
+  it.each(["a\\-b", "a\\*", "\\a-?", "a\\\\\\\\b", "a\\ b", "[a]\\-b"])(
+    "Include with the backslash in %s",
+    async (pattern) => {
+      mkdirSync(at("escaped"), { recursive: true });
+      for (const name of ["a-b", "a*", "a\\b", "a b"])
+        writeFileSync(at(`escaped/${name}`), "StrictHostKeyChecking yes\n");
+      const text = `Include ${at("escaped")}/${pattern}\nStrictHostKeyChecking no\n`;
+      await compare(text, "web1");
+      expect((await resolveWithConn3x(config(text), "web1"))[1].hostKeyChecking).toBe("strict");
+    },
+  );
+
+  it("Match final in a file whose Include does not apply", async () => {
+    writeFileSync(at("outer"), `Port 5\nInclude ${at("final")}\n`);
+    writeFileSync(at("final"), "Match final all\n  User no\n");
+    const hosts = "Host web1\n  HostName db1\nHost db1\n  UserKnownHostsFile /pinned\n";
+    await compare(`Host other\n  Include ${at("outer")}\n${hosts}`, "web1");
+  });
+
   it("randomly generated configurations", { timeout: 120_000 }, async () => {
     const names = ["web1", "web2", "db1", "db1.example.com"];
     const pattern = fc.constantFrom(...names, "web*", "*.example.com", "*", "?b1", "!web1", "!db*", "d*");
@@ -285,6 +304,9 @@ describe("unsupported or invalid configuration", () => {
       () => config("Match bad syntax here\n"),
       "config line 1 requires an argument",
     ],
+    ["an Include of the file itself", () => config(`Include ${at("config")}\n`), "more than 16 levels deep"],
+    ["a token in Include", () => config(`Include ${at("%h.conf")}\n`), "uses a token or an environment"],
+    ["a variable in Include", () => config("Include $\u007bHOME}/x\n"), "uses a token or an environment"],
     [
       "a syntax error in an included file",
       () => {

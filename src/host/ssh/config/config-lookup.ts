@@ -143,6 +143,10 @@ function resolveHostName({ values, query }: SshConfigPassState): string {
 export const includeBaseDirectory = (file: string, { home }: Pick<SshConfigQuery, "home">): string =>
   file === systemConfig ? dirname(file) : join(home, ".ssh");
 
+/**
+ * @param active false if the `Include` directive does not apply to the host. As in OpenSSH, the file then sets no values,
+ *   but its `Match final` still causes a second pass.
+ */
 async function applyFile(
   pass: SshConfigPassState,
   file: string,
@@ -160,11 +164,10 @@ async function applyFile(
   let applies = active;
   for (const line of parseConfigFile(text, file)) {
     const at = `${file} line ${line.line}`;
-    if (line.keyword === "host") applies = matchesPatterns(line.words, pass.host);
-    else if (line.keyword === "match") applies = evaluateMatch(pass, line, at);
-    else if (!applies) continue;
-    else if (line.keyword === "include") await applyInclude(pass, line, file, base, depth);
-    else recordValue(pass, line, at);
+    if (line.keyword === "host") applies = active && matchesPatterns(line.words, pass.host);
+    else if (line.keyword === "match") applies = evaluateMatch(pass, line, at, active);
+    else if (line.keyword === "include") await applyInclude(pass, line, at, base, applies, depth);
+    else if (applies) recordValue(pass, line, at);
   }
 }
 
@@ -181,28 +184,33 @@ export function parseConfigFile(text: string, file: string): readonly SshConfigD
   }
 }
 
+/** @throws SshConfigError instead of skipping a file that `ssh` would read, because it may contain host key settings */
 async function applyInclude(
   pass: SshConfigPassState,
   line: SshConfigDirective,
-  from: string,
+  at: string,
   base: string,
+  active: boolean,
   depth: number,
 ): Promise<void> {
-  if (depth >= maxIncludeDepth) {
-    pass.warnings.add(
-      `${from} line ${line.line}: Include is ignored because it is nested more than ${maxIncludeDepth} levels deep.`,
+  if (depth >= maxIncludeDepth)
+    throw new SshConfigError(
+      `Include in ${at} is nested more than ${maxIncludeDepth} levels deep. Check whether a file includes itself`,
     );
-    return;
-  }
+  const isRequired = active && !pass.query.isReadBySsh;
   for (const word of line.words) {
     const path = expandTilde(word, pass.query);
-    if (path.startsWith("~") && !pass.query.isReadBySsh)
+    if (isRequired && path.startsWith("~"))
       throw new SshConfigError(
-        `Include in ${from} line ${line.line} refers to another user's home directory. Use an absolute path`,
+        `Include in ${at} refers to another user's home directory. Use an absolute path`,
       );
-    for (const file of permittedIncludes(isAbsolute(path) ? path : join(base, path), pass.isTrusted)) {
-      await applyFile(pass, file, base, true, depth + 1);
-    }
+    const files = permittedIncludes(isAbsolute(path) ? path : join(base, path), pass.isTrusted);
+    // OpenSSH expands these since version 9.9.
+    if (isRequired && files.length === 0 && /%|\$\{/.test(word))
+      throw new SshConfigError(
+        `Include in ${at} uses a token or an environment variable. Use a literal path, or set transport = "openssh"`,
+      );
+    for (const file of files) await applyFile(pass, file, base, active, depth + 1);
   }
 }
 
@@ -241,10 +249,15 @@ function criterionValue(pass: SshConfigPassState, criterion: string): string | u
   }
 }
 
-function evaluateMatch(pass: SshConfigPassState, { words }: SshConfigDirective, at: string): boolean {
+function evaluateMatch(
+  pass: SshConfigPassState,
+  { words }: SshConfigDirective,
+  at: string,
+  active: boolean,
+): boolean {
   const left = [...words];
   const unsupported: string[] = [];
-  let result = true;
+  let result = active;
   for (let word = left.shift(); word !== undefined; word = left.shift()) {
     const negated = word.startsWith("!");
     const [criterion = "", inlineArgument] = splitAtEquals(negated ? word.slice(1) : word);
