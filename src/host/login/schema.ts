@@ -166,7 +166,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
 /** The schema of a `bastion` block, which configures one jump host. */
 const bastionBlock: BlockSchema = {
   description:
-    "Configures a jump host that Conn3x connects through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file. If that file does not set them, Conn3x uses port 22 and the user from the `ssh` block. All other settings are inherited from the `ssh` block, except `password`, `host_key` and the algorithm lists.",
+    "Configures a jump host that Conn3x connects through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file. If that file does not set them, Conn3x uses port 22 and the user from the `ssh` block. All other settings are inherited from the `ssh` block, except `password`, `host_key`, the algorithm lists and the settings that turn off host key checking.",
   repeated: true,
   oneOf: "jump path",
   hostEffect: false,
@@ -214,7 +214,7 @@ export const sshBlock: BlockSchema = {
       oneOf: "jump path",
       hostEffect: false,
       description:
-        "A comma-separated list of jump hosts in the `[user@]host[:port]` format of `ssh -J`, or `none` to connect directly. Each jump host uses its own settings from the `ssh_config` file. It inherits any other settings from this block, except `password`, `host_key` and the algorithm lists.",
+        "A comma-separated list of jump hosts in the `[user@]host[:port]` format of `ssh -J`, or `none` to connect directly. Each jump host uses its own settings from the `ssh_config` file. It inherits any other settings from this block, except `password`, `host_key`, the algorithm lists and the settings that turn off host key checking.",
       check: validateProxyJump,
     }),
     proxy_command: string({

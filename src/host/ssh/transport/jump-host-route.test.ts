@@ -133,6 +133,25 @@ describe("the login of a jump host", () => {
     },
   );
 
+  it.each([
+    [{ hostKeyChecking: "off" }, "/configured"],
+    [{ hostKeyChecking: "off", knownHostsFile: "/known" }, "/known"],
+    [{ hostKeyChecking: "off", knownHostsFile: "/dev/null" }, "/configured"],
+    [{ hostKeyChecking: "accept-new", knownHostsFile: "/dev/null" }, "/configured"],
+  ] as const)("verifies a jump host although the target has %j", async (settings, file) => {
+    const config = "UserKnownHostsFile /configured\n";
+    const route = await resolvePath(config, { ...settings, proxyJump: "one,two" });
+    expect(route.login.hostKeyChecking).toBe(settings.hostKeyChecking);
+    for (const { login } of [previousHop(route), previousHop(previousHop(route))])
+      expect(login).toMatchObject({ hostKeyChecking: "strict", knownHostsFiles: [file] });
+  });
+
+  it("does not verify a jump host whose own ssh_config entry turns checking off", async () => {
+    const config = "Host jump\n  StrictHostKeyChecking no\n";
+    const route = await resolvePath(config, { hostKeyChecking: "off", proxyJump: "jump" });
+    expect(previousHop(route).login.hostKeyChecking).toBe("off");
+  });
+
   it("inherits from the target host and not from the next jump host", async () => {
     const bastions = [
       { address: "one" },

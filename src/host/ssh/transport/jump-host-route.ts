@@ -81,15 +81,15 @@ export function listJumpHosts(login: SshLoginSettings): readonly Bastion[] {
 }
 
 /**
- * Builds the SSH connection settings for a jump host. Its own settings override the ones inherited from the target host
- * (`outer`).
+ * Builds the SSH connection settings for a jump host. Its own settings override the ones inherited from the target host.
  * @param before the jump hosts that come before this one in the chain
  */
 export function jumpHostLogin(
-  outer: SshLoginSettings,
+  target: SshLoginSettings,
   jumpHost: Bastion,
   before: readonly Bastion[],
 ): SshLoginSettings {
+  const outer = withHostKeyVerification(target);
   const {
     password: _password,
     hostKey: _hostKey,
@@ -132,4 +132,20 @@ export function jumpHostLogin(
       ["port", "user", "hostKeyChecking", "knownHostsFile", "connectTimeout", "keepalive"] as const
     ).filter((name) => !isOwn(name) && (["port", "user"].includes(name) || outer.defaulted?.includes(name))),
   };
+}
+
+/**
+ * Resets the settings that turn off host key verification to their defaults. As with `ssh -o … -J`, they apply only to
+ * the target host, whose only protection is then the verified connection to the jump host.
+ */
+function withHostKeyVerification(login: SshLoginSettings): SshLoginSettings {
+  const { knownHostsFile = "", ...withoutFile } = login;
+  const discardsKeys = /^(?:\/dev\/null|none)$/i.test(knownHostsFile);
+  const isUnverified =
+    login.hostKeyChecking === "off" || (login.hostKeyChecking === "accept-new" && discardsKeys);
+  if (!isUnverified) return login;
+  const defaulted = [...(login.defaulted ?? []), "hostKeyChecking" as const];
+  return discardsKeys
+    ? { ...withoutFile, hostKeyChecking: "strict", defaulted: [...defaulted, "knownHostsFile"] }
+    : { ...login, hostKeyChecking: "strict", defaulted };
 }
