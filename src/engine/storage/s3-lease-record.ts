@@ -25,6 +25,9 @@ export interface StoredLeaseRecord {
   readonly version: string;
 }
 
+/** The longest valid lease, in milliseconds. Other processes would wait for a forged one without an error. */
+const maxDuration = 600_000;
+
 export async function readLeaseRecord(access: S3Access, key: string): Promise<StoredLeaseRecord | undefined> {
   const { code, summary } = requestFailures.lock;
   const stored = await readVersion(access, key, requestFailures.lock);
@@ -33,7 +36,9 @@ export async function readLeaseRecord(access: S3Access, key: string): Promise<St
   if (
     typeof record.scope === "string" &&
     Number.isSafeInteger(record.token) &&
-    typeof record.duration === "number"
+    typeof record.duration === "number" &&
+    record.duration > 0 &&
+    record.duration <= maxDuration
   )
     return { record: record as unknown as LeaseRecord, version: stored.version };
   const detail = `${access.bucket.describe(key)} is damaged. If no run is active, delete that object.`;
