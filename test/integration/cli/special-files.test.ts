@@ -87,3 +87,11 @@ test("reads /dev/null as an empty file, and reads a pipe that is given on the co
   const { stdout: given } = await program.spawn("bash", ["-c", call], { cwd });
   expect(given).toMatch(/a = "given"/);
 });
+
+test("rejects a pipe as a TLS file of the pg backend", async () => {
+  const backend =
+    'terraform {\n  backend "pg" {\n    conn_str = "host=127.0.0.1 port=9 sslkey=pipe"\n  }\n}\n';
+  const cwd = checkout(backend);
+  execFileSync("mkfifo", [join(cwd, "pipe")]);
+  expect((await run(["init"], cwd)).stderr).toMatch(/not\s+a\s+regular\s+file/);
+});

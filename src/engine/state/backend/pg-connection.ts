@@ -5,12 +5,12 @@
  * libpq (`sslmode` defaults to `require`), this module follows OpenTofu.
  */
 
-import { readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import type { ConnectionOptions } from "node:tls";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
+import { readRegularSync } from "../../../platform/files/read-regular.ts";
 
 export interface PgConnectionParameters {
   /** A host name, an IP address, or the directory of a Unix socket. */
@@ -147,7 +147,7 @@ function sslOptions(
   for (const [name, path] of Object.entries(files)) {
     if (path === undefined) continue;
     try {
-      texts[name as keyof typeof files] = readFileSync(path, "utf8");
+      texts[name as keyof typeof files] = readRegularSync(path).toString("utf8");
     } catch (error) {
       return reportInvalid(`${path}: ${systemErrorSentence(error)}`);
     }
