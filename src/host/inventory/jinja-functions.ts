@@ -1,6 +1,5 @@
 /** @module Defines the provider functions `jinja` and `jinja_value`. */
 
-import { homedir } from "node:os";
 import { isAbsolute, relative, resolve } from "node:path";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import {
@@ -14,6 +13,7 @@ import {
   scanString,
   scanTemplateFile,
 } from "../../lang/jinja/index.ts";
+import { expandHome } from "../../platform/files/expand-home.ts";
 import { isPlainObject, type Plain } from "../../values/plain-data.ts";
 import { dynamicType, stringType } from "../../values/type.ts";
 import { HostScope } from "./ansible-context/host-scope.ts";
@@ -84,7 +84,7 @@ export const jinjaFunctions: readonly ProviderFunction[] = [
 
 /** Resolves a path against a directory. A relative path stays relative, so that messages show it as it was written. */
 function locate(path: string, directory: string): string {
-  const expanded = path.replace(/^~(?=\/|$)/, homedir());
+  const expanded = expandHome(path);
   return isAbsolute(expanded) ? expanded : relative(".", resolve(directory, expanded)) || ".";
 }
 

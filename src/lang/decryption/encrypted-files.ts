@@ -7,9 +7,9 @@
  */
 
 import { createHash } from "node:crypto";
-import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { expandHome } from "../../platform/files/expand-home.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import type { Plain } from "../../values/plain-data.ts";
@@ -99,7 +99,7 @@ const failureLifetimeMs = 10_000;
 const results = new Map<string, Decrypted<unknown> | { error: DecryptionError; expiry: number }>();
 
 function readFile(path: string, directory: string): EncryptedFile {
-  const absolutePath = resolve(directory, path.replace(/^~(?=\/|$)/, homedir()));
+  const absolutePath = resolve(directory, expandHome(path));
   try {
     return { path, absolutePath, content: readRegularSync(absolutePath) };
   } catch (error) {

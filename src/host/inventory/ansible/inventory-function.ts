@@ -1,7 +1,7 @@
 /** @module Defines the provider function `ansible_inventory`. */
 
-import { homedir } from "node:os";
 import { didYouMean } from "../../../diagnostics/suggestions.ts";
+import { expandHome } from "../../../platform/files/expand-home.ts";
 import { isCheckoutUntrusted } from "../../../platform/files/file-access-boundary.ts";
 import { at } from "../../../values/path.ts";
 import { isPlainObject, type PlainObject } from "../../../values/plain-data.ts";
@@ -62,9 +62,6 @@ locals {
     return needsLayout && !isUnknown(hosts) ? toLayout(hosts) : hosts;
   },
 };
-
-/** Replaces a leading `~` with the home directory. */
-export const expandHome = (path: string): string => path.replace(/^~(?=\/|$)/, homedir());
 
 function parseOptions(options: PlainObject, decrypts: boolean): InventoryConversionOptions {
   const names = ["defer", "ignore", "playbook_dir", "skip_vaulted", "vault_password"];

@@ -2,8 +2,9 @@
  * @module Prompts for the passphrases of private keys. The user enters each passphrase only once, even if many hosts
  * use the key.
  */
+
+import { expandHome } from "../../../platform/files/expand-home.ts";
 import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
-import { expandHome } from "../login/login-defaults.ts";
 import { readText } from "../read-local-file.ts";
 import { canAgentProvideKey } from "./agent-keys.ts";
 import { isMissingPassphraseError, parseKeyText } from "./private-key.ts";

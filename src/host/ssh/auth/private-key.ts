@@ -3,11 +3,11 @@ import { access } from "node:fs/promises";
 import type { ParsedKey } from "ssh2";
 import ssh2 from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
+import { expandHome } from "../../../platform/files/expand-home.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
 import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { HostError, UnusableKeyFileError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
-import { expandHome } from "../login/login-defaults.ts";
 import { readText } from "../read-local-file.ts";
 
 /** A decrypted private key, with a label that identifies it in error messages. */

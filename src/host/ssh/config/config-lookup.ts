@@ -1,9 +1,9 @@
 /** @module Looks up the `ssh_config` settings for one host like ssh(1) does: the first value of each keyword wins. */
 import { dirname, isAbsolute, join } from "node:path";
 import { systemReason } from "../../../diagnostics/system-error.ts";
+import { expandHome } from "../../../platform/files/expand-home.ts";
 import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
-import { expandHome } from "../login/login-defaults.ts";
 import { readText } from "../read-local-file.ts";
 import { parseConfig, type SshConfigDirective, UnclosedQuoteError } from "./config-lines.ts";
 import { expandIncludePattern } from "./include-files.ts";

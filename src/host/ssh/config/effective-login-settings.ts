@@ -2,11 +2,13 @@
  * @module Computes the final SSH connection settings for a host. Explicit settings take precedence over the
  * `ssh_config` files, which take precedence over the defaults.
  */
+
+import { expandHome } from "../../../platform/files/expand-home.ts";
 import { HostError } from "../host-error.ts";
 import { checkHostName, checkLoginNames, checkUserName } from "../login/check-names.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { HostKeyChecking, SshLoginSettings } from "../login/login.ts";
-import { currentUser, expandHome, homeDirectory } from "../login/login-defaults.ts";
+import { currentUser, homeDirectory } from "../login/login-defaults.ts";
 import {
   algorithmKinds,
   configKeywords,

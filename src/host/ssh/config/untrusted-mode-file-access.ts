@@ -5,10 +5,10 @@
  */
 
 import { systemReason } from "../../../diagnostics/system-error.ts";
+import { expandHome } from "../../../platform/files/expand-home.ts";
 import { checkConfiguredPath, isCheckoutUntrusted } from "../../../platform/files/file-access-boundary.ts";
 import { HostError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
-import { expandHome } from "../login/login-defaults.ts";
 import { isOperatorConfig, type SshConfigLookupResult } from "./config-lookup.ts";
 
 /** Keywords of ssh_config(5) whose values are paths that the `ssh2` transport opens. */

@@ -1,6 +1,5 @@
 /** @module Defines the default values of the SSH connection settings. */
-import { homedir, userInfo } from "node:os";
-import { join } from "node:path";
+import { userInfo } from "node:os";
 import type { SshLoginSettings } from "./login.ts";
 
 /**
@@ -50,11 +49,6 @@ const sshConfigSettings = [
   "connectTimeout",
   "keepalive",
 ] as const satisfies readonly (keyof SshLoginSettings)[];
-
-/** Expands a leading `~` in a path to the local user's home directory. */
-export function expandHome(path: string): string {
-  return path === "~" || path.startsWith("~/") ? join(homedir(), path.slice(1)) : path;
-}
 
 let home: string | undefined;
 

@@ -2,9 +2,10 @@
  * @module Converts a host's explicit SSH settings to command-line arguments for the system's `ssh`, which reads all
  * other settings from its own configuration files. The arguments never contain secrets.
  */
+
+import { expandHome } from "../../../platform/files/expand-home.ts";
 import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import type { HostKeyChecking, SshLoginSettings } from "../login/login.ts";
-import { expandHome } from "../login/login-defaults.ts";
 
 /** The temporary ssh-agent and the host key options that were prepared for one `ssh` process. */
 export interface PreparedCredentials {

@@ -3,8 +3,8 @@
  * directory.
  */
 import { statSync } from "node:fs";
-import { homedir } from "node:os";
 import { posix, resolve } from "node:path";
+import { expandHome } from "../../../platform/files/expand-home.ts";
 import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { boolType, setOf, stringType } from "../../../values/type.ts";
@@ -19,11 +19,6 @@ import { parameter, stringArgument, stringFunction } from "./arguments.ts";
 import { decodeUtf8 } from "./encoding.ts";
 import { findMatchingFiles } from "./glob.ts";
 import { type HashAlgorithm, hash } from "./hashes.ts";
-
-/** Replaces a leading `~` in a path with the home directory. */
-function expandHome(path: string): string {
-  return path === "~" || path.startsWith("~/") ? homedir() + path.slice(1) : path;
-}
 
 /**
  * Resolves the path argument of a function such as `file` to an absolute path.
