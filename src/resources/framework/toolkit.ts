@@ -89,7 +89,11 @@ export {
   pathSubject,
 } from "./paths/path-query-key.ts";
 export { requireTrustedParents, requireTrustedTrees, trustChecks } from "./paths/trusted-tree.ts";
-export { requireTrustedContent, requireTrustedLocation } from "./paths/trusted-path.ts";
+export {
+  requireTrustedContent,
+  requireTrustedLocation,
+  requireTrustedMatches,
+} from "./paths/trusted-path.ts";
 export {
   checkWholeFile,
   deleteWholeFile,
@@ -236,6 +240,7 @@ export {
   parseFstab,
   parseFstabEntry,
   findPathsInOptions,
+  resolveMountSource,
   splitOptions,
   unescapeField,
 } from "./system/fstab.ts";

@@ -169,11 +169,34 @@ describeLab("storage kinds", () => {
           type: "cifs",
           options: ["noauto", "credentials=/srv/theirs/login"],
         },
+        ...[
+          { source: "srv/theirs/disk.img", type: "ext4" },
+          { source: "srv/theirs/data", type: "fuse.bindfs" },
+          { source: "bindfs#/srv/theirs/data", type: "fuse" },
+          { source: "/usr:/srv/*/later=RW", type: "fuse.mergerfs" },
+          { source: "/sr?/th*/*", type: "mergerfs" },
+          { source: "overlay", type: "overlay", options: ["noauto", "lowerdir=srv/theirs/data:/usr"] },
+          { source: "files:/a", type: "fuse.sshfs", options: ["noauto", "ssh_command=/srv/theirs/ssh"] },
+        ].map((entry) => ({ path: "/mnt/view", options: ["noauto"], ...entry })),
       ])
         expect(await applyText("mount", settings)).toMatch(
           /other users can change.*allow_replaceable_paths/s,
         );
       expect(await must("cat /etc/fstab; ls /srv/theirs; ! findmnt /mnt/view")).toBe("# theirs\ndata\n");
+    });
+
+    test("remote paths and patterns that match only root's directories are accepted", async () => {
+      for (const entry of [
+        { source: "/usr/*/misc:/etc/pass*/a", type: "fuse.mergerfs", options: ["noauto"] },
+        {
+          source: "files:/tmp/a",
+          type: "fuse.sshfs",
+          options: ["noauto", "subdir=/tmp/a", "IdentityFile=/root/key"],
+        },
+        { source: "tmp/data", type: "zfs", options: ["noauto"] },
+      ])
+        expect(await applyText("mount", { path: "/mnt/view", ...entry })).not.toContain("other users");
+      expect(await must("grep -c /mnt/view /etc/fstab; sed -i /view/d /etc/fstab")).toBe("1\n");
     });
 
     test("an image that a user can modify needs nosuid and nodev", async () => {

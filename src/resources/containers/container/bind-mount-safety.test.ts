@@ -10,3 +10,19 @@ test.each([
 ])("checks the whole host path of --mount=%s", (mount, path) => {
   expect(listContainerHostPaths({ volumes: [], options: [`--mount=${mount}`] })).toEqual([path]);
 });
+
+test.each([
+  ["--mount=type=bind,dst=/srv/a", ["/srv/a"]],
+  ["--mount=type=glob,src=/srv/*/a,dst=/m", ["/srv/*/a"]],
+  ["--mount=dst=/m,volume-opt=o=bind,volume-opt=device=srv/a", ["/srv/a"]],
+  ['--mount=dst=/m,"volume-opt=o=ro,lowerdir=/srv/a:/srv/b"', ["/srv/a", "/srv/b"]],
+  ["--mount=dst=/m,volume-opt=type=nfs,volume-opt=device=:/export", []],
+  ["--env-file=/srv/a:b/env", ["/srv/a:b/env"]],
+  ["--device=/dev/sda:/dev/xvda", ["/dev/sda"]],
+  ["--log-opt=path=/srv/a.log", ["/srv/a.log"]],
+  ["--hooks-dir=/srv/hooks", ["/srv/hooks"]],
+  ["--userns=ns:/srv/ns", ["/srv/ns"]],
+  ["--workdir=/home/app/data", []],
+])("%s refers to the host paths %j", (option, paths) => {
+  expect(listContainerHostPaths({ volumes: [], options: [option] })).toEqual(paths);
+});

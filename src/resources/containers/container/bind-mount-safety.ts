@@ -12,29 +12,14 @@ import {
   lines,
   normalizeSlashes,
   type Operation,
-  requireTrustedLocation,
+  requireTrustedMatches,
+  resolveMountSource,
   script,
   walkFunctions,
 } from "../../framework/index.ts";
 import { engineOperation } from "./engine.ts";
+import { listOptionPaths } from "./option-paths.ts";
 import type { ContainerSettings } from "./schema.ts";
-
-/**
- * Matches the Docker and Podman options that refer to a file on the host, such as `--env-file=PATH`, and captures the
- * path.
- */
-const fileOptionPattern =
-  /^--(?:(?:env|label|hosts)-file|(?:cid|pid|conmon-pid|auth)file|device|init-path)=([^:]*)/;
-
-/**
- * Parses the source paths from the value of `--mount`. The value is a line of CSV, so a quoted field can contain commas
- * and doubled quotes.
- */
-const parseMountSources = (mount: string): readonly string[] =>
-  [...mount.matchAll(/"((?:[^"]|"")*)"|[^,]+/g)].flatMap(
-    ([field, quoted]) =>
-      /(?:^|=)(?:source|src|device)=(.*)/is.exec(quoted?.replaceAll('""', '"') ?? field)?.[1] ?? [],
-  );
 
 /**
  * Returns the mount sources and file arguments in a container's `volumes` and `options`. The result includes volume
@@ -44,11 +29,7 @@ export function listContainerHostPaths({
   volumes,
   options,
 }: Pick<Desired<ContainerSettings>, "volumes" | "options">): readonly string[] {
-  const inOption = (option: string) =>
-    option.startsWith("--mount=")
-      ? parseMountSources(option.slice("--mount=".length))
-      : (fileOptionPattern.exec(option)?.[1] ?? []);
-  return [...volumes.map((volume) => volume.split(":")[0]!), ...options.flatMap(inOption)];
+  return [...volumes.map((volume) => volume.split(":")[0]!), ...options.flatMap(listOptionPaths)];
 }
 
 /**
@@ -61,7 +42,7 @@ export function listVolumeHostPaths(
   const values = new Map(knownEntries(options));
   const isShare = /^(?:cifs|smb)/.test(values.get("type") ?? "");
   return [
-    isShare ? "" : (values.get("device") ?? ""),
+    isShare ? "" : resolveMountSource(values.get("device") ?? "", values.get("type") ?? ""),
     ...findPathsInOptions(values.get("o")?.split(",") ?? []),
   ];
 }
@@ -95,7 +76,7 @@ export function checkBindSources(
   return [
     engineOperation(
       purpose,
-      lines([asRoot, walkFunctions, ...paths.map((path) => requireTrustedLocation(path, reason))]),
+      lines([asRoot, walkFunctions, ...paths.map((path) => requireTrustedMatches(path, reason))]),
       "Use a path whose parent directories only root can write to, or set allow_replaceable_paths = true if you trust those users.",
     ),
   ];

@@ -25,6 +25,7 @@ import {
   expandPorts,
   normalizeVolume,
 } from "./image-port-volume-syntax.ts";
+import { listOptionPaths } from "./option-paths.ts";
 
 /**
  * Checks whether a value contains a line break. Such a value cannot be passed to Docker or Podman with `--env-file`.
@@ -91,6 +92,8 @@ const reservedOptionPattern = /^--(name|env|publish|volume|net|network|label|use
 function checkOption(option: string): string | undefined {
   if (!/^--[a-z][a-z0-9-]*(?:=|$)/.test(option))
     return "must contain exactly one long option per element, such as --memory=512m or --read-only";
+  if (listOptionPaths(option).some((path) => !path.startsWith("/")))
+    return "must use absolute paths for files on the host, because the engine's working directory varies";
   return reservedOptionPattern.test(option)
     ? "must not contain an option that has a dedicated setting. Use name, environment, ports, volumes, networks, labels, user, restart or running instead"
     : undefined;
@@ -190,7 +193,7 @@ export const containerSettings = {
   options: stringList({
     ...listFlags,
     description:
-      'Additional options for the engine\'s `create` command, such as `["--memory=512m", "--read-only"]`.',
+      'Additional options for the engine\'s `create` command, such as `["--memory=512m", "--read-only"]`. Paths on the host must be absolute.',
     check: (options) => options.map(checkOption).find(Boolean),
   }),
   allow_replaceable_paths: allowReplaceablePaths,
@@ -211,7 +214,7 @@ export const containerSettings = {
     optional: true,
     default: false,
     description:
-      "Whether systemd runs the container as `NAME.service`, which is generated from `/etc/containers/systemd/NAME.container`. This requires root privileges and Podman 4.4 or later. Anonymous volumes and other data inside the container do not survive a restart of the service. Defaults to `false`.",
+      "Whether systemd runs the container as `NAME.service`, which is generated from `/etc/containers/systemd/NAME.container`. This requires root privileges and Podman 4.4 or later. Anonymous volumes and other data inside the container do not survive a restart of the service, so the plan warns about anonymous volumes. Defaults to `false`.",
   }),
   rendered: {
     ...renderedText(creationSettings),

@@ -66,12 +66,34 @@ export const overlayLayers = (options: readonly string[]): readonly string[] =>
     .flatMap((list) => list.replaceAll('"', "").match(/(?:\\.|[^:\\])+/g) ?? [])
     .map((layer) => layer.replace(/\\(.)/g, "$1"));
 
-/** Returns the absolute paths in mount options: overlayfs layers and the credentials file of mount.cifs(8). */
+/** Matches the options whose values are not files on the host, such as a path inside the mounted file system. */
+const internalPathOption = /^(?:subvol|(?:X-mount\.)?subdir|pre(?:fix)?path|aname|comment|x-[\w.-]+)=/;
+
+/**
+ * Returns the host paths in mount options: overlayfs layers, credentials files, and any other value that is an absolute
+ * path or a list of them. Relative paths are resolved from `/`, which is the working directory of a mount at boot.
+ */
 export const findPathsInOptions = (options: readonly string[]): readonly string[] =>
-  [
-    ...overlayLayers(options),
-    ...options.flatMap((option) => /^cred(?:entials)?="?([^"]*)/.exec(option)?.[1] ?? []),
-  ].filter((path) => path.startsWith("/"));
+  options.flatMap((option) => {
+    const files =
+      /^(?:cred(?:entials)?|secretfile)="?([^"]*)/.exec(option)?.slice(1) ?? overlayLayers([option]);
+    if (files.length > 0) return files.map((path) => path.replace(/^\/?/, "/"));
+    const value = /^[^=]+="?(\/[^"]*)/.exec(option)?.[1];
+    if (value === undefined || internalPathOption.test(option)) return [];
+    return [...new Set([value, ...value.split(":")])].filter((path) => path.startsWith("/"));
+  });
+
+/** Matches the local file system types whose source is a name, such as a ZFS dataset. */
+const namedSourceType = /^(?:zfs|9p|virtiofs|vboxsf|tmpfs|overlay|fuse(?:\..*)?)$/;
+
+/**
+ * Returns the absolute form of a source that mount(8) would open as a relative path at boot. Other sources, such as tags
+ * and network shares, are returned unchanged.
+ */
+export const resolveMountSource = (source: string, type: string): string =>
+  /^(?:\/|[A-Z]+=|[^/]*:|$)/.test(source) || networkType.test(type) || namedSourceType.test(type)
+    ? source
+    : `/${source}`;
 
 /** Common file system types that `/proc/filesystems` may not list, for example because their module is not loaded yet. */
 export const commonFileSystemTypes: readonly string[] =

@@ -87,7 +87,7 @@ export const mountSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to allow paths in directories that other users can modify, such as a home directory. This covers the mount point, a local source, and paths in options such as `lowerdir`. Those users could gain root access by replacing a path with a symbolic link that is followed at the next boot. This setting also lets you omit `nosuid` and `nodev` when you mount an image file that other users can modify. Defaults to `false`, in which case Conn3x neither mounts these unsafe entries nor writes them to `/etc/fstab`.",
+      "Whether to allow paths in directories that other users can modify, such as a home directory. This covers the mount point, a local source, and paths in options such as `lowerdir` or `IdentityFile`. Those users could gain root access by replacing a path with a symbolic link that is followed at the next boot. This setting also lets you omit `nosuid` and `nodev` when you mount an image file that other users can modify. Defaults to `false`, in which case Conn3x neither mounts these unsafe entries nor writes them to `/etc/fstab`.",
   }),
   uuid: deviceUuid,
   boot_error: string({

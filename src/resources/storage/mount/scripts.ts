@@ -11,7 +11,9 @@ import {
   lines,
   raw,
   requireTrustedLocation,
+  requireTrustedMatches,
   requireTrustedTrees,
+  resolveMountSource,
   type Script,
   script,
   walkFunctions,
@@ -39,12 +41,15 @@ const hasLocalSource = ({ source, type, options }: FstabEntry): boolean =>
   isBind(options) || (/^\/(?!\/|dev\/(?!shm\/))/.test(source) && !type.startsWith("fuse."));
 
 /**
- * Returns the local paths in a FUSE mount's source. For example, mergerfs takes a colon-separated list of directories.
+ * Returns the local paths in a FUSE mount's source, which may start with `PROGRAM#`. For example, mergerfs takes a
+ * colon-separated list of patterns, each with an optional mode such as `=RW`. `HOST:PATH` is a remote source.
  */
-const fuseSources = ({ source, type }: FstabEntry): readonly string[] =>
-  type.startsWith("fuse.") && source.startsWith("/")
-    ? source.split(":").filter((path) => path.startsWith("/"))
-    : [];
+function fuseSources({ source, type }: FstabEntry): readonly string[] {
+  if (!/^(?:fuse(?:\.|$)|mergerfs$)/.test(type) || /^[A-Z]+=/.test(source)) return [];
+  const list = source.replace(/^[\w.-]+#/, "");
+  if (/^[^/]*:/.test(list) && !/mergerfs|unionfs/.test(type + source)) return [];
+  return list.split(":").map((path) => path.replace(/=(?:RW|RO|NC)\b.*/, "").replace(/^\/?/, "/"));
+}
 
 /**
  * Normalises a source such as `//srv/a.img` or `/dev/../srv/a.img`, which would otherwise be mistaken for a network
@@ -61,10 +66,13 @@ function withPlainSource(entry: FstabEntry): FstabEntry {
  * mount at boot would follow.
  */
 export function refuseReplaceablePaths(configured: FstabEntry): Script {
-  const entry = withPlainSource(configured);
+  const entry = withPlainSource({
+    ...configured,
+    source: resolveMountSource(configured.source, configured.type),
+  });
   const paths = [
     entry.path,
-    ...(hasLocalSource(entry) ? [entry.source] : fuseSources(entry)),
+    ...(hasLocalSource(entry) ? [entry.source] : []),
     ...findPathsInOptions(entry.options),
   ];
   const reason =
@@ -72,6 +80,7 @@ export function refuseReplaceablePaths(configured: FstabEntry): Script {
   return lines([
     walkFunctions,
     ...paths.map((path) => requireTrustedLocation(path, reason)),
+    ...fuseSources(entry).map((pattern) => requireTrustedMatches(pattern, reason)),
     refuseUntrustedImage(entry),
   ]);
 }
