@@ -55,6 +55,10 @@ describeLab("diagnostic codes of containers", () => {
       settings: quadlet,
       detail: "Quadlets require Podman 4.4 or later",
     });
+    triggers("container", "quadlet-anonymous-volume", {
+      settings: quadlet,
+      detail: "anonymous volumes at /data",
+    });
     triggers("container", "unsupported-variable-line-ending", {
       settings: `${web}; environment = { A = "1\\r\\n2" }`,
       detail: "Podman converts CR LF to LF",

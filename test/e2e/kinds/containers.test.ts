@@ -150,6 +150,8 @@ describeLab("containers", () => {
         { ...base, options: ["--mount=type=volume,dst=/data,volume-opt=device=/home/plain/own"] },
       ],
       ["--env-file", "container", { ...base, options: ["--env-file=/home/plain/env"] }],
+      ["a pattern", "container", { ...base, options: ["--mount=type=glob,src=/home/*/own,dst=/data"] }],
+      ["a relative device", "container_volume", boundVolume("home/plain/own")],
       ["device", "container_volume", boundVolume("/home/plain/own")],
       [
         "lowerdir",
@@ -213,6 +215,19 @@ describeLab("containers", () => {
   test("rejects quadlets on Debian 12's Podman, and requires engine if both engines are installed", async () => {
     await refused("container", { name: "new", image: "web", quadlet: true }, "Podman 4.4");
     await refused("container", { name: "new", image: "web" }, "Set engine");
+  });
+
+  test("the plan warns about the anonymous volumes that a quadlet would lose", async () => {
+    await must("podman create --name unnamed localhost/web:1");
+    const listCodes = async (settings: PlainObject) =>
+      (await planProblems("container", { image: "localhost/web:1", quadlet: true, ...settings })).map(
+        ({ code }) => code,
+      );
+    const volumes = ["named:/data"];
+    expect(await listCodes({ name: "fresh" })).toContain("quadlet-anonymous-volume");
+    expect(await listCodes({ name: "unnamed", volumes })).toContain("quadlet-anonymous-volume");
+    expect(await listCodes({ name: "fresh", volumes })).not.toContain("quadlet-anonymous-volume");
+    await must("podman rm -v unnamed");
   });
 
   test("Podman keeps CR LF only in a secret variable", async () => {

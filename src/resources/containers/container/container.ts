@@ -14,6 +14,7 @@
  */
 
 import { defineStep, getFileText, type Planned, type SettingReader } from "../../framework/index.ts";
+import { listAnonymousPaths, warnOfAnonymousVolumes } from "./anonymous-volumes.ts";
 import { claimContainer } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisiteQuery, quadletPaths } from "./facts.ts";
@@ -61,11 +62,15 @@ export const containerKind = defineStep({
       quadlet
         ? getFileText(quadlet.secrets)
         : container && formatAssignments(readSecretEnvironment(container)).join("\0"),
+    warnings: ({ settings, facts }) => warnOfAnonymousVolumes(settings, facts),
     onFailure: reportEngineFailure("container"),
   },
   preconditions: ({ planned, facts }) => checkPrerequisites(planned, facts),
   plan: {
     modify: planQuadlet,
+    // The refresh has already checked an existing quadlet with its previous image.
+    check: ({ planned, prior, facts }) =>
+      prior?.quadlet === true && prior.image === planned.image ? [] : warnOfAnonymousVolumes(planned, facts),
     sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
   },
   apply: applyContainer,
@@ -82,9 +87,10 @@ function describeSideEffects(planned: Planned<ContainerSettings>, facts: Contain
   const newVolumes = listNamedVolumes(planned.volumes).filter(
     (name) => facts.prerequisites?.includes(`volume ${name}`) === false,
   );
+  const kept = facts.quadlet && listAnonymousPaths(facts).length > 0 ? "named volumes" : "volumes";
   return [
     ...(pulls ? ["pulls the image"] : []),
     ...newVolumes.map((name) => `creates the volume ${name} unless an earlier step does`),
-    ...(outdated ? ["recreates the container, which discards any data outside its volumes"] : []),
+    ...(outdated ? [`recreates the container, which discards any data outside its ${kept}`] : []),
   ];
 }

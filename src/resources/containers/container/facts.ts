@@ -33,6 +33,8 @@ interface ContainerInspectConfig {
   readonly Env?: readonly string[] | null;
   readonly Labels?: Readonly<Record<string, string>> | null;
   readonly User?: string;
+  /** Its keys are the paths on which the engine mounts anonymous volumes. */
+  readonly Volumes?: object | null;
 }
 
 /** The relevant fields in the output of `container inspect`. */

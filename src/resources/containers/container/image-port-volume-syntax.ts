@@ -76,3 +76,14 @@ export function normalizeVolume(text: string): string {
 /** Returns the names of the volumes in a container's `volumes`, without the bind mounts. */
 export const listNamedVolumes = (volumes: Plain): readonly string[] =>
   knownStrings(volumes).flatMap((volume) => /^([^/:][^:]*):/.exec(volume)?.[1] ?? []);
+
+/** Returns a list that includes every path in the container on which `volumes` or `options` mount something. */
+export const listMountedPaths = (
+  volumes: readonly string[],
+  options: readonly string[],
+): readonly string[] => [
+  ...volumes.flatMap((volume) => normalizeVolume(volume).split(":")[1] ?? []),
+  ...options
+    .filter((option) => /^--(?:mount|tmpfs)=/.test(option))
+    .flatMap((option) => option.split(/[=,:]/)),
+];

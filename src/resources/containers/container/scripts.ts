@@ -3,7 +3,7 @@ import { lines, raw, type Script, script } from "../../framework/index.ts";
 import { formatAssignments } from "./engine.ts";
 import { withVariables } from "./environment-variables.ts";
 import { type ContainerFacts, type InspectedContainer, previousName } from "./facts.ts";
-import { normalizeVolume } from "./image-port-volume-syntax.ts";
+import { listMountedPaths } from "./image-port-volume-syntax.ts";
 import { isAnonymousVolume } from "./settings-from-inspect.ts";
 import { type ContainerSpec, formatRecordLabel } from "./settings-label.ts";
 
@@ -113,12 +113,7 @@ function listInheritedVolumes(
   { volumes, options }: ContainerSpec,
   container: InspectedContainer | undefined,
 ): readonly string[] {
-  const mountedPaths = [
-    ...volumes.map((volume) => normalizeVolume(volume).split(":")[1]),
-    ...options
-      .filter((option) => /^--(?:mount|tmpfs)=/.test(option))
-      .flatMap((option) => option.split(/[=,:]/)),
-  ];
+  const mountedPaths = listMountedPaths(volumes, options);
   return (container?.Mounts ?? [])
     .filter((mount) => isAnonymousVolume(mount) && !mountedPaths.includes(mount.Destination))
     .map(({ Name, Destination }) => `${Name}:${Destination}`);
