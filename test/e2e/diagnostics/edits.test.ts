@@ -70,6 +70,10 @@ describeLab("diagnostic codes of file edits", () => {
   });
 
   triggers("hosts_entry", "missing-argument", { settings: 'name = "db"', detail: 'Set "addresses"' });
+  triggers("hosts_entry", "line-too-long", {
+    settings: 'name = "db"; addresses = ["192.0.2.1"]; aliases = formatlist("alias%d", range(100))',
+    detail: "musl",
+  });
   triggers("hosts_entry", "invalid-localhost-address", {
     settings: 'name = "localhost"; addresses = ["192.0.2.1"]',
     detail: "refers to localhost",

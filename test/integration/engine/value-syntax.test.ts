@@ -84,6 +84,10 @@ describe("a value that has a special meaning to the program that reads it", () =
     ["container", "command", ["find", ";", "/bin/x"], ["sh", "-c", "a ; b"], quadlet],
     ["container", "volumes", ["/a:/b\\"], ["/a:/b\\:rw"], quadlet],
     ["container", "volumes", ["/a:/b "], ["/a:/b :rw"], quadlet],
+    ["container", "options", ["--env-file=../app.env"], ["--device=nvidia.com/gpu=all", "--runtime=crun"]],
+    ["container", "options", ["--mount=type=bind,src=./a,dst=/a"], ["--mount=type=volume,src=a,dst=/a"]],
+    ["container", "options", ["--security-opt=seccomp=a.json"], ["--security-opt=seccomp=unconfined"]],
+    ["hosts_entry", "aliases", [`${"a".repeat(490)}192.0.2.66`, "bank"], ["a".repeat(250), "bank"]],
     ["cron", "command", "echo a\\", "find / -exec true \\;"],
     ["cron", "environment", { A: `"a" 'b'` }, { A: `a "b" 'c'` }],
     ["timer", "cwd", "/srv/cache/ ", "/srv/cache/ a"],
@@ -132,6 +136,7 @@ describe("a value that has a special meaning to the program that reads it", () =
     ["ini", "key", "/etc/my.cnf", 4094],
     ["ini", "value", "/etc//login.defs", 1023],
     ["line", "line", "/etc/default/useradd", 1023],
+    ["line", "line", "/etc/hosts", 511],
     ["line", "line", "/etc/security/limits.d/a.conf", 1023],
   ] as const)("%s refuses a long %s that the reader of %s would split", ([kind, setting, path, bytes]) => {
     const refused = (path: string, text: string) =>

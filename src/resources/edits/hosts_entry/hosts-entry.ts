@@ -12,6 +12,7 @@
 
 import {
   type Config,
+  checkLineLength,
   checkPresence,
   type DeleteRequest,
   type Diagnostic,
@@ -43,7 +44,11 @@ export const hostsEntryKind = defineStep({
   }
 }`,
   settings: hostsEntrySettings,
-  validate: ({ config }) => [...checkPresence(config, ["addresses"]), ...checkLocalhost(config)],
+  validate: ({ config }) => [
+    ...checkPresence(config, ["addresses"]),
+    ...checkLocalhost(config),
+    ...checkLength(config),
+  ],
   ...file,
   occupies: {
     ...file.occupies,
@@ -102,4 +107,15 @@ function checkLocalhost({ name, aliases, addresses }: Config<HostsEntrySettings>
   const detail =
     "The name or one of the aliases refers to localhost, which may only resolve to addresses in 127.0.0.0/8 or to ::1. If you took the name from a host's facts, first change that host's hostname to something other than localhost.";
   return [errorAt("addresses", "invalid-localhost-address", "Invalid address for localhost", detail)];
+}
+
+/** Rejects names that do not fit on one line. musl would read the end of a name as the address of the following names. */
+function checkLength({ name, aliases, addresses, state }: Config<HostsEntrySettings>): readonly Diagnostic[] {
+  const [longest = ""] = knownStrings(addresses).toSorted((a, b) => b.length - a.length);
+  const line = [longest, ...knownStrings([name]), ...knownStrings(aliases)].join(" ");
+  return checkLineLength(
+    { path: hostsFile, state },
+    knownStrings(aliases).length > 0 ? "aliases" : "name",
+    line,
+  );
 }

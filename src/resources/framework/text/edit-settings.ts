@@ -91,13 +91,14 @@ export const checkEntryName = (name: string): string | undefined =>
     : undefined;
 
 /**
- * Programs with a fixed line buffer, which misread the rest of an overlong line as a new line. Their limits are 4094
- * and 1023 bytes. `maxBytes` is slightly lower to allow for existing white space on the line.
+ * Programs with a fixed line buffer, which misread the rest of an overlong line as a new line. Their limits are 4094,
+ * 1023 and 511 bytes. `maxBytes` is slightly lower to allow for existing white space on the line.
  */
 const readers = [
   { name: "MySQL and MariaDB", files: /\/(?:mysql|my\.cnf\.d)\/.*\.cnf$|[/.]my\.cnf$/, maxBytes: 4000 },
   { name: "The shadow utilities", files: /\/etc\/(?:login\.defs|default\/useradd)$/, maxBytes: 900 },
   { name: "PAM sessions", files: /\/etc\/security\/limits\.(?:conf$|d\/)/, maxBytes: 900 },
+  { name: "The musl C library", files: /\/etc\/hosts$/, maxBytes: 500 },
 ];
 
 /** Returns an error if `line` is too long for the program that reads the file, such as MySQL. */
