@@ -234,5 +234,14 @@ END`);
       await must("! ls /etc/systemd/system/prepared.*");
       await removed("timer", await settled("timer", { ...timer, cwd: "/srv/job", user: "plain" }));
     });
+
+    test("a timer does not run in a directory in /tmp that a user has created again", async () => {
+      await must("mkdir /tmp/spool");
+      const timer = { name: "spool", on_calendar: "yearly", command: ": >ran", cwd: "/tmp/spool" };
+      const stored = await settled("timer", { ...timer, environment: { PATH: "/opt/bin" } });
+      await must("systemctl start spool && rm /tmp/spool/ran && rmdir /tmp/spool");
+      await must("runuser -u plain mkdir /tmp/spool && ! systemctl start spool && [ ! -e /tmp/spool/ran ]");
+      await removed("timer", stored);
+    });
   });
 });

@@ -91,7 +91,7 @@ export const timerSettings = {
   cwd: string({
     optional: true,
     description:
-      "The working directory of the command. If it is inside a shared directory such as `/tmp`, it must already exist and be owned by root or by `user`.",
+      "The working directory of the command. If it is inside a shared directory such as `/tmp`, it must already exist and be owned by root or by `user`. The service checks this again before each run.",
     check: allOf(
       checkAbsolutePath,
       unitValue,
