@@ -145,6 +145,16 @@ echo 'open("/tmp/ran", "w")' >/srv/theirs/sitecustomize.py`);
       ["chown plain /srv/wheels/extra-1.0-py3-none-any.whl", "/srv/wheels/extra-1.0-py3-none-any.whl"],
       ["ln -s /srv/theirs/extra.whl /srv/wheels/extra-2.0-py3-none-any.whl", "/srv/theirs"],
       ["install -d -o plain /opt/guarded/share", "/opt/guarded/share"],
+      ["install -d -o plain /opt/guarded/etc", "/opt/guarded/etc"],
+      [
+        `install -d -o plain /opt/guarded/src; ${list("-e git+https://localhost/a#egg=a")}`,
+        "/opt/guarded/src",
+      ],
+      [`echo '<a href="../theirs/extra-2.0-py3-none-any.whl">' >/srv/wheels/links.html`, "/srv/theirs"],
+      [
+        `echo '<base href="file:///srv/theirs/"><A HREF=extra-2.0.tar.gz#md5=0>' >/srv/app/a.html; ${list("extra\\n-f a.html")}`,
+        "/srv/theirs",
+      ],
       [`echo /srv/theirs >${site}/editable.pth`, "/srv/theirs"],
       ["sed -i 's|^home.*|home = /srv/theirs/bin|' /opt/guarded/pyvenv.cfg", "/srv/theirs"],
       ["printf '[global]\\nfind_links = /srv/theirs\\n' >/opt/guarded/pip.conf", "/srv/theirs"],
@@ -165,6 +175,7 @@ cp -al /opt/guarded.saved /opt/guarded; cp -a /srv/wheels.saved /srv/wheels`);
     await sh(`cd /opt/guarded; install -d -o plain html; cp /srv/theirs/sitecustomize.py html/__init__.py
 rm bin/activate`);
     await sh(`echo extra >/srv/app/more.txt; ${list("# not /srv/theirs\\n-r more.txt  # nor /srv/theirs")}`);
+    await sh(`echo '<a href="../">up</a><a href="extra-1.0-py3-none-any.whl">' >/srv/wheels/index.html`);
     const repaired = await converge("python_environment", venv, stored);
     expect(await sh("find /tmp -maxdepth 1 -name ran")).toBe("");
     expect(await sh("/opt/guarded/bin/python -Bm extra; chown plain /opt/guarded/lib")).toBe("1.0");

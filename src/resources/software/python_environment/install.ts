@@ -113,7 +113,7 @@ c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-vers
     requireTrustedEnvironment,
     requireTrustedSettings(desired),
     buildVenvScript(desired, change.venv),
-    ...(runsPip ? [inDirectory(requireTrustedReferences(file))] : []),
+    ...(runsPip ? [inDirectory(requireTrustedReferences(desired))] : []),
     // Install first, so that a failure uninstalls nothing. After uninstalling the dropped packages, install again to
     // restore any that are still needed as dependencies.
     ...installs,

@@ -26,17 +26,18 @@ ${listRecordedFiles} | sed 's|/[^/]*$||' | sort -u | c3x_require_trusted_list c3
 /**
  * Returns a script that fails if another user can modify the Python interpreters, their standard libraries or any path
  * in the step's settings. It must run after {@link requireTrustedEnvironment}. System libraries under `/usr/lib` are
- * not scanned. `share` is checked because pip follows symbolic links when it installs data files there.
+ * not scanned. `share`, `etc` and `man` are checked because pip follows symbolic links when it installs data files
+ * there.
  */
 export function requireTrustedSettings(desired: Desired<PythonEnvironmentSettings>): Script {
   const paths = [
-    ...[desired.requirements_file, desired.index_url].flatMap((location) => location ?? []),
-    ...(desired.find_links ?? []),
+    ...[desired.requirements_file ?? []].flat(),
+    ...listLocalIndexes(desired),
     ...(desired.packages ?? []).flatMap((requirement) => parseRequirementUrl(requirement) ?? []),
   ].flatMap((location) => toLocalPath(location) ?? []);
   return script`interpreter=$(command -v ${desired.python})
 home=$(sed -n 's/^home *= *//p' pyvenv.cfg 2>/dev/null)
-c3x_require_trusted "\${home:-.}" && c3x_require_trusted_tree "\${interpreter:-bin}" share ${paths} || exit
+c3x_require_trusted "\${home:-.}" && c3x_require_trusted_tree "\${interpreter:-bin}" share etc man ${paths} || exit
 prefix=\${interpreter%/*/*}
 [ ! -f "$prefix/pyvenv.cfg" ] || c3x_require_trusted_tree "$prefix/pyvenv.cfg" "$prefix/lib" || exit
 for program in "$interpreter" bin/python "\${home:+$home/python3}"; do
@@ -46,14 +47,16 @@ done`;
 }
 
 /**
- * A Python program that prints every possible local path in the requirements files, pip's configuration files and
- * `.pth` files, so that its permissions can be checked. See pip's "Requirements File Format" and "Configuration", and
+ * A Python program that prints every possible local path in the requirements files, pip's configuration files, local HTML
+ * pages of links and `.pth` files, so that its permissions can be checked. See pip's "Requirements File Format" and "Configuration", and
  * Python's `site` module.
  */
 const listReferences = String.raw`import codecs, configparser, glob, os, re, shlex, sys
-from urllib.parse import unquote, urlsplit
+from html.parser import HTMLParser
+from urllib.parse import quote, unquote, urljoin, urlsplit
 
 seen = set()
+archive = r"\.(whl|zip|tar|t[gbxl]z|tar\.\w+)$"
 
 def report(path):
     sys.stdout.buffer.write(os.fsencode(path).replace(b"\n", b"\1") + b"\n")
@@ -79,6 +82,25 @@ def locate(value, base):
     path = os.path.join(os.getcwd(), base, os.path.expanduser(value))
     return sorted({path, os.path.normpath(path)})
 
+def links(location):
+    report(location)
+    pages = [location] + [os.path.join(directory, name) for directory, _, names in os.walk(location) for name in names]
+    for page in pages:
+        if not re.search(r"(?i)\.s?html?(\.\w+)?$", page) or not os.path.isfile(page):
+            continue
+        tags = []
+        parser = HTMLParser()
+        parser.handle_starttag = lambda tag, attributes: tags.append((tag, dict(attributes).get("href")))
+        with open(page, encoding="utf-8", errors="surrogateescape") as file:
+            parser.feed(file.read())
+        base = next((href for tag, href in tags if tag == "base" and href), "file://" + quote(os.fsencode(page)))
+        for url in (urljoin(base, href) for tag, href in tags if tag == "a" and href):
+            # pip ignores other links, such as the one to the parent directory.
+            if "egg=" in url or re.search(archive, unquote(urlsplit(url).path).rstrip("/"), re.I):
+                for path in locate(url, "."):
+                    if not path.startswith(os.path.join(location, "")):
+                        report(path)
+
 def option(name, value, base):
     def matches(short, *names):
         return name == short or len(name) > 3 and any(full.startswith(name) for full in names)
@@ -88,8 +110,14 @@ def option(name, value, base):
     elif matches("-f", "--find-links"):
         near = [path for path in locate(value, base) if os.path.exists(path)]
         for path in near or locate(value, "."):
-            report(path)
-    elif matches("-i", "--index-url", "--extra-index-url", "--pypi-url") or matches("-e", "--editable"):
+            links(path)
+    elif matches("-i", "--index-url", "--extra-index-url", "--pypi-url"):
+        for path in locate(value, "."):
+            links(path)
+    elif matches("-e", "--editable"):
+        # pip clones an editable repository into src, and reuses a checkout that is already there.
+        if re.match(r"\w+\+\w+:", value):
+            report(os.path.join(environment, "src"))
         for path in locate(re.sub(r"\[[^]]*\]$", "", value), "."):
             report(path)
 
@@ -104,16 +132,18 @@ def requirements(path):
         line = re.sub(r"\$\{([A-Z0-9_]+)\}", lambda match: os.environ.get(match.group(1)) or match.group(0), re.sub(r"\s#.*", "", line))
         target, options = re.match(r"(.*?)((?:(?:^| )-.*)?)$", line.strip()).groups()
         target = re.sub(r"^[\w.-]+\s*(\[[^]]*\])?\s*@\s*|\[[^]]*\]$", "", target.split(";")[0].strip())
-        if re.search(r"(?i)/|^\.|^file:|\.(whl|zip|tar|t[gbxl]z|tar\.\w+)$", target):
+        if re.search(r"(?i)/|^\.|^file:|" + archive, target):
             option("-e", target, ".")
         words = shlex.split(options)
         for word, following in zip(words, words[1:] + [""]):
             name, value = word.partition("=")[::2] if word.startswith("--") else (word[:2], word[2:])
             option(name, value or following, os.path.dirname(path))
 
-environment = sys.argv[1]
-for path in sys.argv[2:]:
-    requirements(path)
+environment, requirements_file = sys.argv[1:3]
+if requirements_file:
+    requirements(requirements_file)
+for path in sys.argv[3:]:
+    links(path)
 for path in "/etc/xdg/pip", "/etc", "~/.pip", os.environ.get("XDG_CONFIG_HOME", "~/.config") + "/pip", environment:
     path = os.path.expanduser(path) + "/pip.conf"
     if os.path.exists(path):
@@ -129,11 +159,15 @@ for path in glob.glob(glob.escape(environment) + "/lib*/*/site-packages/*.pth"):
             report(os.path.join(os.path.dirname(path), line.rstrip()))
 `;
 
+/** Returns the paths of the local `index_url` and `find_links` locations. URLs are left out, because they may contain tokens. */
+const listLocalIndexes = ({ index_url, find_links }: Desired<PythonEnvironmentSettings>): readonly string[] =>
+  [index_url ?? [], find_links ?? []].flat().flatMap((location) => toLocalPath(location) ?? []);
+
 /**
  * Returns a script that exits with an error if another user can modify a path that pip's input files refer to. It must
  * run after {@link requireTrustedSettings}, in pip's working directory and with `environment` set. `-S` prevents Python
  * from processing `.pth` files before they are checked.
  */
-export const requireTrustedReferences = (requirementsFile: string | null): Script =>
-  script`references=$("$environment/bin/python" -I -S -c ${listReferences} "$environment" ${requirementsFile === null ? [] : [requirementsFile]}) || exit
+export const requireTrustedReferences = (desired: Desired<PythonEnvironmentSettings>): Script =>
+  script`references=$("$environment/bin/python" -I -S -c ${listReferences} "$environment" ${desired.requirements_file ?? ""} ${listLocalIndexes(desired)}) || exit
 printf '%s\n' "$references" | c3x_require_trusted_list c3x_require_trusted_tree || exit`;
