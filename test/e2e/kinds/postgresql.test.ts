@@ -116,6 +116,36 @@ describeLab("PostgreSQL", () => {
     ]);
   });
 
+  test("a step does not restrict the role that it logs in as", async () => {
+    await sql("CREATE ROLE warden LOGIN CREATEROLE PASSWORD 'warden-word' IN ROLE pg_monitor");
+    const login = { login_host: "127.0.0.1", login_user: "warden", login_password: "warden-word" };
+    const own = { name: "warden", ...login };
+    const cases: readonly (readonly [string, PlainObject])[] = [
+      ["role", { ...own, valid_until: "2001-01-01" }],
+      ["role", { ...own, connection_limit: 0 }],
+      ["role", { ...own, create_role: false }],
+      ["role", { ...own, member_of: [] }],
+      ["role", { ...own, settings: { statement_timeout: "1" } }],
+      ["role", { name: "postgres", settings: { default_transaction_read_only: "on" } }],
+      ["role", { name: "postgres", settings: { session_preload_libraries: "missing" } }],
+      ["role", { name: "postgres", settings: { role: "pg_monitor" } }],
+      ["database", { name: "postgres", connection_limit: 0, ...login }],
+    ];
+    for (const [kind, settings] of cases)
+      expect
+        .soft(await planProblems(`postgresql_${kind}`, settings), JSON.stringify(settings))
+        .toMatchObject([{ code: "database-lockout" }]);
+    const harmless = {
+      valid_until: "2999-01-01",
+      connection_limit: 2,
+      settings: { statement_timeout: "30s" },
+    };
+    await settled("postgresql_role", { ...own, ...harmless });
+    // Neither setting restricts a superuser with peer authentication.
+    await settled("postgresql_role", { name: "postgres", valid_until: "2001-01-01", connection_limit: 0 });
+    await sql("ALTER ROLE postgres VALID UNTIL 'infinity' CONNECTION LIMIT -1");
+  });
+
   test("the documented examples grant access to later tables and keep the data on destroy", async () => {
     // This is the guide's example for `custom`. Its role will own a table, so it must be kept.
     const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/custom-steps.md"), "utf8");

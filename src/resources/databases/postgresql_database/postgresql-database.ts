@@ -50,7 +50,12 @@ import {
   runInDatabase,
   selectJson,
 } from "../shared/psql.ts";
-import { createServerIdHooks, loginSettingNames, planServerDefaults } from "../shared/settings.ts";
+import {
+  createServerIdHooks,
+  lockoutErrorAt,
+  loginSettingNames,
+  planServerDefaults,
+} from "../shared/settings.ts";
 import { type DatabaseSettings, databaseSettings } from "./schema.ts";
 
 interface DatabaseFacts extends PostgresqlServerFacts {
@@ -146,11 +151,28 @@ ${selectJson({ available: "ARRAY(SELECT name FROM pg_available_extensions)" })}
 ${runInDatabase(name, selectJson({ installed: "ARRAY(SELECT extname FROM pg_extension)" }))}`;
 }
 
+/**
+ * Returns how many connections to the database Conn3x needs. Every step logs in to `postgres`, and psql opens a second
+ * connection before it closes the first. Extensions are read in the database itself.
+ */
+function countNeededConnections({ name, extensions }: Planned<DatabaseSettings>): number {
+  if (name === "postgres") return 2;
+  return knownStrings(extensions).length > 0 ? 1 : 0;
+}
+
 function checkDatabase(
   planned: Planned<DatabaseSettings>,
-  { database, fixed = {}, roles, databases, available = [] }: DatabaseFacts,
+  { database, fixed = {}, roles, databases, available = [], isSuperuser }: DatabaseFacts,
 ): readonly Diagnostic[] {
+  const { connection_limit: limit } = planned;
+  const locksOut =
+    !isSuperuser &&
+    typeof limit === "number" &&
+    limit !== database?.connection_limit &&
+    limit >= 0 &&
+    limit < countNeededConnections(planned);
   return [
+    ...(locksOut ? [lockoutErrorAt("connection_limit", "leave too few connections for")] : []),
     ...reportUnknownNames("owner", "role", knownStrings([planned.owner]), roles),
     ...reportUnknownNames(
       "template",

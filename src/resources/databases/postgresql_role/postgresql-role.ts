@@ -24,7 +24,6 @@ import {
   type PartialValues,
   type Planned,
   type Problems,
-  persistentErrorAt,
   reportUnknownNames,
   type Stored,
 } from "../../framework/index.ts";
@@ -49,6 +48,7 @@ import {
   loginSettingNames,
   planServerDefaults,
 } from "../shared/settings.ts";
+import { checkOwnRole } from "./own-role.ts";
 import { type RoleSettings, roleFlags, roleSettings } from "./schema.ts";
 import { hashPassword, isHashOf } from "./scram.ts";
 
@@ -122,27 +122,13 @@ export const postgresqlRoleKind = defineStep({
 const checkDrop = ({ name }: { readonly name: string }, { role, self }: RoleFacts): readonly Diagnostic[] =>
   role !== undefined && name === self ? [lockoutError] : [];
 
-function checkRole(planned: Planned<RoleSettings>, { roles, self, role }: RoleFacts): Problems {
-  const isOwnRole = planned.name === self;
-  return [
-    ...reportUnknownNames("member_of", "role", knownStrings(planned.member_of), roles),
-    ...(isOwnRole && causesLockout(planned) ? [lockoutError] : []),
-    ...(isOwnRole && planned.superuser === false && role?.superuser === true ? [selfDemotionError] : []),
-  ];
-}
+const checkRole = (planned: Planned<RoleSettings>, { roles, self, role }: RoleFacts): Problems => [
+  ...reportUnknownNames("member_of", "role", knownStrings(planned.member_of), roles),
+  ...(planned.name === self ? checkOwnRole(planned, role ?? {}) : []),
+];
 
 const dropRole = (settings: PostgresqlRoleQueryKey, { role }: RoleFacts): readonly Operation[] =>
   executeSql(psql, settings, "drop the role", role ? [`DROP ROLE ${quoteIdentifier(settings.name)};`] : []);
-
-const selfDemotionError = persistentErrorAt(
-  "superuser",
-  lockoutError.code,
-  lockoutError.summary,
-  "This step would remove superuser status from the role that Conn3x uses to connect to the database, so Conn3x could not undo the change. Set login_user to a different superuser.",
-);
-
-const causesLockout = ({ login, password, login_password: current }: Planned<RoleSettings>): boolean =>
-  login === false || (typeof password === "string" && typeof current === "string" && password !== current);
 
 function buildRoleQuery({ name }: PostgresqlRoleQueryKey): string {
   const role = jsonObject({

@@ -93,6 +93,8 @@ else ${asEffectiveUser}; fi`;
 export interface PostgresqlServerFacts extends DatabaseServerIdentity {
   /** The name of the PostgreSQL role that Conn3x is connected as. */
   readonly self: string;
+  /** Whether that role is a superuser, to which connection limits do not apply. */
+  readonly isSuperuser: boolean;
   readonly roles: readonly string[];
   readonly databases: readonly string[];
 }
@@ -126,6 +128,7 @@ export const postgresqlFacts = <
     subject,
     common: selectJson({
       self: "session_user",
+      isSuperuser: "(SELECT rolsuper FROM pg_roles WHERE rolname = session_user)",
       roles: "ARRAY(SELECT rolname FROM pg_roles)",
       databases: "ARRAY(SELECT datname FROM pg_database)",
     }),

@@ -6,6 +6,7 @@ import {
   type Attribute,
   credentialFlag,
   credentialsKey,
+  type Diagnostic,
   type IdHooks,
   type ModifyRequest,
   number,
@@ -76,6 +77,19 @@ export const lockoutError = persistentErrorAt(
   "Step would lock itself out",
   "This step modifies the account that Conn3x uses to connect to the database. Conn3x would not be able to log in after the change. Set login_user to a different account.",
 );
+
+/**
+ * Returns the error for a setting that would keep Conn3x from managing the server with its own account.
+ *
+ * @param change a verb phrase for the change, which is followed by "the account that Conn3x uses"
+ */
+export const lockoutErrorAt = (setting: string, change: string): Diagnostic =>
+  persistentErrorAt(
+    setting,
+    lockoutError.code,
+    lockoutError.summary,
+    `This step would ${change} the account that Conn3x uses to connect to the database, so Conn3x might not be able to undo the change. Set login_user to a different administrator.`,
+  );
 
 /** The schema of the database connection settings, such as `login_host` and `login_user`. */
 export type DatabaseConnectionSchema = ReturnType<typeof loginSettings>;
