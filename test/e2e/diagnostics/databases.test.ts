@@ -76,6 +76,15 @@ describeLab("diagnostic codes of databases", () => {
       settings: 'user = "lender"; database = "lib_a"; privileges = ["SELECT"]',
       detail: "`lib\\_a`.* with different privileges (INSERT)",
     });
+    triggers("mysql_grant", "wildcard-database-grant", {
+      setUp: mysql("CREATE USER shopper@localhost; GRANT SELECT ON shop_a.* TO shopper@localhost"),
+      settings: 'user = "shopper"; database = "shop_a"; privileges = ["SELECT"]',
+      detail: "matches any character",
+    });
+    triggers("mysql_grant", "database-lockout", {
+      settings: 'user = "root"; database = "*"; privileges = ["SELECT"]',
+      detail: "revoke privileges from the account that Conn3x uses",
+    });
     triggers("mysql_grant", "unknown-privilege", {
       setUp: mysql("CREATE USER reader@localhost"),
       settings: 'user = "reader"; database = "mysql"; privileges = ["SELCT"]',
@@ -106,6 +115,12 @@ describeLab("diagnostic codes of databases", () => {
     triggers("postgresql_database", "system-database", {
       settings: 'name = "template1"; state = "absent"',
       detail: "Conn3x will not drop it",
+    });
+    triggers("postgresql_database", "database-lockout", {
+      setUp: psql("CREATE ROLE warden LOGIN PASSWORD 'warden-word'"),
+      settings:
+        'name = "postgres"; connection_limit = 0; login_host = "127.0.0.1"; login_user = "warden"; login_password = "warden-word"',
+      detail: "too few connections",
     });
     triggers("postgresql_role", "database-lockout", {
       settings: 'name = "postgres"; login = false',

@@ -14,7 +14,7 @@ import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
 import { defineRemovalTests } from "../removal/removal-suite.ts";
 
 describeLab("MariaDB", () => {
-  const { lab, host, made, settled, driver, planProblems, object } = createKindFixture();
+  const { lab, host, apply, again, made, settled, driver, planProblems, object } = createKindFixture();
   const sql = async (text: string) => (await host().must(mysql(text))).trim();
   const logIn = (user: string, password: string) =>
     host().must(`runuser -u plain -- mysql ${quote(`-u${user}`)} ${quote(`-p${password}`)} -e 'DO 1'`);
@@ -83,7 +83,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
   });
 
   test.each([
-    ["lib_a", "lib\\_a"],
+    ["lib_a_b", "lib\\_a_b"],
     ["lib\\_a", "lib_a"],
   ])("a grant on %s warns about different privileges on %s", async (database, other) => {
     await sql("CREATE OR REPLACE USER lender@localhost");
@@ -98,6 +98,44 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
         detail: expect.stringContaining(`\`${other}\`.* with different privileges (INSERT, SELECT)`),
       },
     ]);
+  });
+
+  test("a grant on shop_a does not cover shopxa, and an existing grant that does is reported", async () => {
+    await sql("CREATE USER shopper@localhost; CREATE DATABASE shop_a; CREATE DATABASE shopxa");
+    const listVisible = () => host().must(`mysql -ushopper -Ne "SHOW DATABASES LIKE 'shop%'" | sort | xargs`);
+    const grant = { user: "shopper", database: "shop_a", privileges: ["SELECT"] };
+    const created = await settled("mysql_grant", grant);
+    expect(await listVisible()).toBe("shop_a\n");
+    await driver("mysql_grant").apply(created, undefined);
+    expect(await listVisible()).toBe("\n");
+
+    await sql("GRANT SELECT, DROP ON shop_a.* TO shopper@localhost");
+    const adopted = await driver("mysql_grant").read(await apply("mysql_grant", grant));
+    expect(adopted.diagnostics).toMatchObject([{ severity: "warning", code: "wildcard-database-grant" }]);
+    expect(await again("mysql_grant", grant, adopted)).toBe("none");
+    expect(await sql("SHOW GRANTS FOR shopper@localhost")).toContain("GRANT SELECT ON `shop_a`.*");
+    expect(await listVisible()).toContain("shopxa");
+    await sql("REVOKE ALL ON shop_a.* FROM shopper@localhost");
+    await settled("mysql_grant", grant, await driver("mysql_grant").read(adopted));
+    expect(await listVisible()).toBe("shop_a\n");
+  });
+
+  test("a grant does not revoke the privileges that its own login needs", async () => {
+    await sql("CREATE USER keeper@localhost; GRANT ALL ON mysql.* TO keeper@localhost WITH GRANT OPTION");
+    const root = { user: "root", database: "*", privileges: ["ALL"], grant_option: true };
+    const keeper = { ...root, user: "keeper", database: "mysql", login_user: "keeper" };
+    for (const settings of [
+      { ...root, privileges: ["SELECT"] },
+      { ...root, grant_option: false },
+      { ...keeper, privileges: ["INSERT"] },
+    ])
+      expect(await planProblems("mysql_grant", settings)).toMatchObject([{ code: "database-lockout" }]);
+    const stored = await settled("mysql_grant", { ...root, on_remove: "delete" });
+    expect((await driver("mysql_grant").apply(stored, undefined)).diagnostics).toMatchObject([
+      { code: "database-lockout" },
+    ]);
+    await settled("mysql_grant", { ...keeper, privileges: ["SELECT"] });
+    expect(await sql("SHOW GRANTS")).toMatch(/ALL PRIVILEGES ON \*\.\*.*GRANT OPTION/);
   });
 
   test("an ed25519 password with special characters converges and is restored after drift", async () => {

@@ -13,6 +13,12 @@ import type { GrantSettings } from "./schema.ts";
 export interface GrantFacts {
   /** All accounts on the server, as `NAME@HOST`. */
   readonly accounts: readonly string[];
+  /** The account that Conn3x is connected as, and whether it can read all databases. */
+  readonly self: { readonly account: string; readonly readsAll: boolean } | undefined;
+  /** The database name as GRANT and REVOKE must spell it. See {@link escapeDatabase}. */
+  readonly spelling: string;
+  /** Whether the account has a grant in which the underscores of the step's literal database name are wildcards. */
+  readonly hasWildcardGrant: boolean;
   /** The privileges that `GRANT ALL` includes for this grant's scope (server, database or table). */
   readonly all: readonly string[];
   readonly held: readonly string[];
@@ -49,6 +55,19 @@ export function getGrantLevel({ database, table }: MysqlGrantQueryKey): "USER" |
 }
 
 /**
+ * Returns the name of a grant's database with its underscores escaped, because GRANT would treat them as wildcards.
+ * Returns undefined if there is nothing to escape, or if a `%` or a backslash shows that the name is a pattern.
+ */
+function escapeDatabase(grant: MysqlGrantQueryKey): string | undefined {
+  const { database } = grant;
+  const isLiteral = getGrantLevel(grant) === "SCHEMA" && database.includes("_") && !/[%\\]/.test(database);
+  return isLiteral ? database.replaceAll("_", "\\_") : undefined;
+}
+
+/** The width of the column `mysql.db.Db`, which includes the backslashes. */
+const maxSpellingLength = 64;
+
+/**
  * Returns an SQL condition that compares a column with a database or table name. It compares bytes, because
  * `information_schema` always ignores letter case, while the server does so only with `lower_case_table_names`.
  */
@@ -56,14 +75,15 @@ const buildNameCondition = (column: string, name: string): string =>
   `HEX(${column}) = HEX(IF(@@lower_case_table_names, LOWER(${quoteLiteral(name)}), ${quoteLiteral(name)}))`;
 
 /** Returns a query for the grants whose database name differs from `database` only in the escaping of `_` and `%`. */
-function buildSpellingQuery(granteeCondition: string, database: string): string {
+function buildSpellingQuery(granteeCondition: string, database: string, escaped = database): string {
   const unescaped = String.raw`REPLACE(REPLACE(TABLE_SCHEMA, '\\_', '_'), '\\%', '%')`;
   const conditions = [
     granteeCondition,
     buildNameCondition(unescaped, database.replace(/\\([_%])/g, "$1")),
     `NOT (${buildNameCondition("TABLE_SCHEMA", database)})`,
   ];
-  return `SELECT 'spelling', TABLE_SCHEMA, PRIVILEGE_TYPE FROM information_schema.SCHEMA_PRIVILEGES WHERE ${conditions.join(" AND ")};`;
+  const tag = `IF(${buildNameCondition("TABLE_SCHEMA", escaped)}, 'escaped', 'spelling')`;
+  return `SELECT ${tag}, TABLE_SCHEMA, PRIVILEGE_TYPE, IS_GRANTABLE FROM information_schema.SCHEMA_PRIVILEGES WHERE ${conditions.join(" AND ")};`;
 }
 
 function buildGrantQuery(grant: MysqlGrantQueryKey): string {
@@ -83,31 +103,49 @@ function buildGrantQuery(grant: MysqlGrantQueryKey): string {
         ]
       : []),
     ...(level === "SCHEMA" && /[_%]/.test(grant.database)
-      ? [buildSpellingQuery(granteeCondition, grant.database)]
+      ? [buildSpellingQuery(granteeCondition, grant.database, escapeDatabase(grant))]
       : []),
   ].join("\n");
 }
 
 export const grantFacts = defineSqlQuery(mysql, {
   subject: (settings: Planned<GrantSettings>) => knownSettings(settings, querySettings),
-  common: "SELECT 'account', CONCAT(User, '@', Host) FROM mysql.user; SHOW PRIVILEGES;",
+  common: `SELECT 'account', CONCAT(User, '@', Host) FROM mysql.user; SHOW PRIVILEGES;
+SELECT 'self', CURRENT_USER(), Select_priv FROM mysql.user WHERE HEX(CURRENT_USER()) = HEX(CONCAT(User, '@', Host));
+SHOW VARIABLES LIKE 'partial_revokes';`,
   parseCommon: (rows) => ({
     accounts: groupRowsByTag(rows)("account").flat(),
+    self: groupRowsByTag(rows)("self").map(([account, select]) => ({
+      account: account!,
+      readsAll: select === "Y",
+    }))[0],
+    // With this variable, MySQL reads every database name literally, including its backslashes.
+    hasWildcards: groupRowsByTag(rows)("partial_revokes")[0]?.[0] !== "ON",
     known: subtractNames(
       rows.map((row) => parseColumns(row)[0]!.toUpperCase()),
-      ["ACCOUNT", "GRANT OPTION", "PROXY", "USAGE"],
+      ["ACCOUNT", "SELF", "PARTIAL_REVOKES", "GRANT OPTION", "PROXY", "USAGE"],
     ),
   }),
   each: buildGrantQuery,
-  parse(rows, { accounts, known }, grant): GrantFacts {
+  parse(rows, { accounts, self, hasWildcards, known }, grant): GrantFacts {
     const tagged = groupRowsByTag(rows);
     // The rows of the grant itself have no tag, and are the only ones with two columns.
-    const own = rows.map(parseColumns).filter((row) => row.length === 2);
+    const unescaped = rows.map(parseColumns).filter((row) => row.length === 2);
+    const escaped = hasWildcards ? escapeDatabase(grant) : undefined;
+    // An existing grant without escapes stays in use, so that the account keeps its access.
+    const usesEscapes =
+      escaped !== undefined &&
+      escaped.length <= maxSpellingLength &&
+      (tagged("escaped").length > 0 || unescaped.length === 0);
+    const own = usesEscapes ? tagged("escaped").map((row) => row.slice(1)) : unescaped;
     const possible = { USER: known, SCHEMA: databasePrivileges, TABLE: tablePrivileges }[
       getGrantLevel(grant)
     ];
     return {
       accounts,
+      self,
+      spelling: usesEscapes ? escaped : grant.database,
+      hasWildcardGrant: escaped !== undefined && unescaped.length > 0,
       all: possible.filter((name) => known.includes(name)),
       held: subtractNames(
         own.map(([name]) => name!),

@@ -44,3 +44,16 @@ test("imports an account whose host has a netmask", () => {
     table: "*",
   });
 });
+
+test.each<[PlainObject, readonly string[], string]>([
+  [{ database: "a_b" }, [], "`a\\_b`.*"],
+  [{ database: "a_b" }, ["partial_revokes\tON"], "`a_b`.*"],
+  [{ database: "a_b", table: "t" }, [], "`a_b`.`t`"],
+  [{ database: "a_%" }, [], "`a_%`.*"],
+  [{ database: "a\\_b" }, [], "`a\\_b`.*"],
+  [{ database: "a_".repeat(22) }, [], `\`${"a_".repeat(22)}\`.*`],
+])("grants %j with the variables %j on %s", (settings, variables, target) => {
+  const object = grant({ ...settings, privileges: ["SELECT"] });
+  const facts = readRows(kind, object, [...server, ...variables], []);
+  expect(sqlText(kind.operate(object, facts))).toContain(`GRANT SELECT ON ${target} TO`);
+});

@@ -6,6 +6,7 @@
  * - `ALL` on `*.*` is reported as a change on every run (ansible/ansible#63403), as is a privilege that the server
  *   lists under a different name.
  * - All privileges are revoked before they are granted again, sometimes in other databases as well.
+ * - A grant on `shop_a` also covers `shopxa`.
  * - A grant to a misspelt user creates that user without a password.
  */
 
@@ -27,6 +28,7 @@ import {
 } from "../../framework/index.ts";
 import { claimExisting, claimOnServer } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
+import { refuseOnProblems } from "../shared/drop-hooks.ts";
 import { getAccountHost, mysql, parseAccount, quoteAccount, quoteIdentifier } from "../shared/mysql.ts";
 import {
   expandPrivileges,
@@ -34,7 +36,7 @@ import {
   subtractNames,
   warnOfColumnPrivileges,
 } from "../shared/privileges.ts";
-import { createServerIdHooks } from "../shared/settings.ts";
+import { createServerIdHooks, type DatabaseServerIdentity, lockoutErrorAt } from "../shared/settings.ts";
 import { type GrantFacts, getGrantLevel, grantFacts, grantIdentity } from "./facts.ts";
 import { type GrantSettings, grantSettings } from "./schema.ts";
 
@@ -69,9 +71,10 @@ export const mysqlGrantKind = defineStep({
         ]
       : [],
   occupies: {
-    id: createServerIdHooks<GrantSettings>(
+    id: createServerIdHooks<GrantSettings, GrantFacts & DatabaseServerIdentity>(
       grantIdentity,
       (grant) => `${formatAccountName(grant)} on ${grant.database}.${grant.table}`,
+      (grant, { spelling }) => `${formatAccountName(grant)} on ${spelling}.${grant.table}`,
     ),
     claims: ({ settings, realNames }) =>
       knownStrings(settings.privileges).length === 0
@@ -94,7 +97,17 @@ export const mysqlGrantKind = defineStep({
       isIgnored("privileges") ? [] : findWarnings(settings, facts),
     onFailure: reportReadFailure("grant"),
   },
-  preconditions: ({ planned, facts }) => [
+  preconditions: ({ planned, known, facts, isIgnored }) => [
+    ...(known === undefined
+      ? []
+      : checkOwnAccount(
+          {
+            ...known,
+            ...(isIgnored("privileges") && { privileges: facts.held }),
+            ...(isIgnored("grant_option") && { grant_option: facts.hasGrantOption }),
+          },
+          facts,
+        )),
     ...reportUnknownNames("user", "account", [formatAccountName(planned)], facts.accounts),
     ...reportUnknownPrivileges(subtractNames(getDesiredPrivileges(planned, facts), facts.held), facts.all),
   ],
@@ -103,7 +116,10 @@ export const mysqlGrantKind = defineStep({
     check: ({ known, prior, facts }) => (known && prior === undefined ? findWarnings(known, facts) : []),
   },
   apply: ({ desired, facts }) => changePrivileges(desired, facts),
-  delete: ({ prior, facts }) => changePrivileges({ ...prior, privileges: [], grant_option: false }, facts),
+  delete: ({ prior, facts }) => {
+    const revoked = { ...prior, privileges: [], grant_option: false };
+    return refuseOnProblems(checkOwnAccount(revoked, facts), changePrivileges(revoked, facts));
+  },
   removal: { forecast: true },
   import: {
     format: "USER@HOST/DATABASE/TABLE, with * for all databases or tables",
@@ -133,14 +149,40 @@ const getDesiredPrivileges = (
   { all }: GrantFacts,
 ): readonly string[] => subtractNames(expandPrivileges(privileges, all, aliases), ["USAGE"]);
 
+/**
+ * Returns an error if the step would revoke a privilege that Conn3x's own account could not grant to itself again. That
+ * is any global privilege, and the access to the `mysql` database, which every refresh reads.
+ */
+function checkOwnAccount(grant: Desired<GrantSettings>, facts: GrantFacts): readonly Diagnostic[] {
+  const { self, held, hasGrantOption } = facts;
+  if (self?.account !== formatAccountName(grant)) return [];
+  const revoked = subtractNames(held, getDesiredPrivileges(grant, facts));
+  const isGlobal = getGrantLevel(grant) === "USER";
+  const losesReads = grant.database === "mysql" && !self.readsAll && revoked.includes("SELECT");
+  if (losesReads || (isGlobal && revoked.length > 0))
+    return [lockoutErrorAt("privileges", "revoke privileges from")];
+  return isGlobal && hasGrantOption && !grant.grant_option
+    ? [lockoutErrorAt("grant_option", "revoke the grant option from")]
+    : [];
+}
+
+const warnOfWildcards = (database: string): Diagnostic =>
+  warningAt(
+    "database",
+    "wildcard-database-grant",
+    "Grant also applies to other databases",
+    `The account has a grant on ${quoteIdentifier(database)}.*, in which "_" matches any character. Revoke that grant on the server, including its grant option, and apply again. Conn3x then grants the privileges on this database only, provided that the name has at most 64 characters with each "_" counted twice.`,
+  );
+
 function findWarnings(
-  grant: Pick<Planned<GrantSettings>, "privileges">,
+  grant: Pick<Planned<GrantSettings>, "privileges" | "database">,
   facts: GrantFacts,
 ): readonly Diagnostic[] {
   const desired = getDesiredPrivileges(grant, facts);
   return [
     // Revoking a privilege on a table also revokes it on the columns.
     ...warnOfColumnPrivileges(facts.columns, [...desired, ...facts.held]),
+    ...(facts.hasWildcardGrant ? knownStrings([grant.database]).map(warnOfWildcards) : []),
     // The server uses only the first grant that matches a database, so one with fewer privileges also matters.
     ...facts.otherSpellings
       .filter(({ held }) => !isSameSet(held, desired))
@@ -159,7 +201,7 @@ function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): rea
   const { held, hasGrantOption } = facts;
   const desired = getDesiredPrivileges(grant, facts);
   const withGrantOption = grant.grant_option;
-  const database = quoteIdentifier(grant.database);
+  const database = quoteIdentifier(facts.spelling);
   const target = {
     USER: "*.*",
     SCHEMA: `${database}.*`,
