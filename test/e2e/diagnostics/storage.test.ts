@@ -40,9 +40,9 @@ describeLab("diagnostic codes of storage", () => {
     detail: "already contains data (swap)",
   });
   triggers("filesystem", "device-changed-since-plan", {
-    setUp: `mkswap ${disk}`,
+    setUp: `mkswap ${disk} && mkdir -p /dev/disk/by-id && ln -sf ${disk} /dev/disk/by-id/lab`,
     before: step("reformat", "command", `run = "mkswap ${disk}"`),
-    settings: `${ext4}; overwrite = "swap"`,
+    settings: 'device = "/dev/disk/by-id/lab"; type = "ext4"; overwrite = "swap"',
     phase: "apply",
     detail: "the plan expected to overwrite",
   });

@@ -183,7 +183,13 @@ step "entry" {\nmount {\npath = "/mnt/data"\nsource = "LABEL=new"\ntype = "ext4"
   ])("with the entry %s, a plan for the file system %j warns: %s", async (entry, settings, warns) => {
     await must(`uuid=$(blkid -p -s UUID -o value ${a}); echo "${entry}" >/etc/fstab
 command -v mkfs.vfat || ln -s /bin/false /usr/local/sbin/mkfs.vfat`);
-    const text = await planText("filesystem", { device: a, type: "ext4", ...settings });
+    const overwrite = settings.overwrite && `UUID=${(await must(`blkid -p -s UUID -o value ${a}`)).trim()}`;
+    const text = await planText("filesystem", {
+      device: a,
+      type: "ext4",
+      ...settings,
+      ...(overwrite && { overwrite }),
+    });
     expect(text.includes("next boot will fail"), text).toBe(warns);
   });
 

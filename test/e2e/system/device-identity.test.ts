@@ -301,6 +301,22 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
 
   const overwriting = `step "data" {\nfilesystem {\ndevice = "${a}"\ntype = "ext2"\noverwrite = "ext4"\n}\n}`;
 
+  const stableName = "/dev/disk/by-id/lab-a";
+  const linkStableName = `mkdir -p /dev/disk/by-id && ln -sfn ${a} ${stableName}`;
+
+  test("a new filesystem overwrites a disk with an unstable name only if overwrite has its UUID", async () => {
+    await must(foreignExt4);
+    const settings = { device: a, type: "ext2", overwrite: "ext4" };
+    const uuid = `UUID=${(await must(`blkid -p -o value -s UUID ${a}`)).trim()}`;
+    for (const overwrite of ["ext4", "UUID=0"])
+      expect(await forcedApplyErrors("filesystem", { ...settings, overwrite })).toContain(
+        `set overwrite = "${uuid}"`,
+      );
+    expect(await must(`e2label ${a}`)).toBe("foreign\n");
+    await createCircuitFixture(lab, overwriting.replace('"ext4"', `"${uuid}"`)).run("apply -auto-approve");
+    expect(await must(`blkid -p -o value -s TYPE ${a}`)).toBe("ext2\n");
+  });
+
   test("a forced replacement does not overwrite another disk", async () => {
     const { run } = createCircuitFixture(lab, overwriting);
     await run("apply -auto-approve");
@@ -314,8 +330,8 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
     ["a blank disk", "true"],
     ["another file system", `mkfs.ext4 ${a}`],
   ])("a new filesystem does not overwrite a disk if the plan read %s", async (_, preparation) => {
-    await must(preparation);
-    const settings = { device: a, type: "ext2", overwrite: "ext4" };
+    await must(`${linkStableName} && ${preparation}`);
+    const settings = { device: stableName, type: "ext2", overwrite: "ext4" };
     const errors = await forcedApplyErrors("filesystem", settings, undefined, foreignExt4);
     expect(errors).toContain("Device has changed since the plan");
     expect(await must(`e2label ${a}`)).toBe("foreign\n");
@@ -332,10 +348,10 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
         const outside = 'variable "on" { default = true }';
         const { run, directory } = createCircuitFixture(
           lab,
-          overwriting.replace("\n", "\nwhen = var.on\n"),
+          overwriting.replace("\n", "\nwhen = var.on\n").replace(a, stableName),
           outside,
         );
-        await must(`mkfs.ext4 ${a}`);
+        await must(`${linkStableName} && mkfs.ext4 ${a}`);
         await run("compile");
         const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
         const workspace = openWorkspace({ engine, directory, files: {}, provider });
@@ -347,6 +363,29 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
         expect(stderr).toContain("overwrite_target");
         expect(await workspace.apply()).toMatchObject({ status: 0 });
         expect(await must(`blkid -p -o value -s TYPE ${a}`)).toBe("ext2\n");
+        expect((await workspace.plan()).status).toBe(0);
+      },
+    );
+
+    test.for([
+      ["a blank disk", "true"],
+      ["another file system", `mkfs.ext4 ${a}`],
+    ] as const)(
+      `plain ${engine.name} does not relabel a file system if the plan read %s`,
+      { tags: ["exhaustive"] },
+      async ([, preparation]) => {
+        const { run, directory } = createCircuitFixture(lab, steps);
+        await must(preparation);
+        await run("compile");
+        const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
+        const workspace = openWorkspace({ engine, directory, files: {}, provider });
+        expect((await workspace.plan()).status).toBe(2);
+        await must(foreignExt4);
+        const { stderr } = await workspace.apply("tfplan");
+        expect(await must(`e2label ${a}`)).toBe("foreign\n");
+        expect(stderr).toContain("overwrite_target");
+        expect(await workspace.apply()).toMatchObject({ status: 0 });
+        expect(await must(`e2label ${a}`)).toBe("ours\n");
         expect((await workspace.plan()).status).toBe(0);
       },
     );

@@ -244,11 +244,15 @@ describeLab("storage kinds", () => {
     ])("overwrites %s only if overwrite names it, and only once", async (overwrite, prepare) => {
       await must(prepare);
       // A run remembers its first plan of each device name, so this plan uses another name.
-      const device = (await must(`readlink ${a}`)).trim();
-      expect(await planText("filesystem", { ...ext4, device, overwrite: "xfs" })).toContain(
+      const [device, other] = ["one", "two"].map((name) => `/dev/disk/by-id/${name}-${overwrite[0]}`) as [
+        string,
+        string,
+      ];
+      await must(`mkdir -p /dev/disk/by-id && ln -s ${a} ${device} && ln -s ${a} ${other}`);
+      expect(await planText("filesystem", { ...ext4, device: other, overwrite: "xfs" })).toContain(
         `set overwrite = "${overwrite}"`,
       );
-      const { uuid } = object(await settled("filesystem", { ...ext4, overwrite }));
+      const { uuid } = object(await settled("filesystem", { ...ext4, device, overwrite }));
       await settled("filesystem", { ...ext4, overwrite: "ext4" });
       expect(await imported("filesystem", a)).toMatchObject({ type: "ext4", uuid });
     });

@@ -42,7 +42,12 @@ import { describeUuidMismatch, requireSameUuid, searchForUuid, uuidAlias } from 
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { type FilesystemFacts, filesystemFacts } from "./facts.ts";
 import { formats } from "./filesystem-commands.ts";
-import { findOverwriteMismatch, predictOverwriteTarget } from "./overwrite-guard.ts";
+import {
+  findOverwriteMismatch,
+  findOverwriteRefusal,
+  isOverwritten,
+  predictOverwriteTarget,
+} from "./overwrite-guard.ts";
 import { type FilesystemSettings, filesystemSettings } from "./schema.ts";
 import { brokenEntryWarnings } from "./stale-fstab-warnings.ts";
 
@@ -102,7 +107,7 @@ export const filesystemKind = defineStorageStep(
         onApply: ({ config: { type, overwrite }, facts }) =>
           facts === undefined || facts.device.state === "missing"
             ? overwrite !== null
-            : facts.device.state === "used" && facts.device.type === overwrite && overwrite !== type,
+            : isOverwritten({ type, overwrite }, facts.device),
       },
     },
     import: { parse: ({ id }) => ({ device: id }) },
@@ -155,16 +160,15 @@ function findPreconditionError({
       "Device not found",
       `The device ${path} does not exist on the host. Run "lsblk -p" on the host to list its devices.`,
     );
-  if (device.state === "used" && device.type === type) return undefined;
-  if (device.state === "used" && device.type !== desired.overwrite) {
-    const detail = `${path} already contains data (${device.type}). To destroy all data on the device and format it, set overwrite = "${device.type}".`;
-    return errorAt("device", "device-in-use", "Device is not blank", detail);
-  }
-  // On creation, verify that the device still holds the data that the plan said would be overwritten. Later applies
+  const isFormatted = device.state === "used" && device.type === type;
+  const refusal =
+    device.state === "used" && !isFormatted ? findOverwriteRefusal(desired, device, prior?.uuid) : undefined;
+  if (refusal !== undefined) return refusal;
+  // On creation, verify that the device still holds the data that the plan said would be changed. Later applies
   // compare the UUID in the state instead.
   const mismatch = prior === undefined ? findOverwriteMismatch(desired, device) : undefined;
   if (mismatch !== undefined) return mismatch;
-  if (available.includes(type)) return undefined;
+  if (isFormatted || available.includes(type)) return undefined;
   return missingProgramError("type", `mkfs.${type}`, formats[type]?.package ?? "it");
 }
 
@@ -173,7 +177,7 @@ function describeOverwrite(
   { device }: FilesystemFacts,
 ): readonly string[] {
   if (device.state !== "used" || device.type === desired.type) return [];
-  return device.type === desired.overwrite
+  return isOverwritten(desired, device)
     ? [`DESTROYS all existing data on the device (${device.type})`]
     : [`fails unless the existing data on the device (${device.type}) is erased first`];
 }

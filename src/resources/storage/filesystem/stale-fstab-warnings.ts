@@ -11,6 +11,7 @@ import {
 } from "../../framework/index.ts";
 import { canMount } from "../mount/boot-check.ts";
 import type { FilesystemFacts } from "./facts.ts";
+import { isOverwritten } from "./overwrite-guard.ts";
 import type { FilesystemSettings } from "./schema.ts";
 
 const sourcesWithTag = (tag: "UUID" | "LABEL", value: string): readonly string[] => [
@@ -27,7 +28,7 @@ export function brokenEntryWarnings(
   { device, fstab }: FilesystemFacts,
 ): readonly Diagnostic[] {
   if (device.state !== "used") return [];
-  const isFormatted = device.type !== planned.type && device.type === planned.overwrite;
+  const isFormatted = isOverwritten(planned, device);
   const label = planned.label ?? (isFormatted ? "" : device.label);
   const labelSources = sourcesWithTag("LABEL", device.label);
   const lostSources = [

@@ -84,6 +84,10 @@ export function describeUuidMismatch(
   return `${path} ${actual}. The state has UUID ${uuid}, which ${location}.`;
 }
 
+/** Checks whether a device name, such as `/dev/sdb`, can refer to another disk after a reboot. */
+export const isUnstableName = (path: string): boolean =>
+  /^\/dev\/(?!mapper\/|zram|disk\/by-(?!path))/.test(path);
+
 /**
  * Returns the UUID to store in the state for a swap area or a mount source.
  *
@@ -91,9 +95,8 @@ export function describeUuidMismatch(
  * also avoids false alarms for zram and randomly encrypted swap, which get a new UUID at every boot.
  */
 export function uuidToRecord(path: string, device: BlockDeviceProbeResult | undefined): string | null {
-  const mayBeRenamed = /^\/dev\/(?!mapper\/|zram|disk\/by-(?!path))/.test(path);
   const isFile = device?.state === "used" && device.isFile;
-  return mayBeRenamed && !isFile ? readUuid(device) || null : null;
+  return isUnstableName(path) && !isFile ? readUuid(device) || null : null;
 }
 
 /**
