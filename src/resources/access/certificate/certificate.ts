@@ -48,7 +48,7 @@ import {
   Unknown,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { claimCertificate } from "./claims.ts";
+import { claimCertificate, listPrivateKeyNames } from "./claims.ts";
 import { getValidDays } from "./desired-fields.ts";
 import { type CertificateFacts, certificateFacts, publicKeyFollowUp } from "./facts.ts";
 import {
@@ -354,10 +354,14 @@ function removeCertificate(
   const {
     prior,
     facts: { pem, holdsKey },
+    realNames,
+    shared,
   } = request;
+  const isShared = (path: string) =>
+    listPrivateKeyNames(path, realNames).some(([name]) => shared?.keys.some(([other]) => other === name));
   const paths = [
     ...(pem === undefined || holdsKey ? [] : [prior.path]),
-    ...(deletesKey(request) && prior.key_path !== null ? [prior.key_path] : []),
+    ...(deletesKey(request) && prior.key_path !== null && !isShared(prior.key_path) ? [prior.key_path] : []),
   ];
   return paths.map((path) => ({
     do: "script",

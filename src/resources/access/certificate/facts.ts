@@ -111,7 +111,7 @@ export const certificateFacts = defineTextQuery<
       authorityPem: authority === undefined ? "" : extractFirstPemBlock(getFileText(authority)),
       key: keyFile,
     };
-    return { state: "present", facts };
+    return { state: "present", facts, ...(key.realNames && { realNames: key.realNames }) };
   },
 });
 

@@ -86,7 +86,7 @@ export const certificateSettings = {
     oneOf: "key",
     occupies: () => ({ fileType: "file", followsLinks: true }),
     description:
-      "The path of the private key on the host. The key is generated if it is missing, and an existing key is never replaced. Removing the step deletes a generated key only if `on_remove` is `delete`.",
+      "The path of the private key on the host. The key is generated if it is missing, and an existing key is never replaced. Removing the step deletes a generated key only if `on_remove` is `delete` and no other `certificate` step uses the key.",
     check: hostPath,
   }),
   csr: string({
