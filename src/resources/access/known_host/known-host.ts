@@ -4,7 +4,7 @@
  * It avoids these bugs of similar tools:
  * - A hashed entry is added again on every run.
  * - The output of ssh-keyscan is reported as a change whenever its order differs.
- * - An old key remains trusted alongside the new one.
+ * - An old key remains trusted alongside the new one, or in `known_hosts2`.
  * - Removing one name also removes the other names on the same line.
  * - The entry is written as `host:2222`, although ssh expects `[host]:2222`.
  *
@@ -20,6 +20,7 @@ import {
   errorAt,
   hasUnknown,
   isSameSet,
+  type Operation,
   type Planned,
   refuseUnreadableFile,
   requireAccounts,
@@ -27,31 +28,29 @@ import {
 } from "../../framework/index.ts";
 import {
   claimSshFileEntry,
-  createLocator,
   editSshFile,
   expandHome,
   isExternalEntry,
   listEditedSshFile,
   listSshFilePath,
-  sshFileFacts,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
 import { findHostKeys, parseHostKeys, setHostKeys } from "./edit.ts";
-import { type KnownHostSettings, knownHostSettings, systemFile } from "./schema.ts";
-
-const locate = createLocator("known_hosts", systemFile);
+import { type KnownHostsFiles, knownHostsFacts, locateKnownHosts } from "./facts.ts";
+import { type KnownHostSettings, knownHostSettings } from "./schema.ts";
 
 type PlannedKnownHost = Planned<KnownHostSettings>;
 
 const getHostName = ({ name }: PlannedKnownHost): string => name.toLowerCase();
-const formatId = (settings: PlannedKnownHost): string => `${locate(settings)}:${getHostName(settings)}`;
+const formatId = (settings: PlannedKnownHost): string =>
+  `${locateKnownHosts(settings)}:${getHostName(settings)}`;
 const listDeclaredKeys = ({ state, key }: PlannedKnownHost): readonly string[] =>
   state === "absent" ? [] : parseHostKeys(definiteValue(key));
 
 export const knownHostKind = defineStep({
   name: "known_host",
   description:
-    "Manages the entries for one remote host in a `known_hosts` file, which `ssh` uses to verify that host. Hashed entries are recognised. Other host names on the same line and `@revoked` lines are kept.",
+    "Manages the entries for one remote host in a `known_hosts` file, which `ssh` uses to verify that host. Hashed entries are recognised. Other host names on the same line and `@revoked` lines are kept. Other keys for the name are also removed from `known_hosts2`, which `ssh` reads as well.",
   example: `step "git_server" {
   known_host {
     name = "git.example.com"
@@ -68,23 +67,28 @@ export const knownHostKind = defineStep({
     },
     lock: sshFilesLock,
     otherPaths: listSshFilePath,
-    container: ({ settings }) => expandHome(locate(settings)),
+    container: ({ settings }) => expandHome(locateKnownHosts(settings)),
     createsContainer: createsFile,
     pathClaims: ({ settings, realNames }) =>
       hasUnknown([settings.key, settings.state])
         ? []
         : [
-            claimSshFileEntry(locate(settings), realNames, "key", (lines) =>
+            claimSshFileEntry(locateKnownHosts(settings), realNames, "key", (lines) =>
               setHostKeys(lines, getHostName(settings), listDeclaredKeys(settings), false),
             ),
           ],
   },
   read: {
-    query: sshFileFacts(locate),
+    query: knownHostsFacts,
     exists: ({ settings, facts }) =>
       settings.state === "absent" || findHostKeys(facts.lines, getHostName(settings)).length > 0,
     values({ settings, facts, isImport }) {
-      const found = findHostKeys(facts.lines, getHostName(settings));
+      const name = getHostName(settings);
+      const stale = subtractStrings(
+        findHostKeys(facts.second?.lines ?? [], name),
+        listDeclaredKeys(settings),
+      );
+      const found = [...findHostKeys(facts.lines, name), ...stale];
       if (
         (!isImport && isExternalEntry(settings.state, settings.key)) ||
         isSameSet(found, listDeclaredKeys(settings))
@@ -95,24 +99,37 @@ export const knownHostKind = defineStep({
     onFailure: ({ settings, failure, phase }) =>
       phase === "apply" && isExternalEntry(settings.state, settings.key)
         ? []
-        : refuseUnreadableFile(locate(settings), { failure, phase }),
+        : refuseUnreadableFile(locateKnownHosts(settings), { failure, phase }),
   },
-  plan: { editedFiles: listEditedSshFile, needs: ({ planned }) => requireAccounts(planned, "user", "user") },
-  apply: ({ desired, facts }) =>
-    isExternalEntry(desired.state, desired.key)
-      ? []
-      : editSshFile(locate(desired), facts, (lines) =>
-          setHostKeys(lines, getHostName(desired), listDeclaredKeys(desired), desired.hash === true),
-        ),
+  plan: {
+    editedFiles: ({ facts }) => ({
+      ...listEditedSshFile({ facts }),
+      ...(facts.second && listEditedSshFile({ facts: facts.second })),
+    }),
+    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
+  },
+  apply({ desired, facts }) {
+    if (isExternalEntry(desired.state, desired.key)) return [];
+    const [name, keys] = [getHostName(desired), listDeclaredKeys(desired)];
+    return [
+      ...editSshFile(locateKnownHosts(desired), facts, (lines) =>
+        setHostKeys(lines, name, keys, desired.hash === true),
+      ),
+      ...filterSecondFile(facts, name, (key) => keys.includes(key)),
+    ];
+  },
   delete({ prior, facts, createdContainer }) {
-    const name = getHostName(prior);
-    return editSshFile(
-      locate(prior),
-      facts,
-      (lines) =>
-        setHostKeys(lines, name, subtractStrings(findHostKeys(lines, name), listDeclaredKeys(prior)), false),
-      createdContainer,
-    );
+    const [name, keys] = [getHostName(prior), listDeclaredKeys(prior)];
+    return [
+      ...editSshFile(
+        locateKnownHosts(prior),
+        facts,
+        (lines) => setHostKeys(lines, name, subtractStrings(findHostKeys(lines, name), keys), false),
+        createdContainer,
+      ),
+      // Conn3x never adds keys to the second file, so they existed before the step.
+      ...(prior.on_remove === "delete" ? filterSecondFile(facts, name, (key) => !keys.includes(key)) : []),
+    ];
   },
   import: {
     format: "NAME or USER/NAME",
@@ -121,8 +138,20 @@ export const knownHostKind = defineStep({
       return { name, user: user || undefined };
     },
   },
-  display: { title: ({ settings }) => `${settings.name} in ${locate(settings)}` },
+  display: { title: ({ settings }) => `${settings.name} in ${locateKnownHosts(settings)}` },
 });
+
+/** Returns the operations that remove a host's keys from the second file, except those for which `keeps` returns true. */
+const filterSecondFile = (
+  { second }: KnownHostsFiles,
+  name: string,
+  keeps: (key: string) => boolean,
+): readonly Operation[] =>
+  second?.path === undefined
+    ? []
+    : editSshFile(second.path, second, (lines) =>
+        setHostKeys(lines, name, findHostKeys(lines, name).filter(keeps), false),
+      );
 
 function checkKnownHost({ name, key, state, hash }: Config<KnownHostSettings>): readonly Diagnostic[] {
   if (key === null && state === "present")
