@@ -208,5 +208,7 @@ export function recordAppliedMembers(
       (data.existedBefore === false && isOriginUnknown(member)),
   );
   for (const member of added) registry.added.add(member);
-  return { ...data, added };
+  // An item that was left to another step stays on record, because the apply may fail before that step records it.
+  const handedOver = subtractStrings(recorded, members).filter((member) => isShared(scope, object, member));
+  return { ...data, added: [...added, ...handedOver] };
 }

@@ -101,8 +101,12 @@ export const authorizedKeyKind = defineStep({
   read: {
     query: keyFileFacts,
     followUp: rootKeyFilesFollowUp,
-    exists: ({ settings, facts }) =>
-      settings.state === "absent" || findDeclaredEntries(facts.lines, settings).length > 0,
+    // The keys in a missing home directory may return with it, so the state must keep the record that Conn3x added them.
+    exists: ({ settings, facts, wasCreated }) =>
+      settings.state === "absent" ||
+      findDeclaredEntries(facts.lines, settings).length > 0 ||
+      (wasCreated === true && isHomeMissing(facts)),
+    hasRemains: ({ facts }) => isHomeMissing(facts),
     values: readValues,
     warnings: ({ settings, facts }) =>
       addsKeys(settings) ? warnAboutUnsafePaths(facts.unsafePaths ?? []) : [],
@@ -224,6 +228,19 @@ function readValues({
 /** The placeholder paths that distributions use for accounts without a home directory. */
 const placeholderHomes = ["/nonexistent", "/dev/null"];
 
+const isHomeMissing = ({ missingHome }: UserAuthorizedKeysFiles): boolean =>
+  missingHome !== undefined && !placeholderHomes.includes(missingHome);
+
+/** Returns the refusal to revoke a key while the home directory is missing. */
+function refuseMissingHome(
+  user: string,
+  { missingHome }: UserAuthorizedKeysFiles,
+  advice: string,
+): Operation {
+  const detail = `The home directory of ${user}, ${quoted(missingHome ?? "")}, is missing or not mounted, so Conn3x cannot remove the key. The key may work again once the directory is available. Mount the directory. ${advice}`;
+  return asRefusal({ code: "key-revocation-failed", summary: "Cannot revoke key", detail });
+}
+
 function applyKeys({
   desired,
   facts,
@@ -231,11 +248,9 @@ function applyKeys({
 }: ApplyRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Operation[] {
   const existing = checkExistingKeyOptions(facts, desired, facts.stored);
   if (existing !== undefined) return [asRefusal(existing)];
-  const home = facts.missingHome;
-  if (desired.state !== "absent" || home === undefined || placeholderHomes.includes(home))
-    return writeKeys(desired, facts, prior);
-  const detail = `The home directory of ${desired.user}, ${quoted(home)}, is missing or not mounted, so Conn3x cannot remove the key. The key may work again once the directory is available. Mount the directory. If the user has no home directory, set "path" to the authorized keys file.`;
-  return [asRefusal({ code: "key-revocation-failed", summary: "Cannot revoke key", detail })];
+  if (desired.state !== "absent" || !isHomeMissing(facts)) return writeKeys(desired, facts, prior);
+  const advice = 'If the user has no home directory, set "path" to the authorized keys file.';
+  return [refuseMissingHome(desired.user, facts, advice)];
 }
 
 /**
@@ -248,6 +263,11 @@ function deleteKeys({
   createdContainer,
 }: DeleteRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Operation[] {
   if (!addsKeys(prior)) return [];
+  if (isHomeMissing(facts)) {
+    const advice =
+      "If the directory was deleted, remove this step from the state with `conn3x state rm ADDRESS` (or `tofu state rm`).";
+    return [refuseMissingHome(prior.user, facts, advice)];
+  }
   const editable = { ...facts, others: listPerUserFiles(facts) };
   return writeKeys(
     { ...prior, key: "", exclusive: false, state: "absent" },
