@@ -158,10 +158,12 @@ function findPresumedHolder(
 
 /**
  * Checks whether a replacement only refers to the same data by a different name, in which case the data must not be
- * deleted. If the ID is unchanged, as with `-replace`, the deletion is intentional.
+ * deleted. If the ID is unchanged, as with `-replace`, the deletion is intentional. A `mount` step declares no data
+ * loss, but unmounting erases a tmpfs.
  */
 export const isAliasOnlyChange = (old: ManagedObject, replacement: ManagedObject): boolean =>
-  !valuesEqual(field(old, "id"), field(replacement, "id")) && removalDeletesData(old.type.name, old.planned);
+  !valuesEqual(field(old, "id"), field(replacement, "id")) &&
+  (old.type.name === "conn3x_mount" || removalDeletesData(old.type.name, old.planned));
 
 function addAndMatch(
   object: ManagedObject,
