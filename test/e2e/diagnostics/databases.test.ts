@@ -72,9 +72,9 @@ describeLab("diagnostic codes of databases", () => {
       detail: "SELECT (Host) ON db",
     });
     triggers("mysql_grant", "overlapping-database-grant", {
-      setUp: mysql("CREATE USER lender@localhost; GRANT INSERT ON `lib\\_a`.* TO lender@localhost"),
-      settings: 'user = "lender"; database = "lib_a"; privileges = ["SELECT"]',
-      detail: "`lib\\_a`.* with different privileges (INSERT)",
+      setUp: mysql("CREATE USER lender@localhost; GRANT INSERT ON `lib\\_a_b`.* TO lender@localhost"),
+      settings: 'user = "lender"; database = "lib_a_b"; privileges = ["SELECT"]',
+      detail: "`lib\\_a_b`.* with different privileges (INSERT)",
     });
     triggers("mysql_grant", "wildcard-database-grant", {
       setUp: mysql("CREATE USER shopper@localhost; GRANT SELECT ON shop_a.* TO shopper@localhost"),
