@@ -137,7 +137,7 @@ const keepChangedExclusions = (patterns: readonly string[]): Script =>
 
 /** Returns a filter that drops the manifest lines of the paths that other steps declare. Run it with `c3x_root` set. */
 const dropShared = (names: readonly string[]): Script =>
-  script`c3x_shared=${`\n${names.join("\n")}\n`} awk ${`${parseEntryRule} !index(ENVIRON["c3x_shared"], "\\n" substr(path, length(ENVIRON["c3x_root"]) + 2) "\\n")`}`;
+  script`c3x_kept=${`\n${names.join("\n")}\n`} awk ${`${parseEntryRule} !index(ENVIRON["c3x_kept"], "\\n" substr(path, length(ENVIRON["c3x_root"]) + 2) "\\n")`}`;
 
 /**
  * Returns a script that fetches and extracts the archive and removes files left over from the previous version. It then
