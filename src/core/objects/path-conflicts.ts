@@ -137,7 +137,7 @@ function overwrittenEditError(writer: PathRequirement, editor: PathRequirement):
   const path = [writer, editor].some(hasSensitivePath) ? "a file" : describePath(editor, writer);
   const advice =
     "content_base64" in writer.instance.type.schema.attributes
-      ? 'Make the change in the step that writes the whole file, or add drift { ignore = ["content"] } to that step. If that step sets "source", ignore "source" instead.'
+      ? 'Make the change in the step that writes the whole file, or add drift { ignore = ["content"] } to that step. If that step sets "source", first replace it with content = file("…").'
       : "Make the change in the step that writes the whole file, or use another file.";
   return errorDiagnostic(
     "conflicting-file-contents",
