@@ -124,3 +124,11 @@ test.for([
   expect(replacement.changes[0]!.decision.action).toBe("replace");
   expect(listChangedLines(replacement)).toEqual([lines]);
 });
+
+test("shows no change of an ignored value that a step adopts", async () => {
+  writeFileSync(conf(), "a: 0\n");
+  const ignoring = yaml("one", "a").replace(/}\n$/, 'drift {\nignore = ["value"]\n}\n}\n');
+  const { plan } = await embedded.apply(ignoring + yaml("two", "b"));
+  expect(listChangedLines(plan)).toEqual([[], ["+b: 1"]]);
+  expect(readFileSync(conf(), "utf8")).toBe("a: 0\nb: 1\n");
+});

@@ -302,3 +302,24 @@ test.each([
   await apply("");
   expect(readEdited()).toBe(left);
 });
+
+describe("a new step with an ignored setting", () => {
+  const ignore = (setting: string) => `drift {\nignore = ["${setting}"]\n}`;
+  const restricted = () => step("b", "directory", `path = "${at("d")}"\nmode = "0700"`, ignore("mode"));
+  const options = { sharesOwnership: true, seesAllInstances: true };
+
+  test.each([
+    ["the same apply", 0o700],
+    ["an earlier apply", 0o755],
+  ])("has the planned mode if %s creates its directory as a parent", async (moment, mode) => {
+    if (moment === "an earlier apply") await embedded.apply(file("a", "d/f"), options);
+    expect((await embedded.apply(file("a", "d/f") + restricted(), options)).failed).toEqual([]);
+    expect(statSync(at("d")).mode & 0o777).toBe(mode);
+  });
+
+  test("does not announce the removal of a link that it adopts", async () => {
+    const link = (meta = "") => step("a", "link", `path = "${at("link")}"\ntarget = "other"`, meta);
+    expect((await embedded.plan(link())).changes[0]!.decision.besides).toHaveLength(1);
+    expect((await embedded.plan(link(ignore("target")))).changes[0]!.decision.besides).toBeUndefined();
+  });
+});

@@ -3,7 +3,7 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { nullValue, type Value } from "../../values/value.ts";
+import { nullValue, Unknown, type Value } from "../../values/value.ts";
 import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
 
 /**
@@ -47,4 +47,40 @@ export function preserveIgnoredSettings(
     ...Object.fromEntries(settings),
     drift: { ...(desired.drift as PlainObject), ignore: [...ignored], isPreserved: true },
   };
+}
+
+/** Returns the desired settings of a new instance as the apply would use them for the object that was found. */
+export const getSettingsForCreate = (
+  kind: AnyStepImplementation,
+  planned: Value,
+  desired: PlainObject,
+  found: ReadResult<unknown>,
+): PlainObject =>
+  found.state === "present"
+    ? preserveIgnoredSettings(
+        kind,
+        desired,
+        found.facts,
+        findIgnoredOnAdoption(kind, planned, desired, found),
+      )
+    : desired;
+
+/** Returns a planned object with null in place of the attributes that are only known after the apply. */
+export const withoutUnknowns = (object: PlainObject): PlainObject =>
+  Object.fromEntries(
+    Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
+  );
+
+/** Returns a planned object in which the ignored settings have the host's values, as they do in the plan of an update. */
+export function withHostValues(
+  kind: AnyStepImplementation,
+  object: PlainObject,
+  found: ReadResult<unknown>,
+  ignored: ReadonlySet<string>,
+): PlainObject {
+  if (ignored.size === 0 || found.state !== "present") return object;
+  const observed = Object.entries(kind.observe(found.facts, withoutUnknowns(object))).filter(
+    ([name, value]) => ignored.has(name) && value != null && !kind.schema.attributes[name]!.writeOnly,
+  );
+  return { ...object, ...Object.fromEntries(observed) };
 }

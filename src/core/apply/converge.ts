@@ -13,6 +13,7 @@ import { hideValues, isObservable, showValues } from "../../values/schema/schema
 import { isNull } from "../../values/value.ts";
 import { recordedResults } from "../adoption/adoption-role.ts";
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
+import { isCreatedDirectory } from "../claims/created-directories.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-list-items.ts";
@@ -311,16 +312,21 @@ function withCurrentMetadata(work: StepApplyContext, facts: unknown): StepApplyC
  * Returns the settings that must keep their current values on the host. For a create, the first read decides whether the
  * object is adopted, because later reads can find an object that the step itself has begun to create.
  */
-function findPreservedSettings(
-  { kind, desired, request, creation }: StepApplyContext,
-  found: ReadResult<unknown>,
-): ReadonlySet<string> {
+function findPreservedSettings(work: StepApplyContext, found: ReadResult<unknown>): ReadonlySet<string> {
+  const { kind, desired, request, creation } = work;
   if (!isCreate(request)) return getIgnoredSettings(kind, request);
-  creation.preserved ??= continuesOwnObject(kind, request)
-    ? new Set()
-    : findIgnoredOnAdoption(kind, request.planned, desired, found);
+  creation.preserved ??=
+    continuesOwnObject(kind, request) || isNewParent(work)
+      ? new Set()
+      : findIgnoredOnAdoption(kind, request.planned, desired, found);
   return creation.preserved;
 }
+
+/** Checks whether an earlier step of this apply has created the directory of a `directory` step, as the parent of its own object. */
+const isNewParent = (work: StepApplyContext): boolean =>
+  work.kind.type === "conn3x_directory" &&
+  decodePrivate(work.kind.schema, work.request.plannedPrivate).existedBefore === false &&
+  isCreatedDirectory(work, String(work.desired.path));
 
 /** Checks whether a create finds an object that Conn3x created, in an interrupted apply or for the replaced instance. */
 export const continuesOwnObject = (

@@ -15,6 +15,7 @@ import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
+import { getSettingsForCreate } from "../adoption/ignored-settings.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { isKeptOnRemoval, type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -127,12 +128,16 @@ function toRemoval<C extends EditChange>(change: C): readonly Edit<C>[] {
 function toWrite<C extends EditChange>(change: C): readonly Edit<C>[] {
   const { decision, before, after, leavesPrior } = change;
   const hasPrior = decision.action === "update" && !wasSkipped(getFields(before)) && !leavesPrior;
+  const isNew = decision.action === "create" || wasSkipped(getFields(before));
   return locateEdit(change, after).map((edit) => ({
     ...edit,
     isRemoval: false,
     object: change.addSecrets?.(edit.object) ?? edit.object,
-    getOperations: (known, facts) =>
-      edit.kind.operate(known, { state: "present", facts }, hasPrior ? plainObject(before) : undefined),
+    getOperations(known, facts) {
+      const found = { state: "present", facts } as const;
+      const desired = isNew ? getSettingsForCreate(edit.kind, after, known, found) : known;
+      return edit.kind.operate(desired, found, hasPrior ? plainObject(before) : undefined);
+    },
   }));
 }
 

@@ -5,8 +5,12 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
-import { isUnknown, Unknown, type Value } from "../../values/value.ts";
-import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
+import { isUnknown, type Value } from "../../values/value.ts";
+import {
+  findIgnoredOnAdoption,
+  preserveIgnoredSettings,
+  withoutUnknowns,
+} from "../adoption/ignored-settings.ts";
 import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
 import type { PlanCheckResult } from "./plan-check-result.ts";
 
@@ -30,9 +34,7 @@ export function describeExistingObject(
   if (!(kind.isPresent?.(found.facts) ?? true)) return { existedBefore: true };
   // The object exists, but it cannot be compared with a configuration that contains unknown values.
   if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
-  const known = Object.fromEntries(
-    Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
-  );
+  const known = withoutUnknowns(object);
   const ignored = findIgnoredOnAdoption(kind, planned, known, found);
   const desired = preserveIgnoredSettings(kind, known, found.facts, ignored);
   const operations = kind.operate(desired, found);

@@ -22,11 +22,16 @@ import type { PlannedValuesAndAction } from "../../revision/decide-instance-acti
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { toSettingChanges } from "../../revision/setting-change.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { pinnedAttributes } from "../../values/schema/attribute-flags.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, type Value } from "../../values/value.ts";
-import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
+import {
+  findIgnoredOnAdoption,
+  preserveIgnoredSettings,
+  withHostValues,
+} from "../adoption/ignored-settings.ts";
 import { isSkippedByGuard } from "../adoption/is-skipped-by-guard.ts";
 import {
   getPlannedRemovals,
@@ -239,7 +244,13 @@ async function checkAgainstHost(
             ...deferTrustRequirements(operations ?? [], session),
             ...deferErrorsIfUsed(kind, object, found),
           ],
-    ...getSideEffects(kind, found, object, removals, changes),
+    ...getSideEffects(
+      kind,
+      found,
+      isWhollyKnown(config) ? withHostValues(kind, object, found, ignored) : object,
+      removals,
+      changes,
+    ),
     ...(found.state === "present" && { facts: found.facts }),
     contents:
       found.state === "present" && !ignored.has("sha256")
