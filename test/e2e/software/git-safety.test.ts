@@ -5,7 +5,7 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { busyboxSwitch, setUpSoftwareTests, unpackScript } from "./software-fixture.ts";
 
 describeLab("git safety", () => {
-  const { sh, made, fails, converge, remove, driver } = setUpSoftwareTests();
+  const { sh, made, fails, converge, remove, driver, planned } = setUpSoftwareTests();
   // `app` has the submodule `lib`, which has the submodule `deep`. The tag `next` starts to track an ignored `.env` in each.
   beforeAll(() =>
     sh(`${unpackScript("git acl")}
@@ -67,6 +67,22 @@ touch -d tomorrow version lib/version lib/deep/version`);
       `git config include.path /home/plain/included; ${addFilter("/home/plain/included")}`,
     ],
   ])("a refresh and a destroy run nothing when a user controls %s", refusesControl);
+
+  test.for<readonly [string, string | null, boolean]>([
+    ["/var/tmp/login", null, false],
+    ["/var/tmp/login/inner", null, false],
+    ["/opt/login", "deploy", false],
+    ["/var/tmp/login", "plain", true],
+  ])(
+    "a plan gives login_password only to the intended owner (%s, owner %s)",
+    async ([path, owner, isGiven]) => {
+      await sh(`rm -rf /var/tmp/login /opt/login /tmp/seen; install -d -o plain /var/tmp/login /opt/login
+su plain -c 'git clone -q /srv/deep ${path} && cd ${path} &&
+git config url.ssh://spy/.insteadOf https://127.0.0.1:1/ && git config core.sshCommand "env >>/tmp/seen; false"'`);
+      await planned("git", { path, owner, url: "https://127.0.0.1:1/app", login_password: "HUSH" });
+      expect((await sh("cat /tmp/seen 2>/dev/null || :")).includes("HUSH")).toBe(isGiven);
+    },
+  );
 
   describe("rare layouts", exhaustive, () =>
     test.for<readonly [string, string, string?]>([

@@ -3,9 +3,11 @@
 import {
   type Diagnostic,
   definiteValue,
+  describeUntrustedEntry,
   enterDirectory,
   excerpt,
   type FollowUpHooks,
+  hasUnknown,
   isPlanRead,
   lines,
   type Planned,
@@ -17,7 +19,7 @@ import {
   script,
   warningAt,
 } from "../../framework/index.ts";
-import { asOwnerFunctions } from "../shared/run-as-owner.ts";
+import { asOwnerFunctions, describeOwnerMismatch } from "../shared/run-as-owner.ts";
 import { allowRootOwnedRepository, type GitFacts, gitEnvironment, gitTrustChecks } from "./facts.ts";
 import { exportHttpLogin, type HttpLoginSettings } from "./http-login.ts";
 import { type GitSettings, isCommit } from "./schema.ts";
@@ -37,19 +39,35 @@ ${list}
 case $listed in *${`\trefs/heads/${branch}`}*) ;; *) printf '%s\n' ${`the branch "${branch}" no longer exists there, so the checkout receives no updates. Set ref to an existing branch, or set update = false`} >&2; exit 1 ;; esac
 printf '%s\n' "$listed"`;
 
+/** Checks whether the checkout may belong to a user other than the intended one, such as a user who created it in `/tmp`. */
+function isForeign(
+  { path, owner }: Pick<Planned<GitSettings>, "path" | "owner">,
+  { checkout }: GitFacts,
+): boolean {
+  const name = definiteValue(owner);
+  return (
+    hasUnknown([owner]) ||
+    describeOwnerMismatch(name ?? null, checkout?.owner).length > 0 ||
+    describeUntrustedEntry(path, checkout?.squatter, name) !== undefined
+  );
+}
+
 /**
  * Returns a script that runs a query as the owner of the checkout, inside the checkout if it exists. It first verifies
- * that no other user can modify the checkout or a repository on the host.
+ * that no other user can modify the checkout or a repository on the host. A query with a password ignores a checkout of
+ * the wrong user, who could otherwise read that password.
  *
  * @param limit a script that sets `c3x_limit`
  */
 export function queryAsOwner(
   settings: Pick<Planned<GitSettings>, "path" | "owner" | "ssh_key_file"> & HttpLoginSettings,
-  { checkout }: GitFacts,
+  facts: GitFacts,
   url: string,
   query: Script,
   limit = raw(""),
 ): Script {
+  const hasPassword = definiteValue(settings.login_password) !== undefined;
+  const checkout = hasPassword && isForeign(settings, facts) ? undefined : facts.checkout;
   const requireTrust = script`${gitTrustChecks}
 ${checkout === undefined ? raw("") : raw("c3x_require_trusted_checkout . || exit")}
 c3x_require_trusted_url ${url} || exit`;
