@@ -24,6 +24,17 @@ describeLab("containers", () => {
   labContractSuite(lab, import.meta.filename);
   defineRemovalTests(lab, containerCases);
 
+  test.for(["--runtime=/opt/theirs", "--conmon=/opt/theirs", "--hooks-dir=/opt/hooks"])(
+    "refuses a user's program in %s",
+    async (option) => {
+      await must(`mkdir -p /opt/hooks; install -o plain /dev/null /opt/hooks/a.json
+printf '#!/bin/sh\\ntouch /tmp/ran\\n' >/opt/theirs; chmod 755 /opt/theirs; chown plain /opt/theirs`);
+      const settings = { engine: "podman", name: "program", image: "localhost/web:1", options: [option] };
+      expect(problem(await apply("container", settings))).toContain("can be modified by another user");
+      await must("[ ! -e /tmp/ran ] && ! podman container inspect program");
+    },
+  );
+
   describe.each([
     ["podman", 1],
     ["docker", 2],

@@ -13,12 +13,13 @@ import {
   normalizeSlashes,
   type Operation,
   requireTrustedMatches,
+  requireTrustedTrees,
   resolveMountSource,
   script,
   walkFunctions,
 } from "../../framework/index.ts";
 import { engineOperation } from "./engine.ts";
-import { listOptionPaths } from "./option-paths.ts";
+import { listOptionPaths, listProgramPaths } from "./option-paths.ts";
 import type { ContainerSettings } from "./schema.ts";
 
 /**
@@ -80,4 +81,15 @@ export function checkBindSources(
       "Use a path whose parent directories only root can write to, or set allow_replaceable_paths = true if you trust those users.",
     ),
   ];
+}
+
+/**
+ * Returns an operation that fails if another user can modify a runtime or hook in a container's `options`. Unlike the
+ * content of a bind mount, these files run on the host.
+ */
+export function checkEnginePrograms(options: readonly string[]): readonly Operation[] {
+  const paths = options.flatMap(listProgramPaths);
+  return paths.length === 0
+    ? []
+    : [engineOperation("check the programs in options", requireTrustedTrees(paths))];
 }

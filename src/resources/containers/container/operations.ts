@@ -17,7 +17,7 @@ import {
   reportUnknownNames,
   script,
 } from "../../framework/index.ts";
-import { checkBindSources, listContainerHostPaths } from "./bind-mount-safety.ts";
+import { checkBindSources, checkEnginePrograms, listContainerHostPaths } from "./bind-mount-safety.ts";
 import { engineOperation, hasSameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";
 import { removeQuadlet, renderQuadlet, restartQuadlet, stopQuadlet, writeQuadlet } from "./quadlet.ts";
@@ -118,8 +118,10 @@ export function applyContainer({
     : [engineOperation("stop the container", stopScript(facts, name))];
 }
 
-const checkVolumes = (spec: ContainerSpec): readonly Operation[] =>
-  checkBindSources(spec, listContainerHostPaths(spec));
+const checkVolumes = (spec: ContainerSpec): readonly Operation[] => [
+  ...checkBindSources(spec, listContainerHostPaths(spec)),
+  ...checkEnginePrograms(spec.options),
+];
 
 const prepareHost = (spec: ContainerSpec, facts: ContainerFacts): readonly Operation[] => [
   ...checkVolumes(spec),

@@ -49,3 +49,7 @@ export function listOptionPaths(option: string): readonly string[] {
   if (keywordPattern.test(option)) return [];
   return pathOptionPatterns.flatMap((pattern) => pattern.exec(option)?.[1] ?? []);
 }
+
+/** Returns the path of the programs that an option makes the engine run on the host, or of the files that name them. */
+export const listProgramPaths = (option: string): readonly string[] =>
+  /^--(?:runtime|conmon|module|hooks-dir|cdi-spec-dir)=/.test(option) ? listOptionPaths(option) : [];
