@@ -88,6 +88,8 @@ describe("a value that has a special meaning to the program that reads it", () =
     ["container", "options", ["--mount=type=bind,src=./a,dst=/a"], ["--mount=type=volume,src=a,dst=/a"]],
     ["container", "options", ["--security-opt=seccomp=a.json"], ["--security-opt=seccomp=unconfined"]],
     ["hosts_entry", "aliases", [`${"a".repeat(490)}192.0.2.66`, "bank"], ["a".repeat(250), "bank"]],
+    ["acl", "entry", "user:01751", "user:0"],
+    ["acl", "entry", "group:4294968297", "group:4294967294"],
     ["cron", "command", "echo a\\", "find / -exec true \\;"],
     ["cron", "environment", { A: `"a" 'b'` }, { A: `a "b" 'c'` }],
     ["timer", "cwd", "/srv/cache/ ", "/srv/cache/ a"],

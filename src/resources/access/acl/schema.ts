@@ -16,6 +16,9 @@ function validateEntry(text: string): string | undefined {
   const entry = parseEntry(text);
   if (entry === undefined)
     return 'must be "user:NAME" or "group:NAME" without permissions, optionally prefixed with "default:" for an entry that new files inherit';
+  // setfacl reads a leading zero as octal and truncates an ID to 32 bits, so another account would receive the entry.
+  if (/^\d+$/.test(entry.name) && (/^0\d/.test(entry.name) || Number(entry.name) >= 2 ** 32 - 1))
+    return "must use an ID below 4294967295 without leading zeros";
   return entry.name === "" && !entry.isDefault
     ? "must name a user or group, because the file's mode sets the permissions of the owner, the owning group and others"
     : undefined;
