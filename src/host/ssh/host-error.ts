@@ -152,3 +152,12 @@ export function printableExcerpt(text: string): string {
  */
 export const tailAtWordBoundary = (text: string, length: number): string =>
   text.length > length ? text.slice(-length - 1).replace(/^\S*\s?/, "") : text;
+
+const jumpHostKeyAdvice =
+  'A jump host does not inherit host_key or host_key_checking = "off" from the target host. Set host_key or host_key_checking in its bastion block, or StrictHostKeyChecking in its ssh_config entry.';
+
+/** Returns the advice of a jump host's error, extended with the place where its host key settings belong. */
+export const jumpHostAdvice = ({ code, advice }: HostError): string =>
+  code === "host_key_unknown" && !advice.endsWith(jumpHostKeyAdvice)
+    ? `${advice}\n${jumpHostKeyAdvice}`
+    : advice;

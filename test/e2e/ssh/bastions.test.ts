@@ -128,6 +128,7 @@ describeLab("a bastion", () => {
       queryConnection(login({ bastions: [{ address, knownHostsFile: join(directory, "nothing") }] })),
     );
     expect(unknown).toMatchObject({ code: "host_key_unknown", host: "target" });
+    expect(unknown.advice).toContain("in its bastion block");
     expect(unknown.message).toContain(
       `Cannot reach target through its jump host: The host key of ${address} is unknown`,
     );

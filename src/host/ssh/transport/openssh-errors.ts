@@ -1,6 +1,6 @@
 /** @module Translates the error output of a failed `ssh` connection attempt into a HostError. */
 
-import { HostError, type HostErrorCode } from "../host-error.ts";
+import { HostError, type HostErrorCode, jumpHostAdvice } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { jumpHostFailurePrefix } from "./openssh-command.ts";
 
@@ -67,7 +67,7 @@ function jumpHostError(login: SshLoginSettings, jumpHost: string, stderr: string
     error.code,
     login.host,
     `Cannot reach ${login.host} through its jump host: ${error.message}`,
-    error.advice,
+    jumpHostAdvice(error),
   );
 }
 

@@ -6,7 +6,7 @@ import { keyTypeRounds } from "../auth/host-key.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { toTimerDelay } from "../concurrency.ts";
 import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
-import { HostError, programRefusedError } from "../host-error.ts";
+import { HostError, jumpHostAdvice, programRefusedError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { createSemaphore } from "../semaphore.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
@@ -113,7 +113,7 @@ async function acquireJumpHost(
 function wrapJumpHostError(login: EffectiveLoginSettings, error: unknown): unknown {
   if (!(error instanceof HostError) || error.code === "closed") return error;
   const message = `Cannot reach ${login.host} through its jump host: ${error.message}`;
-  return new HostError(error.code, login.host, message, error.advice, false, { cause: error });
+  return new HostError(error.code, login.host, message, jumpHostAdvice(error), false, { cause: error });
 }
 
 function collectWarnings({ login, via }: JumpHostRoute): readonly string[] {
