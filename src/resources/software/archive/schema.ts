@@ -111,7 +111,7 @@ export const archiveSettings = {
   owner: string({
     ...contentFlags,
     description:
-      "The owner of the extracted files, and of `path` if the step creates it. Defaults to the effective user. The owners recorded in the archive are never used.",
+      "The owner of the extracted files, and of `path` if the step creates it. Defaults to the effective user, except that a `path` created inside a user's directory belongs to that user. The owners recorded in the archive are never used.",
     check: checkOwnerName,
   }),
   group: string({
