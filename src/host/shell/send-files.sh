@@ -1,4 +1,4 @@
-# Sends files to the controller for `conn3x fetch`. Needs safe-walk.sh and safety-checks.sh.
+# Sends files to the controller for `conn3x fetch`. Needs safe-walk.sh, safety-checks.sh and a call of c3x_adapt_readlink.
 #
 # Each entry is printed as its path, followed by a marker: the random $c3x_send_token, a label and a newline. The marker
 # "file" is followed by the content, and then by the marker "end" or "failed". Markers are used instead of sizes, because
@@ -8,17 +8,6 @@
 # Prints TEXT and a marker. It exits if the controller has stopped reading.
 c3x_send_marker() {
   printf '%s%s-%s\n' "$1" "$c3x_send_token" "$2" || exit
-}
-
-# readlink ./NAME
-# Adapts readlink(1) to /proc for c3x_read_link. /proc/self, which /proc/mounts points into, would name the readlink process.
-# The links of a process are refused, because their text can name another file: /proc/PID/root reads "/" for a container.
-readlink() {
-  case $PWD/${1#./} in
-    /proc/self) echo "$$" ;;
-    /proc/[0-9]*) return 1 ;;
-    *) command readlink "$1" ;;
-  esac
 }
 
 # c3x_send_cd DIR

@@ -4,7 +4,12 @@
  */
 
 // Helpers for paths and directories, including checks against tampering by other users.
-export { exitOnRefusal, enterParent, walkFunctions } from "../../host/shell/walk/safe-walk.ts";
+export {
+  exitOnRefusal,
+  enterParent,
+  procLinkFunctions,
+  walkFunctions,
+} from "../../host/shell/walk/safe-walk.ts";
 export { safetyCheckFunctions } from "../../host/shell/walk/safety-checks.ts";
 export {
   requireNoSquattedParent,

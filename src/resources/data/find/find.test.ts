@@ -14,3 +14,10 @@ test.each([
     names.map((name) => `${root}/${name}`),
   );
 });
+
+test.runIf(process.platform === "linux")("follows /proc/self, but not the links of a process", () => {
+  expect(readLocally(findKind, { paths: ["/proc/net"], patterns: ["dev"] }).files).toEqual(["/proc/net/dev"]);
+  expect(readLocally(findKind, { paths: [`/proc/${process.pid}/root/etc`] }).why).toContain(
+    "is not followed",
+  );
+});

@@ -45,3 +45,9 @@ chmod +x bin/stat`);
     "changed while it was being read",
   );
 });
+
+test.runIf(process.platform === "linux")("follows /proc/self, but not the links of a process", () => {
+  const read = (path: string) => readLocally(statKind, { path, checksum: true, follow: true });
+  expect(read("/proc/mounts").sha256).toMatch(/^[\da-f]{64}$/);
+  expect(read(`/proc/${process.pid}/root/etc/passwd`).why).toContain("is not followed");
+});

@@ -11,6 +11,7 @@ import {
   type PartialValues,
   type Planned,
   parseFailureCause,
+  procLinkFunctions,
   type ReadResult,
   ResponseError,
   raw,
@@ -85,7 +86,7 @@ step "generate_key" {
   query: defineRecordsQuery({
     subject: ({ path, follow, checksum }: Planned<StatSettings>) =>
       [String(path), follow === true ? "y" : "n", checksum === true ? "y" : "n"] as const,
-    functions: lines([walkFunctions, safetyCheckFunctions, raw(statFunction)]),
+    functions: lines([walkFunctions, procLinkFunctions, safetyCheckFunctions, raw(statFunction)]),
     print: (words) => script`c3x_stat_path ${words}`,
     parse: parseStat,
   }),
