@@ -37,7 +37,7 @@ function buildSecondFileQuery(location: string): readonly Script[] {
   const isInHome = splitHomeLocation(location) !== undefined;
   if (!isInHome && location !== systemFile) return [];
   return [
-    script`c3x_first=${isInHome ? script`\${c3x_home%/}/.ssh/known_hosts` : systemFile}
+    script`c3x_first=${isInHome ? script`"\${c3x_home%/}"/.ssh/known_hosts` : systemFile}
 # shellcheck disable=SC3013 # Every supported shell has -ef, and POSIX.1-2024 includes it.
 if [ -f "$c3x_first"2 ] && ! { [ "$c3x_first" -ef "$c3x_first"2 ] && { [ -L "$c3x_first" ] || [ -L "$c3x_first"2 ]; }; }; then
   c3x_print_text_file "$c3x_first"2 y second
