@@ -15,6 +15,7 @@ import { isWithin } from "../../values/host-path.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, Unknown, type Value } from "../../values/value.ts";
+import { getSettingsForCreate, withoutUnknowns } from "../adoption/ignored-settings.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
@@ -77,13 +78,12 @@ export async function checkGuardedPlan(
       withWriteOnly(kind.schema, plainObject(planned), config),
       config,
     );
-    const getDesired = () =>
-      Object.fromEntries(
-        Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
-      );
     const before = stored && withExplicitSettingsOnly(kind, stored, data);
-    const operate: Proposal["operate"] = (found) =>
-      isWhollyKnown(config) ? kind.operate(getDesired(), found, before) : undefined;
+    const operate: Proposal["operate"] = (found) => {
+      if (!isWhollyKnown(config)) return undefined;
+      const known = withoutUnknowns(object);
+      return kind.operate(stored ? known : getSettingsForCreate(kind, planned, known, found), found, before);
+    };
     if (!(object.id instanceof Unknown)) checks.push(check(getSshBlock(planned), { object, operate }));
   }
   const isReported = reported.some(({ code }) => code === "login-access-removed");

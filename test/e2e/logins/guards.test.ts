@@ -184,6 +184,17 @@ describeLab("guards on the objects that a login needs", () => {
     expect(await sh("ls -d /run/conn3x-trial 2>/dev/null; true")).toBe("");
   });
 
+  test.each([
+    ["/etc/ssh/sshd_config", "NoSuchOption yes\n"],
+    [keys, `${publicKey(1)}\n`],
+  ])("does not rehearse the ignored content of the adopted file %s", async (path, content) => {
+    const settings = { path, content, drift: { ignore: ["content"] } };
+    const before = await snapshot();
+    expect(await planCodes("file", settings)).toEqual([]);
+    await made("file", settings);
+    expect(await snapshot()).toBe(before);
+  });
+
   test("rolls back a startup file that breaks only a real login", async () => {
     const before = await snapshot();
     const line = '[ -z "$SSH_CONNECTION" ] || exit';
