@@ -62,9 +62,10 @@ export function applyUser(
   const operations = [
     ...buildPasswdOperations(tools, desired, facts),
     ...buildAccountOperations(tools, `change the user ${name}`, [
+      ...buildShadowCommands(tools, desired, (user && shadow) ?? initialShadowEntry),
+      // Groups come last, because a failed update is not recorded, and `append` would then never revoke a new membership.
       ...joining.map((group) => tools.setMember(group, name, true)),
       ...subtractStrings(leaving, sharedGroups).map((group) => tools.setMember(group, name, false)),
-      ...buildShadowCommands(tools, desired, (user && shadow) ?? initialShadowEntry),
     ]),
   ];
   return operations.length === 0 || user === undefined
