@@ -5,10 +5,11 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
-import { isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
+import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
 import { getAdoptionRole } from "../adoption/adoption-role.ts";
 import { recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
@@ -21,6 +22,7 @@ import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.t
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
 import { recordPeer } from "../objects/object-peers.ts";
+import { getKeepReason } from "../objects/object-removal.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -256,7 +258,24 @@ export async function buildStepFailure(
   if (!mayStillBeRunning(error) && !(await mayExistOnHost(work, data))) return failure;
   if (kind.resumesFailedCreate && isCreate(request)) return { ...failure, mayBeComplete: true };
   const recorded = withDirectories(work, request.planned, before, data);
-  return partialCreateResponse(context, kind, request, recorded, failure);
+  const { ignore } = parseDriftPolicy(getFields(request.planned)!);
+  const isNew = isNull(request.prior);
+  // Replacing an object that stays on the host adopts it, and a newly enabled step is not replaced at all. In both cases,
+  // the ignored settings would never be written.
+  const keeps = getKeepReason(kind, work.desired, data);
+  if (ignore.size === 0 || (isNew && (keeps === undefined || keeps === "no_object")))
+    return partialCreateResponse(context, kind, request, recorded, failure);
+  if (isNew && context.engine === "embedded") return { ...failure, mayBeComplete: true };
+  return partialCreateResponse(context, kind, request, recorded, withIgnoredAdvice(failure, ignore));
+}
+
+/** Adds to the error of a failed create that no later apply will write the ignored settings. */
+function withIgnoredAdvice(failure: ApplyResponse, ignored: ReadonlySet<string>): ApplyResponse {
+  const advice = `The object was partly created, and later applies will not write its ignored settings (${[...ignored].join(", ")}). To write them, remove them from drift.ignore or ignore_changes for one apply.`;
+  const diagnostics = failure.diagnostics.map((one) =>
+    one.severity === "error" ? { ...one, detail: `${one.detail}\n\n${advice}` } : one,
+  );
+  return { ...failure, diagnostics };
 }
 
 /**

@@ -20,6 +20,8 @@ const hashNames = (names: readonly string[]): string =>
 /**
  * Determines whether the object to be created already exists on the host and, if so, whether it is in the desired
  * state.
+ *
+ * @param isResumed whether an unfinished create has left the object, so that its ignored settings are still written
  */
 export function describeExistingObject(
   kind: AnyStepImplementation,
@@ -27,6 +29,7 @@ export function describeExistingObject(
   object: PlainObject,
   found: ReadResult<unknown>,
   planned: Value,
+  isResumed = false,
 ): Pick<PlanCheckResult, "existedBefore" | "found" | "removing" | "existing"> {
   if (found.state === "unreadable") return {};
   if (found.state === "absent" || !belongsToInstance(kind, found.facts, object))
@@ -35,7 +38,7 @@ export function describeExistingObject(
   // The object exists, but it cannot be compared with a configuration that contains unknown values.
   if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
   const known = withoutUnknowns(object);
-  const ignored = findIgnoredOnAdoption(kind, planned, known, found);
+  const ignored = isResumed ? new Set<string>() : findIgnoredOnAdoption(kind, planned, known, found);
   const desired = preserveIgnoredSettings(kind, known, found.facts, ignored);
   const operations = kind.operate(desired, found);
   if (operations.length === 0) return { existedBefore: true, found: "as_wanted" };

@@ -65,6 +65,7 @@ import {
 } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
+import { decodePlanned, privateDataForCreate } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
@@ -199,7 +200,9 @@ async function checkAgainstHost(
     ...own,
     ...needs.flatMap((need, i) => reportUnmetRequirement(need, needed[i]!, found, others, run.provided)),
   ];
-  const change = { planned, decision, config, prior, priorPrivate };
+  const created = isNew && privateDataForCreate(kind.schema, priorPrivate, String(object.id), undefined);
+  const isResumed = created !== false && decodePlanned(created).begun === true;
+  const change = { planned, decision, config, prior, priorPrivate: isResumed ? created : priorPrivate };
   const operations = readsHost(kind) ? await forecastOperations(context, kind, change, found) : undefined;
   const shared =
     decision.action === "update" && !isNew && stored !== undefined && operations?.length
@@ -220,7 +223,8 @@ async function checkAgainstHost(
       kind.claims?.(object, found.realNames) ?? [],
     ),
   );
-  const ignored = isNew ? findIgnoredOnAdoption(kind, planned, object, found) : new Set<string>();
+  const ignored =
+    isNew && !isResumed ? findIgnoredOnAdoption(kind, planned, object, found) : new Set<string>();
   const advised = checked.map((one) => withPermissionAdvice(session.login, one));
   return {
     diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(advised, String(object.id), found), others),
@@ -269,7 +273,7 @@ async function checkAgainstHost(
           )
         : undefined,
     ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
-    ...(isNew ? describeExistingObject(kind, config, object, found, planned) : {}),
+    ...(isNew ? describeExistingObject(kind, config, object, found, planned, isResumed) : {}),
     ...((creating || lacksPinnedValue(kind, object)) && kind.predict !== undefined
       ? {
           planned: withPredictedValues(

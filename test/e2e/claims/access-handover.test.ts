@@ -1,6 +1,7 @@
 /** Tests that memberships, keys and mounts survive a change that passes them to another step or another name (G4). */
 import { expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { conn3x } from "../conn3x.ts";
 import { installScript } from "../software/software-fixture.ts";
 import { createStepRunner, publicKeys, type Step, type Steps } from "./step-runner.ts";
 
@@ -81,6 +82,44 @@ describeLab("objects that a change passes on", () => {
     await run(moved, apply);
     await run({ early: moved.early }, apply);
     expect(await must("cat ~plain/.ssh/authorized_keys")).toMatch(/^(?!.* two\n).* one\n/s);
+  });
+
+  /** Runs an apply in which no password can be set, and returns its diagnostics. */
+  async function withBrokenPasswords<T>(run: () => Promise<T>): Promise<T> {
+    await must("ln -s /bin/false /usr/local/sbin/chpasswd");
+    return run().finally(() => must("rm /usr/local/sbin/chpasswd"));
+  }
+  const password = 'password_hash = "$6$salt$new"';
+
+  test("a failed update of a user adds no group that the previous configuration would keep", async () => {
+    const { run } = createStepRunner(lab);
+    const user = (more: string): Steps => ({ a: ["user", `name = "reverted"; append = true; ${more}`] });
+    await run(user('groups = ["adm"]'), apply);
+    await withBrokenPasswords(() => run(user(`groups = ["adm", "sudo"]; ${password}`), apply, 1));
+    await run(user('groups = ["adm"]'), apply);
+    expect(await must("id -Gn reverted")).toBe("reverted adm\n");
+  });
+
+  test("sets the ignored password of a user that a failed apply has partly created", async () => {
+    const { directory, run } = createStepRunner(lab);
+    const steps: Steps = {
+      a: ["user", `name = "partial"; ${password}`, 'drift { ignore = ["password_hash"] }'],
+    };
+    await withBrokenPasswords(() => run(steps, apply, 1).then(() => run(steps, apply, 1)));
+    expect((await conn3x(directory, "plan")).output).toContain("1 of 1 host will change");
+    await run(steps, apply);
+    expect(await must("grep ^partial: /etc/shadow | cut -d: -f2")).toBe("$6$salt$new\n");
+  });
+
+  test("explains how to set an ignored password after a newly enabled step has failed", async () => {
+    const { run } = createStepRunner(lab);
+    const user = (meta: string): Steps => ({ a: ["user", `name = "enabled"; ${password}`, meta] });
+    const ignore = 'drift { ignore = ["password_hash"] }';
+    await run(user(`when = false\n${ignore}`), apply);
+    const errors = await withBrokenPasswords(() => run(user(`when = true\n${ignore}`), apply, 1));
+    expect(errors).toMatchObject([{ detail: expect.stringContaining("remove them from drift.ignore") }]);
+    await run(user("when = true"), apply);
+    expect(await must("grep ^enabled: /etc/shadow | cut -d: -f2")).toBe("$6$salt$new\n");
   });
 
   test("does not forget an authorized key while the home directory is missing", async () => {

@@ -7,8 +7,8 @@ import { createCircuitFixture } from "../circuit-fixture.ts";
 import { step } from "../diagnostics/diagnostic-cases.ts";
 import { runInProcess } from "../diagnostics/run-in-process.ts";
 
-/** A kind, and its settings in HCL, separated by semicolons. */
-export type Step = readonly [kind: string, settings: string];
+/** A kind, and its settings in HCL, separated by semicolons. `meta` is the rest of the step, such as `when`. */
+export type Step = readonly [kind: string, settings: string, meta?: string];
 
 /** The steps of a circuit, by name. */
 export type Steps = Readonly<Record<string, Step>>;
@@ -28,8 +28,11 @@ export function createStepRunner(lab: TestHosts, handler?: string) {
   const { directory } = createCircuitFixture(lab, "STEPS");
   const file = join(directory, "main.circuit.hcl");
   const template = readFileSync(file, "utf8");
-  const render = ([name, [kind, settings]]: readonly [string, Step]) =>
-    step(name, kind, settings).replace(/}\n$/, handler ? "notify = [handler.notified]\n}\n" : "}\n");
+  const render = ([name, [kind, settings, meta = ""]]: readonly [string, Step]) =>
+    step(name, kind, settings).replace(
+      /}\n$/,
+      `${meta}\n${handler ? "notify = [handler.notified]\n" : ""}}\n`,
+    );
   return {
     directory,
     /** Writes the steps, runs a command, asserts its exit status, and returns its diagnostics. */
