@@ -1,4 +1,4 @@
-# Sends files to the controller for `conn3x fetch`. Needs safe-walk.sh, safety-checks.sh and a call of c3x_adapt_readlink.
+# Sends files to the controller for `conn3x fetch`. Needs safe-walk.sh and safety-checks.sh.
 #
 # Each entry is printed as its path, followed by a marker: the random $c3x_send_token, a label and a newline. The marker
 # "file" is followed by the content, and then by the marker "end" or "failed". Markers are used instead of sizes, because

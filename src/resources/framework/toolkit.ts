@@ -7,7 +7,6 @@
 export {
   exitOnRefusal,
   enterParent,
-  procLinkFunctions,
   walkFunctions,
 } from "../../host/shell/walk/safe-walk.ts";
 export { safetyCheckFunctions } from "../../host/shell/walk/safety-checks.ts";

@@ -92,6 +92,12 @@ c3x_read_link() {
   [ $c3x_followed -le 40 ] || return 1
   c3x_cd_physical "$1" || return 1
   c3x_reason="resolves through the symbolic link $1/$2, which is not followed"
+  case $1/$2 in
+    # readlink would report its own process, which has ended before the link is followed.
+    /proc/self) c3x_link_target=$$; return ;;
+    # The text of a process's link can name another file. For example, /proc/PID/root reads "/" for a container.
+    /proc/[0-9]*) c3x_reason="$c3x_reason because it belongs to a process. Use the file's path on the host"; return 1 ;;
+  esac
   if [ -n "$c3x_shared" ]; then c3x_reason="$c3x_reason because non-root users can change it" c3x_cause=unsafe-path; return 1; fi
   c3x_u=$(c3x_stat %u "./$2") || return 1
   c3x_is_trusted "$c3x_u" || { c3x_reason="$c3x_reason because it belongs to user $c3x_u" c3x_cause=unsafe-path; return 1; }

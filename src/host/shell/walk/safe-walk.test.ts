@@ -64,6 +64,19 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     expect(run(enterParent("/x", false))).toMatch(/^\/\|x\|y?$/);
   });
 
+  test.runIf(process.platform === "linux").each([
+    [`/proc/${process.pid}/root/etc/hosts`, false],
+    [`/proc/${process.pid}/cwd/file`, false],
+    [`/proc/${process.pid}/exe`, true],
+    ["/proc/self/root/etc/hosts", false],
+  ])("does not follow the link of a process (case %#)", (path, follow) => {
+    expect(run(enterParent(path, follow))).toContain("is not followed because it belongs to a process");
+  });
+
+  test.runIf(process.platform === "linux")("follows /proc/self to the shell's own process", () => {
+    expect(run(enterParent("/proc/mounts", true))).toMatch(/^\/proc\/\d+\|mounts\|/);
+  });
+
   test.runIf(process.platform === "linux")(
     "takes $PWD from the kernel instead of computing it from the path",
     () => {

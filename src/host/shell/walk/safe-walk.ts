@@ -8,7 +8,6 @@ import { registerLibrary } from "../shared-script-fragments.ts";
 import ancestorsLibrary from "./ancestors.sh";
 import newDirectoryLibrary from "./new-directory.sh";
 import printErrorLibrary from "./print-error.sh";
-import procLinksLibrary from "./proc-links.sh";
 import safeWalkLibrary from "./safe-walk.sh";
 import { squattedParentCheck } from "./squatting-check.ts";
 
@@ -45,6 +44,3 @@ export const enterParent = (path: string, follow: boolean, parents = false): Scr
  */
 export const exitOnRefusal = (subject: string): Script =>
   script`c3x_refuse() { c3x_print_error ${subject} "$1"; exit 1; }`;
-
-/** Defines `c3x_adapt_readlink`, which lets {@link walkFunctions} resolve paths such as `/proc/mounts`. */
-export const procLinkFunctions: Script = raw(procLinksLibrary);

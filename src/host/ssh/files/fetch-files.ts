@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { lines, raw, type Script, script } from "../../shell/script.ts";
 import sendFilesLibrary from "../../shell/send-files.sh";
-import { procLinkFunctions, walkFunctions } from "../../shell/walk/safe-walk.ts";
+import { walkFunctions } from "../../shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../shell/walk/safety-checks.ts";
 import { HostError } from "../host-error.ts";
 import type { Session } from "../session.ts";
@@ -22,9 +22,7 @@ export const buildFetchScript = (token: string, pattern: string): Script =>
   lines([
     walkFunctions,
     safetyCheckFunctions,
-    procLinkFunctions,
     raw(sendFilesLibrary),
-    script`c3x_adapt_readlink`,
     script`c3x_send_files ${token} ${pattern}`,
   ]);
 

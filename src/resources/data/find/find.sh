@@ -1,4 +1,4 @@
-# Lists directory entries for the find step. Requires c3x_section, safe-walk.sh and proc-links.sh.
+# Lists directory entries for the find step. Requires c3x_section and safe-walk.sh.
 
 # c3x_find_entries DIRECTORY EXPRESSION...
 # Prints DIRECTORY and the matching paths below it, each in the form ./NAME and followed by a NUL byte. Prints nothing if it is not
@@ -7,7 +7,6 @@ c3x_find_entries() {
   [ -d "$1" ] || return 0
   c3x_searched=$1 c3x_followed=0
   shift
-  c3x_adapt_readlink
   if ! c3x_resolve "$c3x_searched"; then
     c3x_section refused "$c3x_searched $c3x_reason"
     c3x_section cause "$c3x_cause"
@@ -17,6 +16,5 @@ c3x_find_entries() {
     (cd -P -- "${c3x_reached:-/}" && [ "$PWD" = "${c3x_reached:-/}" ] && exec find . -mindepth 1 "$@" -print0) 2>/dev/null ||
       c3x_section failed "$c3x_searched"
   fi
-  unset -f readlink
   cd / || exit
 }

@@ -12,7 +12,6 @@ import {
   oneOf,
   type Planned,
   parseFailureCause,
-  procLinkFunctions,
   type ReadResult,
   raw,
   readResult,
@@ -90,7 +89,7 @@ step "no_samples" {
   query: defineRecordsQuery({
     subject: (settings: Planned<typeof findSettings>) =>
       [knownStrings(settings.paths), buildExpression(settings)] as const,
-    functions: lines([walkFunctions, procLinkFunctions, raw(findFunction)]),
+    functions: lines([walkFunctions, raw(findFunction)]),
     print: ([paths, expression]) =>
       script`for c3x_top in ${paths}; do c3x_find_entries "$c3x_top" ${expression}; done`,
     parse: parseEntries,

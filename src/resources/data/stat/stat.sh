@@ -1,4 +1,4 @@
-# Prints the metadata of a path for the stat step. Requires c3x_section, safe-walk.sh, proc-links.sh and safety-checks.sh.
+# Prints the metadata of a path for the stat step. Requires c3x_section, safe-walk.sh and safety-checks.sh.
 
 # c3x_stat_path PATH FOLLOW CHECKSUM
 # Prints the metadata of PATH as output sections. FOLLOW and CHECKSUM are "y" or "n". For a missing path, it prints only
@@ -27,7 +27,6 @@ c3x_stat_path() {
 # Prints the section "sha256", or the sections "refused" and "cause" if another user may have redirected PATH. It changes the
 # working directory and may replace the shell, so call it in a subshell.
 c3x_print_checksum() {
-  c3x_adapt_readlink
   if c3x_cd_parent "$1" "$2"; then
     [ -n "$c3x_shared" ] || { c3x_section sha256; exec sha256sum <"./$c3x_name"; }
     c3x_reason='changed while it was being read'

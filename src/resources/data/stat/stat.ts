@@ -11,7 +11,6 @@ import {
   type PartialValues,
   type Planned,
   parseFailureCause,
-  procLinkFunctions,
   type ReadResult,
   ResponseError,
   raw,
@@ -86,7 +85,7 @@ step "generate_key" {
   query: defineRecordsQuery({
     subject: ({ path, follow, checksum }: Planned<StatSettings>) =>
       [String(path), follow === true ? "y" : "n", checksum === true ? "y" : "n"] as const,
-    functions: lines([walkFunctions, procLinkFunctions, safetyCheckFunctions, raw(statFunction)]),
+    functions: lines([walkFunctions, safetyCheckFunctions, raw(statFunction)]),
     print: (words) => script`c3x_stat_path ${words}`,
     parse: parseStat,
   }),
