@@ -20,7 +20,7 @@ import { protectChange } from "../guards/protect-change.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
-import { recordAppliedMembers } from "../members/track-list-items.ts";
+import { recordAppliedMembers, recordAttemptedMembers } from "../members/track-list-items.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -247,7 +247,7 @@ export async function buildStepFailure(
   const isTouched = hasTouchedHost(kind, error, progress);
   if (!isCreate(dropPriorIfMoved(request, before?.recreate)))
     return isTouched || hasUnfinishedRun(kind, progress)
-      ? partialUpdateResponse(kind, request, failure)
+      ? partialUpdateResponse(work, before, failure)
       : failure;
   if (!isTouched) return failure;
   const data = buildPrivateData(work, before);
@@ -283,11 +283,14 @@ function withIgnoredAdvice(failure: ApplyResponse, ignored: ReadonlySet<string>)
  * the next apply notifies handlers, even if the host is up to date by then.
  */
 function partialUpdateResponse(
-  kind: AnyStepImplementation,
-  request: ApplyRequest,
+  { kind, request, desired }: StepApplyContext,
+  before: InitialHostState | undefined,
   failure: ApplyResponse,
 ): ApplyResponse {
-  const data = decodePrivate(kind.schema, request.plannedPrivate);
+  const stored = decodePrivate(kind.schema, request.plannedPrivate);
+  const data = before
+    ? recordAttemptedMembers(kind, { prior: request.prior, desired }, before.found, stored)
+    : stored;
   const planned = decodePlanned(request.plannedPrivate);
   return { ...failure, private: encodePlanned(kind.schema, { ...data, unsettled: true }, planned) };
 }

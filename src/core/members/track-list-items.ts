@@ -15,7 +15,7 @@ import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
-import type { PlainObject } from "../../values/plain-data.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { listCreatedItems } from "../claims/provenance.ts";
@@ -23,7 +23,7 @@ import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
-import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
 /** The resource type and host whose list items, such as SSH keys, are being tracked. */
@@ -211,4 +211,36 @@ export function recordAppliedMembers(
   // An item that was left to another step stays on record, because the apply may fail before that step records it.
   const handedOver = subtractStrings(recorded, members).filter((member) => isShared(scope, object, member));
   return { ...data, added: [...added, ...handedOver] };
+}
+
+/**
+ * Records the list items, such as SSH keys, that a failed update may have added. They become part of the last applied
+ * settings, so the next refresh looks for them, and an apply of the previous configuration removes them.
+ *
+ * @param before the facts that were read before the update
+ */
+export function recordAttemptedMembers(
+  { members, schema }: AnyStepImplementation,
+  { prior, desired }: { readonly prior: Value; readonly desired: PlainObject },
+  before: ReadResult<unknown>,
+  data: PrivateData,
+): PrivateData {
+  if (members?.append === undefined) return data;
+  const applied = plainObject(lastApplied(prior, data));
+  const former = members.declared(applied);
+  const existing = before.state === "present" ? members.existing(before.facts, desired) : [];
+  const attempted = subtractStrings(members.declared(desired), [...former, ...existing]);
+  if (attempted.length === 0) return data;
+  const extended = members.append(
+    applied,
+    members.filter(desired, (member) => attempted.includes(member)),
+  );
+  const changed = Object.entries(extended)
+    .filter(([name, value]) => value !== applied[name])
+    .map(([name, value]) => [name, fromPlain(value, schema.attributes[name]!.type)] as const);
+  return {
+    ...data,
+    applied: new Map([...data.applied, ...changed]),
+    added: [...addedMembers(former, data), ...attempted],
+  };
 }

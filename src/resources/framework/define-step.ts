@@ -126,7 +126,7 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 ): OptionalStepTypeFields<F, Q> {
   const { id, lock, claims, parents, members, provides, removes, displaces, createsContainer } = occupies;
   const { pathClaims, existingParts, otherPaths } = occupies;
-  const withDeclared = members?.withDeclared;
+  const { append, withDeclared } = members ?? {};
   return {
     id: buildIdentifier(name, settings, id, requests),
     exclusive: lock && ((object) => lock(requests.object(object))),
@@ -150,6 +150,13 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       existing: (facts, object) => members.existing({ ...requests.object(object), facts }),
       filter: (object, keeps) =>
         requests.settings.merge(object, members.filter({ prior: requests.stored(object), keeps })),
+      ...(append && {
+        append: (prior, added) =>
+          requests.settings.merge(
+            prior,
+            append({ prior: requests.stored(prior), added: requests.stored(added) }),
+          ),
+      }),
       ...(withDeclared && {
         withDeclared: (facts, isDeclared, stored) =>
           withDeclared({ facts, isDeclared, prior: requests.stored(stored) }),

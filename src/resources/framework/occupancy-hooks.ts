@@ -175,6 +175,11 @@ export interface ListItemTrackingHooks<S, F> {
     readonly keeps: (member: string) => boolean;
   }) => PartialValues<S>;
   /**
+   * Appends the items of `added` to the step's list, and returns the affected settings. Conn3x calls it after a failed
+   * update, so that the next apply can remove the items that the update has already added.
+   */
+  readonly append?: (request: { readonly prior: Stored<S>; readonly added: Stored<S> }) => PartialValues<S>;
+  /**
    * Adjusts the facts that `apply` and `delete` receive, to protect list items that other steps declare. Define it if
    * the items to delete are found through the facts as well as through the prior state.
    */

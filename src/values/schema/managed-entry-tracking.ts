@@ -25,6 +25,8 @@ export interface ManagedEntryTrackingHooks<F> {
   readonly existing: (facts: F, object: PlainObject) => readonly string[];
   /** Returns a copy of the resource's settings that contains only the entries for which `keeps` returns true. */
   readonly filter: (object: PlainObject, keeps: (member: string) => boolean) => PlainObject;
+  /** Returns a copy of `prior` that also contains the entries of `added`. */
+  readonly append?: (prior: PlainObject, added: PlainObject) => PlainObject;
   /**
    * Adjusts the host facts before an update or destroy, so that entries (such as SSH keys) declared by other resource
    * instances are not deleted. Define this if the resource type deletes entries based on the facts, not just the state.

@@ -13,7 +13,7 @@ import { setUpSoftwareTests } from "../software/software-fixture.ts";
 const program = bundledProgram();
 
 describeLab("revocation of authorized keys", () => {
-  const { lab, sh, made, settled, converge, fails, remove, planned, driver, ssh, provider } =
+  const { lab, sh, apply, made, settled, converge, fails, remove, planned, driver, ssh, provider } =
     setUpSoftwareTests();
   const keys = { a: "", b: "", c: "" };
   const user = "kim";
@@ -55,6 +55,26 @@ done | xargs`);
     await addByHand(file, keys.a);
     await converge("authorized_key", exclusive, stored);
     expect(await logins()).toBe("c");
+  });
+
+  test.each([
+    ["going back", "a c", () => ({ user, key: keys.a })],
+    ["removal", "c", () => undefined],
+  ])("%s revokes the key that a failed update added", async (_, remaining, next) => {
+    await addByHand(first, keys.c);
+    const stored = await settled("authorized_key", { user, key: keys.a });
+    await addByHand(second, keys.a);
+    // A mount point cannot be replaced, so the update fails after it has written the first file.
+    await sh(`mount --bind ${second} ${second}`);
+    const update = await apply("authorized_key", { user, key: `${keys.b}\n${keys.c}` }, stored).finally(() =>
+      sh(`umount ${second}`),
+    );
+    expect(update.diagnostics).toMatchObject([{ severity: "error" }]);
+    expect(await logins()).toBe("a b c");
+    const settings = next();
+    if (settings === undefined) expect(await remove("authorized_key", update)).toBe("");
+    else await converge("authorized_key", settings, update);
+    expect(await logins()).toBe(remaining);
   });
 
   test("absent revokes an RSA key whose line names a signature algorithm", async () => {

@@ -38,6 +38,7 @@ export const keyMembers: ListItemTrackingHooks<AuthorizedKeySettings, UserAuthor
     const remainingKeys = parseDeclaredKeys(prior).filter((key) => keeps(formatMemberName(prior, key)));
     return { key: remainingKeys.map(formatKeyLine).join("\n") };
   },
+  append: ({ prior, added }) => ({ key: [prior.key, added.key].join("\n") }),
   withDeclared: ({ facts, isDeclared, prior }) => ({ ...facts, isDeclared, stored: prior }),
 };
 
