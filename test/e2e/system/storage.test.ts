@@ -185,6 +185,29 @@ describeLab("storage kinds", () => {
       expect(await must("cat /etc/fstab; ls /srv/theirs; ! findmnt /mnt/view")).toBe("# theirs\ndata\n");
     });
 
+    test("a FUSE program that a user can modify is refused", async () => {
+      await must("install -o plain /bin/true /srv/their-fs");
+      for (const source of ["/srv/their-fs#/usr", "srv/their-fs#data"])
+        expect(
+          await applyText("mount", {
+            path: "/mnt/view",
+            source,
+            type: "fuse",
+            mounted: false,
+            options: ["noauto"],
+          }),
+        ).toContain("/srv/their-fs can be modified by another user");
+      expect(await must("cat /etc/fstab")).toBe("# theirs\n");
+    });
+
+    test("a swap file that belongs to a user is not activated", async () => {
+      await must(
+        "install -o plain -m 600 /dev/null /srv/swap; truncate -s 1M /srv/swap; mkswap -q /srv/swap",
+      );
+      expect(await applyText("swap", { path: "/srv/swap" })).toContain("belongs to another user");
+      expect(await must("cat /etc/fstab; stat -c %U /srv/swap")).toBe("# theirs\nplain\n");
+    });
+
     test("remote paths and patterns that match only root's directories are accepted", async () => {
       for (const entry of [
         { source: "/usr/*/misc:/etc/pass*/a", type: "fuse.mergerfs", options: ["noauto"] },

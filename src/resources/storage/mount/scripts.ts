@@ -51,6 +51,12 @@ function fuseSources({ source, type }: FstabEntry): readonly string[] {
   return list.split(":").map((path) => path.replace(/=(?:RW|RO|NC)\b.*/, "").replace(/^\/?/, "/"));
 }
 
+/** Returns the program that mount.fuse(8) runs for a source of the form `PROGRAM#SOURCE`, if it is given as a path. */
+const listFusePrograms = ({ source, type }: FstabEntry): readonly string[] =>
+  /^fuse(?:blk)?$/.test(type)
+    ? (/^([^#]*\/[^#]*)#/.exec(source)?.slice(1) ?? []).map((path) => posix.resolve("/", path))
+    : [];
+
 /**
  * Normalises a source such as `//srv/a.img` or `/dev/../srv/a.img`, which would otherwise be mistaken for a network
  * share or a device.
@@ -81,6 +87,7 @@ export function refuseReplaceablePaths(configured: FstabEntry): Script {
     walkFunctions,
     ...paths.map((path) => requireTrustedLocation(path, reason)),
     ...fuseSources(entry).map((pattern) => requireTrustedMatches(pattern, reason)),
+    requireTrustedTrees(listFusePrograms(entry)),
     refuseUntrustedImage(entry),
   ]);
 }

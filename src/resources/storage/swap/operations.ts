@@ -122,12 +122,13 @@ mkswap "$new" ${isInUse ? script`&& swapoff ${path}` : []} && mv -f -- "$new" ".
 
 /**
  * Returns a script that activates a swap area. A swap file is first made accessible only to root, because it can
- * contain memory from any process.
+ * contain memory from any process. Another user's file is refused, because changing the owner does not close descriptors.
  */
-const activate = (
-  path: string,
-  priority: number,
-): Script => script`if [ -f ${path} ]; then chown 0:0 ${path} && chmod 600 ${path} || exit; fi
+const activate = (path: string, priority: number): Script => script`if [ -f ${path} ]; then
+  [ "$(stat -L -c %u ${path})" = 0 ] ||
+    c3x_refuse 'belongs to another user, who may still have it open. Delete the file and set size, so that Conn3x creates a new one'
+  chown 0:0 ${path} && chmod 600 ${path} || exit
+fi
 swapon ${priority < 0 ? [] : ["-p", String(priority)]} ${path}`;
 
 /**
