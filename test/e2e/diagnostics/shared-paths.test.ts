@@ -169,6 +169,7 @@ describeLab("diagnostic codes about paths", () => {
   triggers("fragments", "untrusted-path-owner", squatted(fragments, "echo b >$path"));
   triggers("directory", "untrusted-path-owner", squatted(directory, "mkdir $path"));
   triggers("tree", "untrusted-path-owner", squatted(tree, "mkdir $path"));
+  triggers("permissions", "untrusted-path-owner", squatted({ settings: 'mode = "0600"' }, "touch $path"));
   triggers("certificate", "untrusted-path-owner", {
     ...squatted(
       { settings: 'key_path = "/srv/case/key"; common_name = "a"' },
