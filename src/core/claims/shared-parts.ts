@@ -7,7 +7,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { removalDeletesData } from "../objects/data-loss-warning.ts";
+import { changeDeletesData } from "../objects/data-loss-warning.ts";
 import { findRetentions, type ManagedObject } from "../objects/object-claims.ts";
 import { possibleIdentities } from "../objects/object-identity.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
@@ -74,8 +74,7 @@ export function mayDeleteContents(change: PlannedObjectChange): boolean {
   const { type, decision, before } = change;
   const kind = kinds.get(type);
   if (kind?.role !== "step" || decision.action === "none" || isNull(before)) return false;
-  if (decision.deletesData || deliversDirectory(kind, before)) return true;
-  return removesObject(change) !== "no" && removalDeletesData(type, before);
+  return changeDeletesData(change) || deliversDirectory(kind, before);
 }
 
 /** Checks whether a change can give up an object or a claim that it had before. */

@@ -9,9 +9,9 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { once } from "../../values/memoize.ts";
-import { getDataLossDeclaration, removalDeletesData } from "../objects/data-loss-warning.ts";
+import { changeDeletesData, getDataLossDeclaration } from "../objects/data-loss-warning.ts";
 import type { ManagedObject } from "../objects/object-claims.ts";
-import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
+import type { PlannedObjectChange } from "../objects/object-removal.ts";
 import { getPathClaims, type PathRequirement } from "../objects/path-conflicts.ts";
 import { isSkipped } from "../objects/planned-instance.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -74,10 +74,7 @@ export function createSharedPathFinder(
   );
   return (stored, change) => {
     const listPaths = ({ host }: HostPath) => getPathsByHost().get(host) ?? [];
-    const deletesData =
-      change.decision.deletesData === true ||
-      (removesObject(change) !== "no" && removalDeletesData(change.type, change.before));
-    const inData = (deletesData ? listDataDirectories(stored) : []).flatMap((directory) =>
+    const inData = (changeDeletesData(change) ? listDataDirectories(stored) : []).flatMap((directory) =>
       listNames(directory, listPaths(directory), stored.address),
     );
     // A step that only edits a delivered file does not keep it, just as it does not keep the file of a `file` step.

@@ -45,3 +45,8 @@ export function describeDataLoss(change: PlannedObjectChange): string | undefine
 /** Checks whether the last refresh of a storage object found a UUID that differs from the recorded UUID. */
 export const hasIdentityError = (stored: Value): boolean =>
   typeof getFields(stored)?.get("identity_error")?.data === "string";
+
+/** Checks whether a change deletes data, either in an update or by removing an object that holds data. */
+export const changeDeletesData = (change: PlannedObjectChange): boolean =>
+  change.decision.deletesData === true ||
+  (removesObject(change) !== "no" && removalDeletesData(change.type, change.before));
