@@ -82,3 +82,24 @@ test("returns the same result as parsing everything and removing the unselected 
 test.each(["1e999999999", "-1e-999999999"])("rejects the exponent of %s", (number) => {
   expect(() => parseJson(`[${number}]`)).toThrow("expected a number with a smaller exponent at offset 1");
 });
+
+test("returns the source text of a value", () => {
+  expect(parseJsonParts('{"a": { "b" : ["}", 1.0] } , "c": 1}', { a: "source" })).toEqual({
+    a: '{ "b" : ["}", 1.0] }',
+  });
+});
+
+test("applies the selection for * to every member that is not named", () => {
+  const input = '{"a": {"x": 1, "y": 2}, "constructor": {"x": 3, "y": 4}}';
+  expect(text(parseJsonParts(input, { a: { y: true }, "*": { x: true } }))).toBe(
+    '{"a":{"y":2},"constructor":{"x":3}}',
+  );
+});
+
+test("shares the values that have the same text, and checks their syntax", () => {
+  const input = '[{"a":["x"]},{"a":["y"]},{"a":["x"]},{"a":null},{"a":null}]';
+  const parsed = parseJsonParts(input, { a: "shared" }) as readonly JsonObject[];
+  expect(parsed).toEqual(JSON.parse(input));
+  expect(parsed[2]!.a).toBe(parsed[0]!.a);
+  expect(() => parseJsonParts('{"a":[1 2]}', { a: "shared" })).toThrow();
+});

@@ -4,6 +4,7 @@
  * `JSON.parse` converts numbers to doubles, but a state file may contain numbers such as 2^53 + 1. Source: RFC 8259.
  */
 import { BigFloat } from "../big-float.ts";
+import { memoize } from "../memoize.ts";
 import { compareText } from "../set-order.ts";
 import { JsonScanner } from "./json-scanner.ts";
 import { JsonSyntaxError } from "./json-syntax-error.ts";
@@ -37,11 +38,12 @@ export function tryParseJson(text: string): Json | undefined {
 
 /**
  * Specifies which parts of a JSON value to parse: `true` for everything, or an object that lists the wanted properties.
- * For an array, it applies to each element.
+ * For an array, that object applies to each element. `"source"` returns the unparsed text of the value as a string.
+ * `"shared"` is like `true`, but values with the same text are parsed once and are the same object.
  */
-export type JsonSelection = true | JsonPropertySelection;
+export type JsonSelection = true | "source" | "shared" | JsonPropertySelection;
 
-/** Lists the properties to parse from a JSON object. All other properties are skipped. */
+/** Lists the properties to parse from a JSON object. All others are skipped, unless the name `*` selects them. */
 export interface JsonPropertySelection {
   /**
    * Selects how much of one JSON property to parse. A function receives the properties parsed so far, and can return
@@ -82,7 +84,7 @@ function selectMember(
   key: string,
   object: JsonObject,
 ): JsonSelection | undefined {
-  const member = Object.hasOwn(selection, key) ? selection[key] : undefined;
+  const member = Object.hasOwn(selection, key) ? selection[key] : selection["*"];
   return typeof member === "function" ? member(object) : member;
 }
 
@@ -92,8 +94,24 @@ interface JsonParseContext {
   readonly intern: (part: string) => string;
 }
 
+const getSharedValues = memoize((_: JsonParseContext) => new Map<string, Json>());
+
+function readShared(reading: JsonParseContext): Json {
+  const { scanner } = reading;
+  const { position } = scanner;
+  const source = scanner.raw();
+  const values = getSharedValues(reading);
+  if (!values.has(source)) {
+    scanner.rewind(position);
+    values.set(source, read(reading, true));
+  }
+  return values.get(source)!;
+}
+
 function read(reading: JsonParseContext, selection: JsonSelection): Json {
   const { scanner, intern: share } = reading;
+  if (selection === "source") return scanner.raw();
+  if (selection === "shared") return readShared(reading);
   switch (scanner.kind()) {
     case "object": {
       const object = newJsonObject();
