@@ -3,7 +3,7 @@
  * work on a login by identity, but every message decodes to a new copy.
  */
 import { sshSettingsName } from "../../src/core/index.ts";
-import { isEntries } from "../../src/values/compact-entries.ts";
+import { isEntries, withEntry } from "../../src/values/compact-entries.ts";
 import { getPath, isWhollyKnown } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import type { Value } from "../../src/values/value.ts";
@@ -22,7 +22,7 @@ export function shareLogin(object: Value): Value {
     const key = `${name} ${address}`;
     const recent = recentLogins.get(key);
     if (recent !== undefined && valuesEqual(recent, login))
-      return { ...object, data: new Map(object.data).set(name, recent) };
+      return { ...object, data: withEntry(object.data, name, recent) };
     // Unknown values compare as equal even if their refinements differ.
     if (isWhollyKnown(login)) recentLogins.set(key, login);
   }

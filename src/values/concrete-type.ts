@@ -52,10 +52,10 @@ function makeWithoutOptional(type: Type): Type {
 export function objectOfType(wanted: ObjectType, attributes: ReadonlyMap<string, Value>): Value {
   const plain = withoutOptional(wanted) as ObjectType;
   let same = true;
-  for (const [name, { type }] of attributes) {
+  attributes.forEach(({ type }, name) => {
     const expected = plain.attributes[name]!;
     same &&= type === expected || typeEquals(type, expected);
-  }
+  });
   if (same) return { type: plain, data: attributes };
   const types = Object.fromEntries([...attributes].map(([name, { type }]) => [name, type]));
   return { type: objectOf(types), data: attributes };

@@ -1,5 +1,6 @@
 /** @module Adds, removes and restores the sensitive and ephemeral marks of values. */
 
+import { CompactEntries } from "./compact-entries.ts";
 import { children, rebuild, setPath } from "./nested-values.ts";
 import type { Path } from "./path.ts";
 import type { Value, ValueMark } from "./value.ts";
@@ -36,13 +37,19 @@ export function unmarkDeep(value: Value): {
   readonly paths: readonly ValuePathWithMarks[];
 } {
   const paths: ValuePathWithMarks[] = [];
-  return { value: strip(value, [], paths), paths };
+  // Most values have no marks, and the search is much cheaper if it does not have to build paths.
+  return { value: containsAnyMark(value) ? strip(value, [], paths) : value, paths };
 }
 
 function strip(value: Value, path: Path, found: ValuePathWithMarks[]): Value {
   if (value.marks !== undefined && value.marks.size > 0) found.push({ path, marks: value.marks });
-  return rebuild(unmark(value), (child, step) => strip(child, [...path, step], found));
+  return rebuild(unmark(value), (child, step) =>
+    isUnmarkedPrimitive(child) ? child : strip(child, [...path, step], found),
+  );
 }
+
+const isUnmarkedPrimitive = ({ data, marks }: Value): boolean =>
+  marks === undefined && (data === null || typeof data !== "object");
 
 /** Marks the given paths in a value as sensitive or ephemeral. Paths that do not exist are ignored. */
 export function markPaths(value: Value, paths: readonly ValuePathWithMarks[]): Value {
@@ -63,6 +70,7 @@ export function containsMark(value: Value, mark: ValueMark): boolean {
 export function containsAnyMark(value: Value): boolean {
   if (value.marks !== undefined && value.marks.size > 0) return true;
   if (value.data === null || typeof value.data !== "object") return false;
+  if (value.data instanceof CompactEntries) return value.data.slots.some(containsAnyMark);
   for (const child of children(value)) if (containsAnyMark(child)) return true;
   return false;
 }

@@ -1,7 +1,7 @@
 /** @module Compares values for structural equality. */
 
 import { BigFloat } from "./big-float.ts";
-import { isEntries } from "./compact-entries.ts";
+import { CompactEntries, isEntries } from "./compact-entries.ts";
 import { typeEquals } from "./type.ts";
 import { Unknown, type Value, type ValuePayload } from "./value-representation.ts";
 
@@ -27,6 +27,8 @@ function dataEqual(a: ValuePayload, b: ValuePayload, equals: (a: Value, b: Value
   if (isList(a)) {
     return isList(b) && a.length === b.length && a.every((element, i) => equals(element, b[i]!));
   }
+  if (a instanceof CompactEntries && b instanceof CompactEntries && a.layout === b.layout)
+    return dataEqual(a.slots, b.slots, equals);
   if (isEntries(a)) {
     if (!isEntries(b) || a.size !== b.size) return false;
     for (const key of a.keys()) {

@@ -1,7 +1,7 @@
 /** @module Computes keys for looking up values by their content. */
 import { createHash } from "node:crypto";
 import { BigFloat } from "./big-float.ts";
-import { isEntries } from "./compact-entries.ts";
+import { CompactEntries, isEntries, type Layout } from "./compact-entries.ts";
 import { memoize } from "./memoize.ts";
 import { isElements } from "./nested-values.ts";
 import { Unknown, type Value } from "./value.ts";
@@ -20,7 +20,23 @@ function serialize({ data }: Value): string {
   if (data instanceof Unknown) return "?";
   if (data instanceof BigFloat) return data.sign === 0 ? "0" : data.toString();
   if (isElements(data)) return `[${data.map(serialize).join()}]`;
-  if (!isEntries(data)) return "";
-  const names = Array.from(data.keys()).sort();
-  return `{${names.map((name) => `${JSON.stringify(name)}:${serialize(data.get(name)!)}`).join()}}`;
+  if (data instanceof CompactEntries) return serializeMembers(sortLayout(data.layout), data.slots);
+  return isEntries(data) ? serializeMembers(sortNames([...data.keys()]), [...data.values()]) : "";
 }
+
+interface Member {
+  /** The serialised name, with its separators. */
+  readonly prefix: string;
+  /** The position of the name before sorting. */
+  readonly position: number;
+}
+
+const sortNames = (names: readonly string[]): readonly Member[] =>
+  [...names.keys()]
+    .sort((a, b) => (names[a]! < names[b]! ? -1 : 1))
+    .map((position, i) => ({ prefix: `${i === 0 ? "" : ","}${JSON.stringify(names[position])}:`, position }));
+
+const sortLayout = memoize(({ names }: Layout) => sortNames(names));
+
+const serializeMembers = (members: readonly Member[], values: readonly Value[]): string =>
+  `{${members.reduce((text, { prefix, position }) => text + prefix + serialize(values[position]!), "")}}`;

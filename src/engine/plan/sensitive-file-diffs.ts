@@ -119,18 +119,17 @@ function withholdExistingContent<C extends DiffedChange>(
 const hasWriteOnlyContent = (object: Value): boolean =>
   (getFields(object)?.get("secret_intact")?.data ?? null) !== null;
 
-const listAttributes = ({ before, after }: DiffedChange): readonly (readonly [string, Value])[] =>
-  [before, after].flatMap((object) => [...(getFields(object) ?? [])]);
-
 /** Returns the sensitive values of a step. The flag `secret_intact` stands for write-only content. */
-const listSecrets = (change: DiffedChange): readonly Value[] =>
-  listAttributes(change)
-    .filter(
-      ([name, value]) =>
-        value.data !== null &&
-        (name === "secret_intact" || (isContentAttribute(name) && containsAnyMark(value))),
-    )
-    .map(([, value]) => value);
+function listSecrets({ before, after }: DiffedChange): readonly Value[] {
+  const secrets: Value[] = [];
+  for (const object of [before, after])
+    getFields(object)?.forEach((value, name) => {
+      if (value.data === null) return;
+      if (name === "secret_intact" || (isContentAttribute(name) && containsAnyMark(value)))
+        secrets.push(value);
+    });
+  return secrets;
+}
 
 /** Returns the files that a step may write: its `path`, and files such as `/etc/fstab` that its kind declares. */
 function listPaths(change: DiffedChange): readonly string[] {

@@ -10,7 +10,7 @@
  * other code sees an `ssh` block and a null `ssh_settings`.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isEntries } from "../../values/compact-entries.ts";
+import { isEntries, withEntry } from "../../values/compact-entries.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { withMarks } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
@@ -73,9 +73,13 @@ export function collapseSshBlock(object: Value, like?: Value): Value {
   if (ssh === undefined || isNull(ssh)) return object;
   const jumpHosts = like && getField(like, "bastion")?.data;
   const isEmptyList = jumpHosts !== undefined && isElements(jumpHosts) && jumpHosts.length === 0;
-  const absent = isEmptyList ? absentBlock : (block: BlockSchema) => nullValue(blockType(block));
-  return withSshSettings(object, copySettings(ssh, sshSettingsSchema, absent));
+  const settings = isEmptyList ? copySettings(ssh, sshSettingsSchema, absentBlock) : toSshSettings(ssh);
+  return withSshSettings(object, settings);
 }
+
+const toSshSettings = memoize((ssh: Value) =>
+  copySettings(ssh, sshSettingsSchema, (block) => nullValue(blockType(block))),
+);
 
 /** Replaces the login of a resource object with a value of `ssh_settings`. */
 export const withSshSettings = (object: Value, settings: Value): Value =>
@@ -131,7 +135,7 @@ const getField = ({ data }: Value, name: string): Value | undefined =>
 
 const withLogin = (object: Value, ssh: Value, settings: Value): Value =>
   isEntries(object.data)
-    ? { ...object, data: new Map(object.data).set("ssh", ssh).set(sshSettingsName, settings) }
+    ? { ...object, data: withEntry(withEntry(object.data, "ssh", ssh), sshSettingsName, settings) }
     : object;
 
 /**

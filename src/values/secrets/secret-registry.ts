@@ -71,9 +71,14 @@ export function clearSecretRegistry(): void {
 }
 
 /** Collects all strings and numbers in a value, at any depth. Map keys and attribute names are not included. */
-export function collectStrings({ data }: Value): readonly string[] {
-  if (typeof data === "string") return [data];
-  if (data instanceof BigFloat) return [data.toString()];
-  if (isElements(data)) return data.flatMap(collectStrings);
-  return isEntries(data) ? [...data.values()].flatMap(collectStrings) : [];
+export function collectStrings(value: Value): readonly string[] {
+  const found: string[] = [];
+  const visit = ({ data }: Value): void => {
+    if (data === null) return;
+    if (typeof data === "string") found.push(data);
+    else if (data instanceof BigFloat) found.push(data.toString());
+    else if (isElements(data) || isEntries(data)) data.forEach(visit);
+  };
+  visit(value);
+  return found;
 }
