@@ -1,13 +1,6 @@
 /** @module Implements the plugin protocol's RPCs for resources and data sources. */
 
-import {
-  collapseSshBlock,
-  conflictingLoginFormsError,
-  expandSshSettings,
-  getSshSettings,
-  sshSettingsName,
-  storesSshSettings,
-} from "../../src/core/index.ts";
+import { conflictingLoginFormsError, getSshSettings, sshSettingsName } from "../../src/core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { getPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
@@ -17,6 +10,7 @@ import { isNull, type Value } from "../../src/values/value.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
 import { inLoginForm, inPlannedLoginForm, toSentPath, withSentPaths } from "../wire/login-form.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
+import { encodeUpgradedState, toCoreObject } from "../wire/upgraded-state.ts";
 import { fromKnownWireValue, fromWireValue, toWireResult, toWireValue } from "../wire/values.ts";
 import { dataSourceType, diagnosticsResponse, resourceType, rpc } from "./rpc.ts";
 
@@ -28,7 +22,7 @@ export const validateResourceConfig = rpc(Provider.method.validateResourceConfig
     const refused = clientCapabilities?.writeOnlyAttributesAllowed
       ? []
       : rejectWriteOnlySettings(context.provider.schema.resources.get(typeName)!, object);
-    const problems = context.provider.validateResourceConfig(typeName, expandSshSettings(object));
+    const problems = context.provider.validateResourceConfig(typeName, toCoreObject(object));
     return diagnosticsResponse([
       ...refused,
       ...checkOneLoginForm(object),
@@ -74,10 +68,8 @@ export const upgradeResourceState = rpc(Provider.method.upgradeResourceState, {
       return diagnosticsResponse([legacyStateError(typeName)]);
     const json = Buffer.from(rawState.json).toString("utf8");
     const upgraded = context.provider.upgradeState(typeName, Number(version), json);
-    const state =
-      upgraded.value && storesSshSettings(json) ? collapseSshBlock(upgraded.value) : upgraded.value;
     return {
-      upgradedState: state && toWireValue(state, type),
+      upgradedState: upgraded.value && { msgpack: encodeUpgradedState(upgraded.value, json, type) },
       diagnostics: toWireDiagnostics(upgraded.diagnostics),
     };
   },
@@ -98,7 +90,7 @@ export const readResource = rpc(Provider.method.readResource, {
     const current = fromKnownWireValue(request.currentState, type);
     const read = await context.provider.readResource({
       type: request.typeName,
-      current: expandSshSettings(current),
+      current: toCoreObject(current),
       private: request.private,
     });
     return {
@@ -118,8 +110,8 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
     const config = fromWireValue(request.config, type);
     const plan = await context.provider.planResource({
       type: request.typeName,
-      prior: expandSshSettings(prior),
-      config: expandSshSettings(config),
+      prior: toCoreObject(prior),
+      config: toCoreObject(config),
       priorPrivate: request.priorPrivate,
       // OpenTofu plans each resource separately, so assume that this run may destroy other resources as well.
       mayFollow: true,
@@ -147,9 +139,9 @@ export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
     const planned = fromWireValue(request.plannedState, type);
     const applied = await context.provider.applyResource({
       type: request.typeName,
-      prior: expandSshSettings(prior),
-      planned: expandSshSettings(planned),
-      config: expandSshSettings(fromKnownWireValue(request.config, type)),
+      prior: toCoreObject(prior),
+      planned: toCoreObject(planned),
+      config: toCoreObject(fromKnownWireValue(request.config, type)),
       plannedPrivate: request.plannedPrivate,
     });
     const sent = isNull(planned) ? prior : planned;

@@ -2,7 +2,6 @@
 import { create } from "@bufbuild/protobuf";
 import { isEntries } from "../../src/values/compact-entries.ts";
 import { fromJson, parseJson } from "../../src/values/json/json.ts";
-import { memoize, memoizeByString } from "../../src/values/memoize.ts";
 import { decodeMsgpack, encodeMsgpack } from "../../src/values/msgpack/msgpack.ts";
 import { MsgpackValueError } from "../../src/values/msgpack/value-error.ts";
 import { isElements, isWhollyKnown } from "../../src/values/nested-values.ts";
@@ -10,6 +9,7 @@ import { formatPath, type Path } from "../../src/values/path.ts";
 import type { Type } from "../../src/values/type.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";
 import { valuesEqual } from "../../src/values/value-equality.ts";
+import { reuseRecentValue } from "./recent-values.ts";
 import { shareLogin } from "./share-login.ts";
 import { type DynamicValue, DynamicValueSchema } from "./tfplugin6.generated.ts";
 
@@ -58,7 +58,8 @@ export class WireValueError extends Error {
  */
 export function fromWireValue(wire: DynamicValue | undefined, type: Type): Value {
   if (wire === undefined) return nullValue(type);
-  if (wire.msgpack.length > 0) return fromRecentMsgpack(wire.msgpack, type);
+  if (wire.msgpack.length > 0)
+    return reuseRecentValue(wire.msgpack, type, () => fromMsgpack(wire.msgpack, type));
   if (wire.json.length === 0) return nullValue(type);
   const read = fromJson(parseJson(Buffer.from(wire.json).toString("utf8")), type);
   if ("value" in read) return read.value;
@@ -67,19 +68,6 @@ export function fromWireValue(wire: DynamicValue | undefined, type: Type): Value
     read.path,
   );
 }
-
-/** Limits the memory of the decoded values that are kept for each type. The count exceeds the default parallelism. */
-const recentValues = { maxCount: 200, maxBytes: 4096 };
-
-const getCachingDecoder = memoize((type: Type) =>
-  memoizeByString(recentValues.maxCount, (bytes) => fromMsgpack(Buffer.from(bytes, "latin1"), type)),
-);
-
-/** Reuses a recently decoded value, because the engine sends each state and configuration in two consecutive calls. */
-const fromRecentMsgpack = (bytes: Uint8Array, type: Type): Value =>
-  bytes.length > recentValues.maxBytes
-    ? fromMsgpack(bytes, type)
-    : getCachingDecoder(type)(Buffer.from(bytes).toString("latin1"));
 
 function fromMsgpack(bytes: Uint8Array, type: Type): Value {
   try {

@@ -1,7 +1,7 @@
 /**
  * Tests that the first read of a host prefetches all of its stored instances, and that each response is used only once.
  */
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { createProvider, providerSchema } from "../../../core/create-provider.ts";
 import type { Provider, ReadRequest } from "../../../core/provider.ts";
 import { decodePrivate } from "../../../core/stored/private-data.ts";
@@ -95,6 +95,17 @@ test("prefetches again for a second plan in the same run", async () => {
   await wrap(provider).readResource(request("a", "/1"));
   await wrap(provider).readResource(request("a", "/1"));
   expect(reads).toEqual(["a /1", "a /2", "a /1", "a /2"]);
+});
+
+test("upgrades a prefetched object again only for another type or schema version", async () => {
+  const counted = { ...provider, upgradeState: vi.fn(provider.upgradeState) };
+  const served = preparePrefetch(provider, Promise.resolve(all))(counted);
+  await served.readResource(request("a", "/1"));
+  served.upgradeState("conn3x_link", schema.version, json("a", "/2"));
+  served.upgradeState(type, schema.version + 1, json("a", "/2"));
+  expect(counted.upgradeState).toHaveBeenCalledTimes(2);
+  expect(served.upgradeState(type, schema.version, json("a", "/2")).value).toEqual(object("a", "/2"));
+  expect(counted.upgradeState).toHaveBeenCalledTimes(2);
 });
 
 test("does not prefetch instances of another provider configuration", async () => {

@@ -4,9 +4,12 @@
  * Instead, the first read for a host fetches all of that host's resources, and later reads use the cached responses.
  * Each response is used only once, because a repeated read needs current data.
  */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { prepareUpgradedState } from "../../../../provider/wire/upgraded-state.ts";
 import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { storesCredentials } from "../../../values/schema/credential-settings.ts";
+import { schemaType } from "../../../values/schema/schema.ts";
 import { withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
@@ -28,7 +31,8 @@ export function preparePrefetch(
   stored: Promise<readonly EngineStateInstance[]>,
   logins: RefreshSshResolverFactory = () => () => undefined,
 ): (provider: Provider) => Provider {
-  const build = () => stored.then((instances) => buildPrefetchIndex(decoder, instances, logins));
+  const upgraded: UpgradedObjects = new Map();
+  const build = () => stored.then((instances) => buildPrefetchIndex(decoder, instances, logins, upgraded));
   let prepared: Promise<PrefetchGroupLookup> | undefined = build();
   // Prevent an unhandled rejection. The first read still receives the error.
   prepared.catch(() => undefined);
@@ -38,8 +42,23 @@ export function preparePrefetch(
     prepared = undefined;
     return index;
   };
-  return (provider) => withPrefetch(provider, takeIndex);
+  return (provider) => withUpgradedObjects(withPrefetch(provider, takeIndex), upgraded);
 }
+
+/** The objects that were upgraded for the prefetch and that the engine has not requested yet, by their JSON text. */
+type UpgradedObjects = Map<string, { readonly stored: EngineStateInstance; readonly value: Value }>;
+
+/** Wraps a provider so that it does not decode the prefetched objects a second time. */
+const withUpgradedObjects = (provider: Provider, upgraded: UpgradedObjects): Provider => ({
+  ...provider,
+  upgradeState(type, version, json) {
+    const found = upgraded.get(json);
+    if (found?.stored.type !== type || found.stored.schemaVersion !== version)
+      return provider.upgradeState(type, version, json);
+    upgraded.delete(json);
+    return { value: found.value, diagnostics: [] };
+  },
+});
 
 function withPrefetch(provider: Provider, takeIndex: () => Promise<PrefetchGroupLookup>): Provider {
   let index: Promise<PrefetchGroupLookup> | undefined;
@@ -109,17 +128,23 @@ interface PrefetchGroupLookup {
   readonly logins: ReadonlyMap<string, ConfiguredSshOverride>;
 }
 
-function buildPrefetchIndex(
+/** V8 hashes longer strings only by their length, so a map with many such keys would take quadratic time. */
+const maxHashedLength = 16_383;
+
+async function buildPrefetchIndex(
   provider: Provider,
   instances: readonly EngineStateInstance[],
   readLogins: RefreshSshResolverFactory,
-): PrefetchGroupLookup {
+  upgraded: UpgradedObjects,
+): Promise<PrefetchGroupLookup> {
   const groups = new Map<string, string>();
   const members = new Map<string, ResourcePrefetchRequest[]>();
   const logins = new Map<string, ConfiguredSshOverride>();
   if (instances.length === 0) return { groups, members, logins };
   const resolveLogin = readLogins(instances);
   for (const stored of instances) {
+    // The engine requests the schema and validates the configuration in the meantime, and must not wait for the index.
+    await nextTurn();
     const schema = provider.schema.resources.get(stored.type);
     if (schema === undefined) continue;
     const { value } = provider.upgradeState(stored.type, stored.schemaVersion, stored.attributes);
@@ -139,6 +164,10 @@ function buildPrefetchIndex(
     const group = `${stored.provider} ${login === undefined ? "" : valueKey(login)}`;
     groups.set(key, group);
     const withCredentials = storesCredentials(schema, stored.attributes) ? stored : undefined;
+    if (withCredentials === undefined && stored.attributes.length <= maxHashedLength) {
+      upgraded.set(stored.attributes, { stored, value });
+      prepareUpgradedState(value, stored.attributes, schemaType(schema));
+    }
     const others = members.get(group);
     if (others === undefined) members.set(group, [{ key, request, withCredentials }]);
     else others.push({ key, request, withCredentials });

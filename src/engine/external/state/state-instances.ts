@@ -4,9 +4,9 @@
  */
 import type { InstanceKey } from "../../../values/address.ts";
 import { jsonText } from "../../../values/json/json.ts";
-import { parseJson } from "../../../values/json/json-text.ts";
+import { type JsonSelection, parseJsonParts } from "../../../values/json/json-text.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
-import { arrayAt, keyAt, numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
+import { arrayAt, keyAt, numberAt, textAt } from "../../../values/json/json-tree.ts";
 import { isConn3xType } from "../plan/instance-identities.ts";
 
 /** A Conn3x instance in an external engine's state, with the fields that are needed to read it from its host. */
@@ -21,7 +21,7 @@ export interface EngineStateInstance {
   /** The deposed key, if this is a replaced object that has not been deleted yet. */
   readonly deposed?: string;
   readonly schemaVersion: number;
-  /** The object's attributes, as JSON text. */
+  /** The object's attributes, as the JSON text that is in the state. */
   readonly attributes: string;
   /** The paths of the sensitive values, as JSON text. */
   readonly sensitivePaths: string;
@@ -52,7 +52,7 @@ export function parseStateInstances(text: string): readonly EngineStateInstance[
         key: keyAt(instance, "index_key"),
         ...(deposed === undefined ? {} : { deposed }),
         schemaVersion: numberAt(instance, "schema_version") ?? 0,
-        attributes: jsonText(objectAt(instance, "attributes")),
+        attributes: textAt(instance, "attributes") ?? "{}",
         sensitivePaths: jsonText(arrayAt(instance, "sensitive_attributes")),
         private: Buffer.from(textAt(instance, "private") ?? "", "base64"),
       };
@@ -60,9 +60,27 @@ export function parseStateInstances(text: string): readonly EngineStateInstance[
   });
 }
 
+const stateFields: JsonSelection = {
+  resources: {
+    module: true,
+    mode: true,
+    type: true,
+    name: true,
+    provider: true,
+    instances: {
+      index_key: true,
+      deposed: true,
+      schema_version: true,
+      attributes: "source",
+      sensitive_attributes: true,
+      private: true,
+    },
+  },
+};
+
 function parse(text: string): Json | undefined {
   try {
-    return parseJson(text);
+    return parseJsonParts(text, stateFields);
   } catch {
     return undefined;
   }
