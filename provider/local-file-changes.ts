@@ -14,7 +14,11 @@ import { type BlockSchema, schemaType } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
 import { createPinnedValueRestorer } from "./pinned-values.ts";
 import { indexSavedChanges, type SavedChangeIndex } from "./saved-change-index.ts";
-import { readSavedChanges, type SavedChange, type SavedChangeLookup } from "./saved-plan-changes.ts";
+import type { SavedChange, SavedChangeLookup } from "./saved-plan-changes.ts";
+
+/** Imports the reader lazily, because loading its protobuf library would delay the start of the engine. */
+const readPlanFile = async (path: string | undefined): Promise<SavedChangeLookup | undefined> =>
+  path === undefined ? undefined : (await import("./saved-plan-changes.ts")).readSavedChanges(path);
 
 /**
  * Wraps a provider so that it reports the cause if a plan call contradicts the plan that is being applied. The
@@ -36,7 +40,7 @@ export function withLocalFileChecks(
     async planResource(request) {
       const fresh = await provider.planResource(request);
       if (isNull(request.config) || hasErrors(fresh.diagnostics)) return fresh;
-      reading ??= findPlanFile().then((path) => (path === undefined ? undefined : readSavedChanges(path)));
+      reading ??= findPlanFile().then(readPlanFile);
       const lookUp = await reading;
       if (lookUp === undefined) return fresh;
 

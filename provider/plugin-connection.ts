@@ -13,6 +13,7 @@ import * as providerCalls from "./rpc/provider-calls.ts";
 import * as resourceCalls from "./rpc/resource-calls.ts";
 import { type AnyRpcHandler, handleRpc, type RpcContext } from "./rpc/rpc.ts";
 import { createUncaughtErrorGuard, type UncaughtErrorGuard } from "./uncaught-error-guard.ts";
+import type { SchemaVariant } from "./wire/schemas.ts";
 
 /** The options for serving the plugin protocol on one connection. */
 export interface PluginConnectionOptions {
@@ -22,6 +23,8 @@ export interface PluginConnectionOptions {
    */
   readonly openProvider: () => Provider | Promise<Provider>;
   readonly log: LogWriter;
+  /** Defaults to `documented`. */
+  readonly schemaVariant?: SchemaVariant;
   readonly faults?: UncaughtErrorGuard;
   /**
    * Called when OpenTofu sends a shutdown request. OpenTofu does not send one if it connected through
@@ -50,6 +53,7 @@ export function openConnection(socket: Socket, options: PluginConnectionOptions)
     context ??= Promise.resolve(options.openProvider()).then((provider) => ({
       provider: withInternalErrorLogging(provider, log),
       log,
+      schemaVariant: options.schemaVariant,
     }));
     return context;
   };

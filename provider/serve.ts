@@ -8,6 +8,7 @@
 import { X509Certificate } from "node:crypto";
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
+import type { ProviderSchema } from "../src/core/index.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
 import type { PluginConnection, PluginConnectionOptions } from "./plugin-connection.ts";
@@ -21,6 +22,11 @@ export interface ProviderServerOptions extends PluginConnectionOptions {
 
 /** A running server for the plugin protocol. */
 export interface ProviderServer {
+  /**
+   * Loads gRPC and encodes the schemas, which the engine's first request would otherwise wait for. Call it while the
+   * engine is starting.
+   */
+  prepare(schema: ProviderSchema): Promise<void>;
   /** Stops listening, cancels the calls in progress, and closes all connections and their providers. */
   close(): Promise<void>;
 }
@@ -58,6 +64,14 @@ export async function serve(options: ProviderServerOptions): Promise<ProviderSer
     listener.listen(options.socketPath, resolve);
   });
   return {
+    async prepare({ resources, dataSources }) {
+      const [{ toWireSchema }] = await Promise.all([
+        import("./wire/schemas.ts"),
+        import("./plugin-connection.ts"),
+      ]);
+      for (const schema of [...resources.values(), ...dataSources.values()])
+        toWireSchema(schema, options.schemaVariant);
+    },
     close: async () => {
       const closed = new Promise((resolve) => listener.close(resolve));
       await Promise.all([...connections].map(closeConnection));

@@ -10,7 +10,7 @@ import { containsAnyMark, unmarkDeep } from "../../src/values/marks.ts";
 import type { ResourceSchema } from "../../src/values/schema/schema.ts";
 import { dynamicType } from "../../src/values/type.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
-import { toWireSchema, wireSignatures } from "../wire/schemas.ts";
+import { type SchemaVariant, toWireSchema, wireSignatures } from "../wire/schemas.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";
 import { diagnosticsResponse, providerType, type RpcContext, rpc } from "./rpc.ts";
@@ -42,16 +42,16 @@ export const getMetadata = rpc(Provider.method.getMetadata, {
   failed: (problems) => ({ capabilities, ...diagnosticsResponse(problems) }),
 });
 
-const toWireSchemas = (schemas: ReadonlyMap<string, ResourceSchema>) =>
-  Object.fromEntries([...schemas].map(([name, schema]) => [name, toWireSchema(schema, schema.version)]));
+const toWireSchemas = (schemas: ReadonlyMap<string, ResourceSchema>, variant: SchemaVariant | undefined) =>
+  Object.fromEntries([...schemas].map(([name, schema]) => [name, toWireSchema(schema, variant)]));
 
 /** Returns the schemas of the provider, its resource types and its data sources. */
 export const getProviderSchema = rpc(Provider.method.getProviderSchema, {
-  handle: (_, { provider }) => ({
-    provider: toWireSchema(provider.schema.provider),
-    resources: toWireSchemas(provider.schema.resources),
-    dataSources: toWireSchemas(provider.schema.dataSources),
-    ephemeralResources: toWireSchemas(listEphemeralSchemas(provider)),
+  handle: (_, { provider, schemaVariant }) => ({
+    provider: toWireSchema(provider.schema.provider, schemaVariant),
+    resources: toWireSchemas(provider.schema.resources, schemaVariant),
+    dataSources: toWireSchemas(provider.schema.dataSources, schemaVariant),
+    ephemeralResources: toWireSchemas(listEphemeralSchemas(provider), schemaVariant),
     diagnostics: toWireDiagnostics(provider.problems ?? []),
     functions: wireSignatures(),
     capabilities,

@@ -17,12 +17,14 @@ import type { Type } from "../../src/values/type.ts";
 import type { LogWriter } from "../log.ts";
 import type { UncaughtErrorGuard } from "../uncaught-error-guard.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
+import type { SchemaVariant } from "../wire/schemas.ts";
 import { WireValueError } from "../wire/values.ts";
 
-/** The provider and logger that all calls on one connection share. */
+/** The provider, logger and options that all calls on one connection share. */
 export interface RpcContext {
   readonly provider: Provider;
   readonly log: LogWriter;
+  readonly schemaVariant?: SchemaVariant | undefined;
 }
 
 /** The implementation of one method of the service `tfplugin6.Provider`. */

@@ -28,3 +28,18 @@ test("encodes every nested block with its own attributes", () => {
   ]);
   expect(sent).toEqual(declared);
 });
+
+test("omits only the descriptions from a minimal schema", () => {
+  const read = (bytes: Uint8Array, change: object): unknown => {
+    const block = fromBinary(BlockSchema, bytes);
+    return {
+      ...block,
+      ...change,
+      attributes: block.attributes.map((one) => ({ ...one, ...change })),
+      blocks: block.blocks.map((one) => ({ ...one, block: read(one.block, change) })),
+    };
+  };
+  const [minimal, documented] = [toWireSchema(file, "minimal").block!, toWireSchema(file).block!];
+  expect(read(minimal, {})).toEqual(read(documented, { description: "" }));
+  expect(fromBinary(BlockSchema, documented).description).toBe(file.description);
+});

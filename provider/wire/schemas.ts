@@ -12,7 +12,6 @@ import type { AttributeSchema, BlockSchema } from "../../src/values/schema/schem
 import { dynamicType, type Type } from "../../src/values/type.ts";
 import {
   type AttributeSchema as AttributeMessage,
-  type Block,
   BlockSchema as BlockMessage,
   NestedTypeSchema,
   Nesting,
@@ -22,12 +21,21 @@ import {
 } from "./tfplugin6.generated.ts";
 
 /**
- * Converts a schema to its plugin protocol message.
- *
- * @param version the resource's schema version. Omit it for the provider configuration, which is not versioned.
+ * Whether a schema includes its descriptions. They make up most of its size, and only the engine's `providers schema`
+ * command displays them.
  */
-export function toWireSchema(schema: BlockSchema, version = 0): MessageInitShape<typeof SchemaSchema> {
-  return { version: BigInt(version), block: encodeBlock(schema) };
+export type SchemaVariant = "documented" | "minimal";
+
+/**
+ * Converts a schema to its plugin protocol message. Each schema is encoded only once.
+ *
+ * @param schema the schema of a resource type, or of the provider configuration, which has no version
+ */
+export function toWireSchema(
+  schema: BlockSchema & { readonly version?: number },
+  variant: SchemaVariant = "documented",
+): MessageInitShape<typeof SchemaSchema> {
+  return { version: BigInt(schema.version ?? 0), block: blockEncoders[variant](schema) };
 }
 
 /** Encodes a type as JSON. The result is cached, because about a thousand attributes share a few types. */
@@ -37,25 +45,23 @@ const toWireType = memoize((type: Type): Uint8Array => Buffer.from(jsonText(type
  * Caches the protobuf encoding of schema blocks. Every resource type includes the same `ssh` block, and the engine
  * requests the schemas several times per run.
  */
-const encodedBlocks = new WeakMap<BlockSchema, Uint8Array>();
+const blockEncoders: Readonly<Record<SchemaVariant, (schema: BlockSchema) => Uint8Array>> = {
+  documented: memoize((schema) => encodeBlock(schema, "documented")),
+  minimal: memoize((schema) => encodeBlock(schema, "minimal")),
+};
 
-function encodeBlock(schema: BlockSchema): Uint8Array {
-  const encoded = encodedBlocks.get(schema) ?? toBinary(BlockMessage, convertBlock(schema));
-  encodedBlocks.set(schema, encoded);
-  return encoded;
-}
-
-function convertBlock({ attributes, blocks, description }: BlockSchema): Block {
-  return create(BlockMessage, {
-    attributes: Object.entries(attributes).map(toWireAttribute),
+function encodeBlock({ attributes, blocks, description }: BlockSchema, variant: SchemaVariant): Uint8Array {
+  const message = create(BlockMessage, {
+    attributes: Object.entries(attributes).map(([name, one]) => toWireAttribute(name, one, variant)),
     blocks: Object.entries(blocks).map(([typeName, block]) => ({
       typeName,
-      block: encodeBlock(block),
+      block: blockEncoders[variant](block),
       nesting: block.repeated ? Nesting.LIST : Nesting.SINGLE,
     })),
-    description,
+    description: variant === "documented" ? description : "",
     descriptionKind: StringKind.MARKDOWN,
   });
+  return toBinary(BlockMessage, message);
 }
 
 /**
@@ -65,9 +71,7 @@ function convertBlock({ attributes, blocks, description }: BlockSchema): Block {
 const encodeNestedType = memoize(({ attributes, blocks, repeated }: BlockSchema): Uint8Array => {
   const nested = create(NestedTypeSchema, {
     attributes: [
-      ...Object.entries(attributes).map(([name, one]) =>
-        toWireAttribute([name, { ...one, description: "" }]),
-      ),
+      ...Object.entries(attributes).map(([name, one]) => toWireAttribute(name, one, "minimal")),
       ...Object.entries(blocks).map(([name, block]) => ({
         name,
         nestedType: encodeNestedType(block),
@@ -79,15 +83,17 @@ const encodeNestedType = memoize(({ attributes, blocks, repeated }: BlockSchema)
   return toBinary(NestedTypeSchema, nested);
 });
 
-function toWireAttribute([name, attribute]: [string, AttributeSchema]): MessageInitShape<
-  typeof AttributeMessage
-> {
+function toWireAttribute(
+  name: string,
+  attribute: AttributeSchema,
+  variant: SchemaVariant,
+): MessageInitShape<typeof AttributeMessage> {
   return {
     name,
     ...(name === sshSettingsName
       ? { nestedType: encodeNestedType(sshSettingsSchema) }
       : { type: toWireType(attribute.type) }),
-    description: attribute.description,
+    description: variant === "documented" ? attribute.description : "",
     required: attribute.required ?? false,
     optional: attribute.optional ?? false,
     computed: attribute.computed ?? false,

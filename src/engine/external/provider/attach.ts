@@ -13,6 +13,7 @@ import {
   createPlannedChanges,
   createProvider,
   type Provider,
+  providerSchema,
 } from "../../../core/index.ts";
 import { createSessionPool, HostError, type SessionPool } from "../../../host/ssh/index.ts";
 import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
@@ -133,10 +134,14 @@ export async function attachProvider(
             )
           : createProvider({ sessions: createOfflineSessionPool() }),
       socketPath: socket.path,
+      schemaVariant: "minimal",
       log: createLog(process.env, (line) => process.stderr.write(line)),
     });
-    // The first connection loads the libraries again, and reports any error.
-    stored.then(preloadProtocolLibraries).catch(() => undefined);
+    // Commands that do not preload the state, such as `workspace list`, may never connect to the provider. The first
+    // connection repeats any part of this work that fails, and reports the error.
+    stored
+      .then((instances) => (instances.length > 0 ? serving.prepare(providerSchema) : undefined))
+      .catch(() => undefined);
     const codes = recordDiagnosticCodes();
     return {
       environment: {
@@ -173,12 +178,6 @@ export async function attachProvider(
     removeSocket();
     throw error;
   }
-}
-
-/** Loads gRPC while the engine parses the configuration, so that the engine's first request does not wait for it. */
-async function preloadProtocolLibraries(stored: readonly EngineStateInstance[]): Promise<void> {
-  // Commands that do not preload the state, such as `workspace list`, may never connect to the provider.
-  if (stored.length > 0) await import("../../../../provider/plugin-connection.ts");
 }
 
 const createOfflineSessionPool = (): SessionPool =>
