@@ -5,6 +5,8 @@
  */
 
 import { BigFloat } from "../../values/big-float.ts";
+import { CompactEntries, getLayout } from "../../values/compact-entries.ts";
+import { objectOfType } from "../../values/concrete-type.ts";
 import {
   arrayAt,
   fieldOf,
@@ -15,6 +17,7 @@ import {
   textAt,
 } from "../../values/json/json-tree.ts";
 import { withMark } from "../../values/marks.ts";
+import { memoize } from "../../values/memoize.ts";
 import { stepType } from "../../values/nested-values.ts";
 import { dynamicType, mapOf, type Type } from "../../values/type.ts";
 import {
@@ -56,12 +59,23 @@ export function decodePlanValue(from: PlanValueWithMasks, type: Type): Value {
 function decodeKnownValue(from: PlanValueWithMasks, type: Type): Value {
   const { known } = from;
   if (isJsonArray(known)) return decodeElements(from, known, type);
-  if (isJsonObject(known)) return decodeEntries(from, known, type);
+  if (isJsonObject(known))
+    return from.unknown === undefined && isEmptyMask(from.sensitive)
+      ? decodeUnmasked(type)(known)
+      : decodeEntries(from, known, type);
   if (typeof known === "string") return stringValue(known);
   if (typeof known === "boolean") return boolValue(known);
   if (known instanceof BigFloat) return numberValue(known);
   return nullValue(type);
 }
+
+const isEmptyMask = (mask: Json | undefined): boolean =>
+  typeof mask === "object" && mask !== null ? Object.values(mask).every(isEmptyMask) : mask !== true;
+
+/** Decodes an object once, because the instances on a host share the JSON of their login. */
+const decodeUnmasked = memoize((type: Type) =>
+  memoize((known: JsonObject) => decodeEntries({ known }, known, type)),
+);
 
 function decodeElements(from: PlanValueWithMasks, known: readonly Json[], type: Type): Value {
   const parts = known.map((element, index) =>
@@ -79,23 +93,29 @@ function decodeElements(from: PlanValueWithMasks, known: readonly Json[], type: 
 }
 
 function decodeEntries(from: PlanValueWithMasks, known: JsonObject, type: Type): Value {
-  const names = new Set([
-    ...(type.kind === "object" ? Object.keys(type.attributes) : []),
-    ...Object.keys(known),
-    ...(isJsonObject(from.unknown) ? Object.keys(from.unknown) : []),
-  ]);
+  const { unknown, sensitive } = from;
+  const decodeEntry = (name: string, inner: Type): Value =>
+    decodePlanValue(
+      { known: fieldOf(known, name), unknown: fieldOf(unknown, name), sensitive: fieldOf(sensitive, name) },
+      inner,
+    );
+  const present = Object.keys(known).concat(isJsonObject(unknown) ? Object.keys(unknown) : []);
+  if (type.kind === "object" && present.every((name) => Object.hasOwn(type.attributes, name))) {
+    const layout = getTypeLayout(type.attributes);
+    const slots = layout.names.map((name) => decodeEntry(name, type.attributes[name]!));
+    return objectOfType(type, new CompactEntries(layout, slots));
+  }
   const parts = new Map<string, Value>();
-  for (const name of names) {
-    const part = {
-      known: fieldOf(known, name),
-      unknown: fieldOf(from.unknown, name),
-      sensitive: fieldOf(from.sensitive, name),
-    };
+  for (const name of new Set([...(type.kind === "object" ? Object.keys(type.attributes) : []), ...present])) {
     const inner = type === unknownSchema ? unknownSchema : stepType(type, { attribute: name });
-    parts.set(name, decodePlanValue(part, inner ?? dynamicType));
+    parts.set(name, decodeEntry(name, inner ?? dynamicType));
   }
   return type.kind === "map" ? mapValue(type.element, parts) : objectValue(parts);
 }
+
+const getTypeLayout = memoize((attributes: Readonly<Record<string, Type>>) =>
+  getLayout(Object.keys(attributes)),
+);
 
 const getElement = (json: Json | undefined, index: number): Json | undefined =>
   isJsonArray(json) ? json[index] : undefined;

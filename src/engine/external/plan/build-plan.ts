@@ -21,6 +21,7 @@ import {
   textAt,
 } from "../../../values/json/json-tree.ts";
 import { markPaths, unmarkDeep, withMark } from "../../../values/marks.ts";
+import { memoize } from "../../../values/memoize.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { at, isWithinPath } from "../../../values/path.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
@@ -227,6 +228,7 @@ function explainMissingObject(
  * that information is taken from the OpenTofu or Terraform plan.
  */
 function maskSensitiveChanges(decision: Decision, sides: readonly Value[]): Decision {
+  if (decision.edits.length + decision.drift.length === 0) return decision;
   const marks = sides.flatMap((side) => unmarkDeep(side).paths);
   if (marks.length === 0) return decision;
   const hide = (change: PropertyChange): PropertyChange => {
@@ -366,7 +368,7 @@ function sortChanges(
     ? [readResourceOrder(json), (change: PlannedChange) => withoutModuleKeys(getResourceAddress(change))]
     : [[...resources.keys()], getResourceAddress];
   const positions = new Map(order.map((address, position) => [address, position]));
-  const position = (change: PlannedChange): number => positions.get(nameOf(change)) ?? positions.size;
+  const position = memoize((change: PlannedChange) => positions.get(nameOf(change)) ?? positions.size);
   const deletions = changes.filter(({ decision }) => decision.action === "delete");
   const others = changes.filter(({ decision }) => decision.action !== "delete");
   return [

@@ -13,6 +13,7 @@ import {
   withoutDeposedKey,
   withoutModuleKeys,
 } from "../../../values/address.ts";
+import { memoizeByString } from "../../../values/memoize.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import {
   getInstanceSubject,
@@ -43,18 +44,19 @@ export function createSubjectResolver(configuration: Configuration): InstanceIde
       return resources.map((resource) => [inModule(module, resource.address), resource] as const);
     }),
   );
+  const findResource = memoizeByString(maxCachedResources, (resource) => {
+    const configured = byAddress.get(withoutModuleKeys(resource));
+    return { configured: configured && qualifyResource(configured, getModuleAddress(resource)) };
+  });
   return ({ address, type, name, key }) => {
     const noCircuit = { circuit: undefined, member: undefined, role: undefined, host: undefined };
     if (!isConn3xType(type)) return { ...noCircuit, address };
-    const module = getModuleAddress(address);
-    const resource = resourceAddress({ module, type, name });
-    const configured = byAddress.get(withoutModuleKeys(resource));
-    return {
-      ...getInstanceSubject(configured && qualifyResource(configured, module), resource, key),
-      address,
-    };
+    const resource = resourceAddress({ module: getModuleAddress(address), type, name });
+    return { ...getInstanceSubject(findResource(resource).configured, resource, key), address };
   };
 }
+
+const maxCachedResources = 1000;
 
 export const isConn3xType = (type: string): boolean => type.startsWith("conn3x_");
 

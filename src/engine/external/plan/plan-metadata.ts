@@ -28,7 +28,7 @@ const storedInstanceFields: JsonSelection = {
   deposed_key: true,
   schema_version: true,
   tainted: true,
-  depends_on: true,
+  depends_on: "shared",
 };
 
 const selectModuleFields = (resource: JsonSelection): JsonSelection => {
@@ -45,6 +45,12 @@ const selectModuleFields = (resource: JsonSelection): JsonSelection => {
 const selectUnlessNoOp = (change: JsonObject): true | undefined =>
   joinActions(change) === "no-op" ? undefined : true;
 
+/** The fields that determine the order of resources. The expressions make up the rest of the configuration. */
+const configuredModuleFields: JsonSelection = {
+  resources: { address: true, depends_on: true },
+  module_calls: { "*": { depends_on: true, module: () => configuredModuleFields } },
+};
+
 const changeFields: JsonSelection = {
   address: true,
   previous_address: true,
@@ -56,7 +62,7 @@ const changeFields: JsonSelection = {
   action_reason: true,
   change: {
     actions: true,
-    before: true,
+    before: { "*": true, ssh: "shared", ssh_settings: "shared" },
     after: selectUnlessNoOp,
     after_unknown: selectUnlessNoOp,
     before_sensitive: true,
@@ -81,7 +87,7 @@ export const selectPlanFields = (mode: Plan["mode"]): JsonSelection => ({
   resource_changes: changeFields,
   output_changes: true,
   checks: true,
-  configuration: { root_module: { resources: { address: true, depends_on: true }, module_calls: true } },
+  configuration: { root_module: configuredModuleFields },
   prior_state: {
     values: {
       outputs: true,
