@@ -11,4 +11,9 @@ export interface EmitOptions {
   readonly sourceDirectory?: string | undefined;
   /** The checksum of the downloaded package that contains the sources. The check requires it to be in the lock file. */
   readonly packageChecksum?: string | undefined;
+  /**
+   * Returns the current contents of a generated file by name, or undefined if it cannot be read. A file that is up to
+   * date is then not formatted again, which would take most of the time.
+   */
+  readonly readExisting?: (name: string) => string | undefined;
 }

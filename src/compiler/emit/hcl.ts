@@ -1,14 +1,14 @@
 /** @module Emits a compiled configuration as equivalent OpenTofu files in HCL syntax. */
 
 import { basename } from "node:path";
-import { formatText } from "../../lang/hcl/format/format.ts";
+import { formatText, haveSameTokens } from "../../lang/hcl/format/format.ts";
 import type { Comment } from "../../lang/hcl/parse/parse.ts";
 import { printBody, printBodyForFormatting } from "../../lang/hcl/print/print.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { buildProviderBlock } from "../lower/provider-settings.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
-import { overrideFileName, withHeader } from "../outputs/generated-file-header.ts";
+import { overrideFileName, withHeader, withoutHeader } from "../outputs/generated-file-header.ts";
 import { rewriteCircuitHosts } from "../per-host/circuit-hosts-references.ts";
 import { isJsonSource } from "../source/configuration-files.ts";
 import {
@@ -75,7 +75,7 @@ function emitOverride(configuration: Configuration, options: EmitOptions): strin
 function emitFile(
   source: ParsedFile,
   configuration: Configuration,
-  { sourceDirectory, packageChecksum }: EmitOptions,
+  { sourceDirectory, packageChecksum, readExisting }: EmitOptions,
 ): string {
   const name = basename(source.file.name);
   const text =
@@ -84,7 +84,10 @@ function emitFile(
       : replaceCircuits(source, configuration);
   const check =
     sourceDirectory === undefined ? "" : printSourceCheck(source.file, sourceDirectory, packageChecksum);
-  return withHeader(name, formatText(text + check));
+  const unformatted = text + check;
+  const existing = withoutHeader(readExisting?.(getOutputName(source, "hcl")) ?? "");
+  const isUpToDate = existing !== undefined && haveSameTokens(unformatted, existing);
+  return withHeader(name, isUpToDate ? existing : formatText(unformatted));
 }
 
 /** Returns the text of an HCL file with each `circuit` block replaced by the OpenTofu blocks that it compiles to. */

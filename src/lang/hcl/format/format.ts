@@ -6,6 +6,7 @@
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseFile } from "../parse/parse.ts";
+import { scan } from "../scan/scan.ts";
 import { layOut } from "./format-layout.ts";
 import { rewrite } from "./format-rewrite.ts";
 import { type FormatToken, joinTokens, scanFormatTokens } from "./format-tokens.ts";
@@ -25,4 +26,14 @@ export function canonicalTokens(text: string): readonly FormatToken[] | undefine
   const tokens = rewrite(scanFormatTokens(text), body);
   layOut(tokens);
   return tokens;
+}
+
+/** Checks whether two configuration files differ only in the spaces between their tokens, and so have the same meaning. */
+export function haveSameTokens(text: string, other: string): boolean {
+  if (text === other) return true;
+  const [a, b] = [scan(text, "configuration"), scan(other, "configuration")];
+  if (a.count !== b.count) return false;
+  for (let at = 0; at < a.count; at++)
+    if (text.slice(a.starts[at], a.ends[at]) !== other.slice(b.starts[at], b.ends[at])) return false;
+  return true;
 }
