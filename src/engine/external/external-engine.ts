@@ -54,7 +54,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
     projectId: async () => undefined,
 
     async registerSecrets({ configuration, variables }) {
-      const { registerConfiguredSecrets } = await import("./register-secrets.ts");
+      const { registerConfiguredSecrets } = await import("./early-evaluation.ts");
       registerConfiguredSecrets(configuration, variables);
     },
 

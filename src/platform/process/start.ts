@@ -3,7 +3,7 @@
  * certain commands can disable execution. This stops an untrusted configuration from running programs, such as an SSH
  * proxy command.
  */
-import { spawn, spawnSync } from "node:child_process";
+import { execFile, spawn, spawnSync } from "node:child_process";
 import { accessSync, constants } from "node:fs";
 import { join } from "node:path";
 import { DisplayableError } from "../../diagnostics/internal-error.ts";
@@ -55,6 +55,12 @@ export const startProgram = ((program: string, ...rest: []) => {
  * and `ssh-keygen` in `src/engine/fleet/trust/ssh-keygen.ts`.
  */
 export const startPermittedProgram = spawn;
+
+/** Runs a program like Node's `execFile`, but throws {@link ExecutionDisabledError} if execution is disabled. */
+export const runProgram = ((program: string, ...rest: []) => {
+  assertExecutionAllowed(program);
+  return execFile(program, ...rest);
+}) as typeof execFile;
 
 /** Runs a program like Node's `spawnSync`, but throws {@link ExecutionDisabledError} if execution is disabled. */
 export const runProgramSync = ((program: string, ...rest: []) => {

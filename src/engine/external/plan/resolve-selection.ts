@@ -42,11 +42,12 @@ export interface ResolvedTargetSelection {
  * Converts filters such as `-limit` and `-step` to `-target` addresses. If any filter is set, or if `-replace` has a step
  * name, this runs a preliminary plan without a refresh to list the instances.
  *
+ * @param getKnown is called only if there is a preliminary plan, so that other runs can start the engine first
  * @param lock whether to lock the state during the preliminary plan
  */
 export async function resolveSelection(
   { attached, engine, file }: EngineSession,
-  { loaded }: StaticallyKnownConfiguration,
+  getKnown: () => StaticallyKnownConfiguration,
   options: RunFilterOptions &
     SharedEngineCommandSettings &
     Pick<ExternalRunOptions, "mode"> & { readonly replace?: readonly string[] },
@@ -63,6 +64,7 @@ export async function resolveSelection(
   if (streamed.status !== 0) return { problems: streamed.diagnostics };
   const { json, problems } = await readPlanJson(engine, path, mode);
   if (problems !== undefined) return { problems };
+  const { loaded } = getKnown();
   const facts = { mode, refresh: false, isPartial: false, diagnostics: [] };
   const fullPlan = convertEnginePlan(json, facts, attached.log, loaded);
   const stored = fullPlan.changes.filter(({ before }) => !isNull(before));

@@ -14,10 +14,10 @@ import {
   openSession,
 } from "./engine-session.ts";
 import {
+  compileFiles,
   createPrepareStep,
   initialise,
   needsInitialising,
-  writeCompiledFiles,
 } from "./prepare-working-directory.ts";
 import { parseEngineErrors } from "./stderr-parser.ts";
 
@@ -73,7 +73,7 @@ const isRelevantDiagnostic = ({ summary }: Diagnostic): boolean =>
  * Returns a setup hook that writes the generated `.tf` files before OpenTofu or Terraform runs. A write error aborts
  * the command.
  */
-const compileFirst = (configuration: Configuration) => ({ prepare: () => writeCompiledFiles(configuration) });
+const compileFirst = (configuration: Configuration) => ({ prepare: () => compileFiles(configuration) });
 
 export interface StateCommand {
   /** The subcommand (`rm`, `mv` or `push`), followed by its options. */
@@ -103,7 +103,7 @@ export function changeEngineState(
   const { configuration, statePath, loadVariables } = options;
   const prepare = needsInitialising(configuration)
     ? createPrepareStep({ ...options, lockTimeout })
-    : () => mergeJournal({ configuration, variables: loadVariables ?? [], statePath }, lockTimeout);
+    : () => () => mergeJournal({ configuration, variables: loadVariables ?? [], statePath }, lockTimeout);
   const stateFlag = statePath === undefined ? [] : [`-state=${statePath}`];
   const files = input === undefined ? [] : ["-"];
   const command = ["state", ...words, `-lock-timeout=${lockTimeout}ms`, ...stateFlag, ...args, ...files];
@@ -119,7 +119,7 @@ export function runWithoutRecovery(
   command: readonly string[],
 ): Promise<EngineCommandOutput> {
   const { configuration } = options;
-  const prepare = needsInitialising(configuration) ? () => writeCompiledFiles(configuration) : undefined;
+  const prepare = needsInitialising(configuration) ? () => compileFiles(configuration) : undefined;
   return runInSession(options, prepare, command);
 }
 

@@ -1,8 +1,9 @@
 /** @module Finds the OpenTofu or Terraform executable, checks its version, and builds its environment variables. */
 
+import type { ExecFileException } from "node:child_process";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
-import { isProgramMissing, runProgramSync } from "../../../platform/process/start.ts";
+import { isProgramMissing, runProgram } from "../../../platform/process/start.ts";
 
 export interface EngineExecutable {
   /** The name or path that is used to start the program. */
@@ -26,20 +27,18 @@ const minimumVersions: Readonly<Record<EngineProductName, readonly [number, numb
  * missing, unrecognised or too old. Terraform is also rejected if `TF_ENCRYPTION` is set, because it cannot encrypt the
  * state.
  */
-export function findProgram(
+export async function findProgram(
   engine: string,
-): { readonly program: EngineExecutable } | { readonly problem: Diagnostic } {
-  // Disable Terraform's online update check, which would delay the command. `version` does not need any providers.
-  const env = { ...queryEnvironment(), TF_REATTACH_PROVIDERS: undefined, CHECKPOINT_DISABLE: "1" };
-  const queryVersion = () =>
-    runProgramSync(engine, ["version"], { env, encoding: "utf8", timeout: versionTimeout });
-  const first = queryVersion();
+): Promise<{ readonly program: EngineExecutable } | { readonly problem: Diagnostic }> {
+  const first = await queryVersion(engine);
   // Ctrl-C on a terminal also kills this child process. Retry, and leave it to the calling command to handle the
   // interrupt.
-  const { error, status, stdout, stderr } = first.signal === "SIGINT" ? queryVersion() : first;
-  if (error !== undefined) return { problem: startFailureError(engine, error) };
+  const { error, stdout, stderr } = first.error?.signal === "SIGINT" ? await queryVersion(engine) : first;
+  // The code is a number if the program has exited with an error status.
+  if (typeof error?.code === "string")
+    return { problem: startFailureError(engine, error as NodeJS.ErrnoException) };
   const found = /^(?<product>OpenTofu|Terraform) v(?<version>(?<major>\d+)\.(?<minor>\d+)\S*)/m.exec(stdout);
-  if (status !== 0 || found?.groups === undefined)
+  if (error !== null || found?.groups === undefined)
     return { problem: unknownProgramError(engine, stdout + stderr) };
   const product = found.groups.product as EngineProductName;
   const version = found.groups.version!;
@@ -55,6 +54,37 @@ export function findProgram(
 
 /** The timeout for the engine's `version` command, in milliseconds. */
 const versionTimeout = 30_000;
+
+interface VersionOutput {
+  readonly error: ExecFileException | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Starts the `version` command at once, so that the caller can do other work before it awaits the result. */
+function queryVersion(engine: string): Promise<VersionOutput> {
+  // Disable Terraform's online update check, which would delay the command. `version` does not need any providers.
+  const env = { ...queryEnvironment(), TF_REATTACH_PROVIDERS: undefined, CHECKPOINT_DISABLE: "1" };
+  return new Promise<VersionOutput>((resolve, reject) => {
+    const child = runProgram(engine, ["version"], { env }, (error, stdout, stderr) =>
+      resolve({ error, stdout, stderr }),
+    );
+    child.stdin?.end();
+    const giveUp = (): void => {
+      reject(Object.assign(new Error("the version command timed out"), { code: "ETIMEDOUT" }));
+      child.kill("SIGKILL");
+      for (const stream of child.stdio) stream?.destroy();
+    };
+    // The timeout starts after the caller's work, during which the output cannot be read.
+    queueMicrotask(() => {
+      const timer = setTimeout(giveUp, versionTimeout).unref();
+      child.on("close", () => clearTimeout(timer));
+    });
+  }).catch((error: ExecFileException) => {
+    if (error.code === undefined) throw error;
+    return { error, stdout: "", stderr: "" };
+  });
+}
 
 function startFailureError(engine: string, error: NodeJS.ErrnoException): Diagnostic {
   const missing = isProgramMissing(engine, error);

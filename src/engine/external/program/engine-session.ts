@@ -27,7 +27,7 @@ import { type EngineStateInstance, parseStateInstances } from "../state/state-in
 import { createProgramRunner, type EngineCommandRunner } from "./engine-command-runner.ts";
 import { type EngineExecutable, findProgram } from "./engine-executable.ts";
 import { findPlainStateFile, hasRecordedAllModules } from "./local-directory.ts";
-import { initialise, needsInitialising } from "./prepare-working-directory.ts";
+import { type DirectoryUpdate, initialise, needsInitialising } from "./prepare-working-directory.ts";
 import { openVariablePipes } from "./variable-pipes.ts";
 
 export interface EngineSessionOptions {
@@ -68,9 +68,10 @@ export type OpenEngineSessionResult =
 /** Command-specific options for setting up OpenTofu or Terraform. */
 export interface EngineSessionCommandOptions {
   /**
-   * Prepares the working directory after the executable has been found. If it returns errors, the command is aborted.
+   * Computes the changes to the working directory while the version of the engine is being checked. The update runs
+   * only if the engine is suitable.
    */
-  readonly prepare?: () => Promise<readonly Diagnostic[]>;
+  readonly prepare?: () => DirectoryUpdate;
   /**
    * Whether the command refreshes resources. If so, the state is loaded in advance so that the reads can be batched per
    * host.
@@ -122,7 +123,9 @@ export async function openSession(
 ): Promise<OpenEngineSessionResult> {
   const { configuration, engine, sessions, signal, forceSignal } = options;
   keepHeapSmallWhileWaiting();
-  const found = findProgram(engine);
+  const finding = findProgram(engine);
+  const updateDirectory = setup.prepare?.();
+  const found = await finding;
   if ("problem" in found) return { problems: [found.problem] };
   const encryption = found.program.product === "Terraform" ? checkEncryption(configuration) : undefined;
   if (encryption !== undefined) return { problems: [encryption] };
@@ -130,7 +133,7 @@ export async function openSession(
   const cycles =
     found.program.product === "Terraform" && setup.reads ? findTerraformCycles(configuration) : [];
   if (cycles.length > 0) return { problems: cycles.map((warning) => ({ ...warning, severity: "error" })) };
-  const prepared = (await setup.prepare?.()) ?? [];
+  const prepared = (await updateDirectory?.()) ?? [];
   if (hasErrors(prepared)) return { problems: prepared };
   const { program } = found;
   const { path: directory, remove } = await makeRunDirectory();

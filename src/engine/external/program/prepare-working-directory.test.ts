@@ -1,10 +1,10 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { loadConfiguration } from "../../../compiler/source/load-configuration.ts";
 import { kinds } from "../../../resources/index.ts";
-import { writeCompiledFiles } from "./prepare-working-directory.ts";
+import { compileFiles } from "./prepare-working-directory.ts";
 
 let directory: string;
 
@@ -30,7 +30,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const compileWithHosts = async (hosts: string) => {
   const input = { name: "hosts", text: hosts, form: "expression", source: "-var" } as const;
-  const found = await writeCompiledFiles(await loadConfiguration(directory, { kinds }), [input]);
+  const found = await compileFiles(await loadConfiguration(directory, { kinds }), [input])();
   return found.map(({ summary, host }) => `${summary} | ${host}`);
 };
 
@@ -44,4 +44,21 @@ test("validates hosts that come from variables before a plan, and writes no file
     "main.circuit.hcl",
     "main.circuit.tf",
   ]);
+});
+
+const validHosts = '{ web1 = { address = "a" } }';
+
+test("validates the hosts of a configuration that is also searched for secrets", async () => {
+  appendFileSync(join(directory, "main.circuit.hcl"), 'locals {\n  token = sensitive("abcd")\n}\n');
+  expect(await compileWithHosts('{ web1 = { address = "a", port = 70000 } }')).toEqual([
+    "Invalid value | web1",
+  ]);
+  expect(await compileWithHosts(validHosts)).toEqual([]);
+});
+
+test("reports an edit of a generated file even if it changes only the indentation", async () => {
+  await compileWithHosts(validHosts);
+  const path = join(directory, "main.circuit.tf");
+  writeFileSync(path, readFileSync(path, "utf8").replace("  path", "   path"));
+  expect(await compileWithHosts(validHosts)).toEqual([expect.stringMatching(/modified|edited/i)]);
 });

@@ -10,44 +10,55 @@ import {
   emitTree,
   writeOutputs,
 } from "../../../compiler/index.ts";
-import { providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import type { VariableCollector } from "../../encryption/static-scope.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
-import { validateHosts } from "../../validate.ts";
+import { findProblemsHiddenFromEngine } from "../early-evaluation.ts";
 import { mergeJournal } from "../state/external-state.ts";
 import type { EngineCommandRunner } from "./engine-command-runner.ts";
-import { findUnevaluatedUses } from "./unevaluated-uses.ts";
 
-const provider = { schema: providerSchema };
+/** Changes the working directory. Resolves to any warnings, and to the errors that abort the command. */
+export type DirectoryUpdate = () => Promise<readonly Diagnostic[]>;
 
 /**
- * Generates `.tf` files from the `.circuit.hcl` files in the root module and all local modules, skipping files that are
- * up to date. Nothing is written if the configuration has errors, because incomplete output would overwrite valid
- * files.
+ * Generates `.tf` files in memory from the `.circuit.hcl` files in the root module and all local modules.
  *
- * @param inputs the variable values for a plan. If they are given, the `hosts` arguments are validated first, because
- *   OpenTofu and Terraform treat them as untyped maps.
- * @returns the diagnostics from validating the configuration and writing the files
+ * @param inputs the variable values for a plan. If they are given, the hosts and inventory variables are checked first.
+ * @returns the update that writes the outdated files. It writes nothing if the configuration has errors, because
+ *   incomplete output would overwrite valid files.
  */
-export async function writeCompiledFiles(
+export function compileFiles(
   configuration: Configuration,
   inputs?: readonly VariableInput[],
-): Promise<readonly Diagnostic[]> {
+): DirectoryUpdate {
   const all = collectConfigurations(configuration);
   const errors = all.flatMap((each) => each.diagnostics).filter((found) => hasErrors([found]));
-  if (errors.length > 0) return [...new Set(errors)];
-  const diagnostics: Diagnostic[] = [];
-  if (inputs !== undefined)
-    diagnostics.push(...validateHosts({ configuration, variables: inputs, provider }));
-  if (inputs !== undefined && !hasErrors(diagnostics))
-    diagnostics.push(...findUnevaluatedUses(configuration, inputs));
-  if (hasErrors(diagnostics)) return diagnostics;
-  for (const { directory, outputs } of emitTree(configuration, emitHcl)) {
-    diagnostics.push(...(await writeOutputs(join(configuration.directory, directory), outputs)).diagnostics);
-  }
-  return diagnostics;
+  if (errors.length > 0) return async () => [...new Set(errors)];
+  const problems = inputs === undefined ? [] : findProblemsHiddenFromEngine(configuration, inputs);
+  const generated = hasErrors(problems) ? [] : emitTree(configuration, emitWithExistingFiles);
+  return async () => {
+    const diagnostics = [...problems];
+    for (const { directory, outputs } of generated)
+      diagnostics.push(
+        ...(await writeOutputs(join(configuration.directory, directory), outputs)).diagnostics,
+      );
+    return diagnostics;
+  };
 }
+
+const emitWithExistingFiles: typeof emitHcl = (configuration, options) =>
+  emitHcl(configuration, {
+    ...options,
+    readExisting(name) {
+      try {
+        return String(readRegularSync(join(configuration.directory, name)));
+      } catch {
+        // `writeOutputs` creates a missing file, and reports any other error.
+        return undefined;
+      }
+    },
+  });
 
 /**
  * Returns a function that prepares the working directory. It generates the `.tf` files and, if an earlier apply was
@@ -55,10 +66,13 @@ export async function writeCompiledFiles(
  */
 export const createPrepareStep =
   ({ configuration, inputs, loadVariables, statePath, lockTimeout }: WorkingDirectoryOptions) =>
-  async (): Promise<readonly Diagnostic[]> => [
-    ...(await writeCompiledFiles(configuration, inputs)),
-    ...(await mergeJournal({ configuration, variables: loadVariables ?? [], statePath }, lockTimeout)),
-  ];
+  (): DirectoryUpdate => {
+    const writeFiles = compileFiles(configuration, inputs);
+    return async () => [
+      ...(await writeFiles()),
+      ...(await mergeJournal({ configuration, variables: loadVariables ?? [], statePath }, lockTimeout)),
+    ];
+  };
 
 interface WorkingDirectoryOptions {
   readonly configuration: Configuration;

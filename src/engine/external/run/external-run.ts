@@ -81,8 +81,8 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
     planInSession(
       session,
       options,
-      known(),
-      await resolveSelection(session, known(), options),
+      known,
+      await resolveSelection(session, known, options),
       session.warnings.filter(isJournalWarning),
     ),
   );
@@ -94,7 +94,7 @@ const isJournalWarning = ({ code }: Diagnostic): boolean => code === "state-jour
 async function planInSession(
   session: EngineSession,
   requested: ExternalRunOptions,
-  known: StaticallyKnownConfiguration,
+  getKnown: () => StaticallyKnownConfiguration,
   selection: ResolvedTargetSelection,
   warnings: readonly Diagnostic[] = [],
 ): Promise<RunAwaitingApply> {
@@ -123,13 +123,14 @@ async function planInSession(
     return createRunWithoutPlan(mergeErrorsAcrossHosts(withLocatedErrors(diagnostics, options)), session);
   const { json, problems: showProblems } = await readPlanJson(engine, file, mode);
   if (showProblems !== undefined) return createRunWithoutPlan([...diagnostics, ...showProblems], session);
+  const known = getKnown();
   const facts: PlanMetadata = { mode, refresh, isPartial: targets !== undefined, coverage, diagnostics };
   const fullPlan = await withConfiguredDrift(convertEnginePlan(json, facts, log, known.loaded), known.loaded);
   // The engine replaces even a skipped instance, and only its plan shows which instances stay skipped.
   const skipped = fullPlan.changes.filter(replacesSkippedInstance);
   const effective = replace.filter((address) => !skipped.some((change) => change.address === address));
   if (effective.length < replace.length)
-    return planInSession(session, requested, known, { ...selection, replace: effective }, [
+    return planInSession(session, requested, getKnown, { ...selection, replace: effective }, [
       ...warnings,
       ...checkSkippedReplacements(skipped),
     ]);

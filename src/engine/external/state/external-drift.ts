@@ -25,7 +25,7 @@ import { lazyKnownConfiguration } from "../plan/static-configuration.ts";
 import type { TargetAddresses } from "../plan/targets.ts";
 import type { EngineExecutable } from "../program/engine-executable.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
-import { writeCompiledFiles } from "../program/prepare-working-directory.ts";
+import { compileFiles } from "../program/prepare-working-directory.ts";
 import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { runEnginePlan, type SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
 import { findJournal, readStateText } from "./external-state.ts";
@@ -63,7 +63,7 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
   const { backend, diagnostics } = await findJournal({ configuration, statePath });
   if (backend !== undefined) return { plan: undefined, diagnostics: [leftoverJournalError(backend)] };
   if (hasErrors(diagnostics)) return { plan: undefined, diagnostics };
-  const prepare = () => writeCompiledFiles(configuration, options.inputs);
+  const prepare = () => compileFiles(configuration, options.inputs);
   const log = createProviderLog();
   const reads = new Map<string, Value>();
   const known = lazyKnownConfiguration(configuration, options.inputs);
@@ -81,7 +81,7 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
   try {
     const selection = await resolveSelection(
       session,
-      known(),
+      known,
       { ...options, mode: "refresh-only" },
       "unlocked",
     );

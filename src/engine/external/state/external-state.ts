@@ -114,7 +114,7 @@ export async function pullState(
   engine: string,
   source: StateLocationOptions,
 ): Promise<ReadStateWithoutLockResult> {
-  const found = findProgram(engine);
+  const found = await findProgram(engine);
   if ("problem" in found) return { problem: found.problem };
   const { program } = found;
   const configuration = source.hasVariableOptions ? await source.loadConfiguration() : undefined;

@@ -1,0 +1,66 @@
+/**
+ * @module Evaluates a configuration before OpenTofu or Terraform does, to find the secrets and errors that these engines
+ * cannot report. No host is contacted, so values that come from resources are unknown.
+ */
+import { type Configuration, collectConfigurations, mayDecryptFiles } from "../../compiler/index.ts";
+import { createProvider, providerSchema } from "../../core/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isUnevaluatedVariableError } from "../../diagnostics/unevaluated-variable.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
+import { markPaths } from "../../values/marks.ts";
+import { memoize } from "../../values/memoize.ts";
+import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
+import type { VariableInput } from "../evaluate/variables/input-value.ts";
+import { validateConfiguration, validateHosts } from "../validate.ts";
+
+/**
+ * Registers the sensitive values of a configuration, so that the attached provider masks them. The engines do not pass
+ * sensitivity information to providers.
+ */
+export function registerConfiguredSecrets(
+  configuration: Configuration,
+  variables: readonly VariableInput[],
+): void {
+  evaluateOnce(configuration)(variables);
+}
+
+/**
+ * Returns the problems that the engine would miss. It treats each `hosts` argument as an untyped map. It also treats an
+ * unevaluated inventory variable as an ordinary object, so `try` would hide the error and a comparison would be false.
+ */
+export function findProblemsHiddenFromEngine(
+  configuration: Configuration,
+  variables: readonly VariableInput[],
+): readonly Diagnostic[] {
+  const all = evaluateOnce(configuration)(variables);
+  // The evaluation includes the check of the hosts, which only has to be repeated to separate its problems.
+  if (all?.length === 0) return [];
+  const hostProblems = validateHosts({ configuration, variables, provider: { schema: providerSchema } });
+  if (hasErrors(hostProblems)) return hostProblems;
+  return [...hostProblems, ...(all ?? []).filter(isUnevaluatedVariableError)];
+}
+
+const evaluateOnce = memoize((configuration: Configuration) =>
+  memoize((variables: readonly VariableInput[]) => evaluateInstances(configuration, variables)),
+);
+
+/**
+ * Evaluates every instance and registers its secrets.
+ *
+ * @returns all diagnostics, or undefined if the configuration has neither secrets nor an inventory and was not evaluated
+ */
+function evaluateInstances(
+  configuration: Configuration,
+  variables: readonly VariableInput[],
+): readonly Diagnostic[] | undefined {
+  const files = collectConfigurations(configuration).flatMap((directory) => directory.files);
+  const hasKeyword = files.some(({ text }) => /sensitive|ephemeral|ansible_inventory/.test(text));
+  if (!hasKeyword && !mayDecryptFiles(configuration)) return undefined;
+  const provider = createProvider({ sessions: createSessionPool() });
+  return validateConfiguration(
+    { configuration, provider, variables, decrypts: true },
+    (_resource, _subject, _key, { config, marks }) => {
+      if (marks.length > 0) registerSensitiveSettings(markedStrings(markPaths(config, marks)));
+    },
+  );
+}
