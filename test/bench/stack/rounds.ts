@@ -1,5 +1,5 @@
 /** @module Builds the stack on clean hosts with one tool, verifies it, and measures the tool's runs. */
-import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
@@ -7,7 +7,6 @@ import { checkoutDirectory } from "../../support/lab/names.ts";
 import type { Command } from "../measure.ts";
 import { type Cost, measureCost } from "../peers/cost.ts";
 import type { Tool } from "../peers/tool.ts";
-import { measureTofuFloor } from "./tofu-floor.ts";
 import { findStackProblems, passwords, readServiceInvocations } from "./verify.ts";
 
 /** The hosts of the benchmark, and the working directory that every round replaces. */
@@ -22,11 +21,6 @@ export interface Conn3xRound {
   readonly first: Cost;
   readonly noOp: Cost;
   readonly plan: Cost;
-  readonly tofuPlan: Cost;
-  /** The CPU time of OpenTofu's `plan` and `show` during {@link tofuPlan}, in milliseconds. */
-  readonly tofuTime: number;
-  /** The same two commands with a provider that only repeats recorded responses. */
-  readonly tofuFloor: Cost;
 }
 
 /** The costs of one round of the playbook. */
@@ -38,15 +32,16 @@ export interface PlaybookRound {
 
 const inSources = (name: string): string => join(checkoutDirectory(), "test/bench/stack", name);
 
+/** Matches the output of a Conn3x run that has changed nothing. */
+export const noChanges = /^No changes\./m;
+
 /**
- * Measures one build of Conn3x.
+ * Writes the stack's configuration to the site's directory, and returns the commands that apply and plan it.
  * @param dist the build's `dist` directory
- * @param tofu the path or name of OpenTofu
- * @throws Error if a run fails, if the stack is incomplete, or if a later run changes something
  */
-export async function measureConn3x(site: Site, dist: string, tofu: string): Promise<Conn3xRound> {
+export function configureConn3x(site: Site, dist: string): Readonly<Record<"apply" | "plan", Command>> {
   const { lab, hosts, directory } = site;
-  await resetSite(site);
+  mkdirSync(directory, { recursive: true });
   copyFileSync(inSources("stack.circuit.hcl"), join(directory, "stack.circuit.hcl"));
   const variables = {
     hosts: Object.fromEntries(hosts.map(({ name, address }) => [name, address])),
@@ -54,30 +49,24 @@ export async function measureConn3x(site: Site, dist: string, tofu: string): Pro
     known_hosts_file: lab.knownHostsFile,
     ...passwords,
   };
-  writeFiles(site, {
-    "terraform.tfvars.json": JSON.stringify(variables),
-    "timed-tofu": `#!/bin/sh\nexec time -qf '%U %S' -o "$1.time" '${tofu}' "$@"\n`,
-  });
-  const conn3x = (...args: readonly string[]): Command => [
-    process.execPath,
-    join(dist, "conn3x.cjs"),
-    ...args,
-  ];
-  const [apply, plan] = [conn3x("apply", "-auto-approve"), conn3x("plan", "-detailed-exitcode")];
-  const unchanged = /^No changes\./m;
-  const first = await measureFirstRun(site, apply);
-  const noOp = await measureNoOp(site, apply, unchanged);
-  const embeddedPlan = await measureNoOp(site, plan, unchanged);
-  // This run initialises the working directory, which the measured plan must not pay for.
-  await measureNoOp(site, [...apply, "-engine=./timed-tofu"], unchanged);
-  const tofuPlan = await measureNoOp(site, [...plan, "-engine=./timed-tofu"], unchanged);
-  const tofuTime = ["plan", "show"]
-    .flatMap((command) => readFileSync(join(directory, `${command}.time`), "utf8").split(" "))
-    .reduce((sum, seconds) => sum + Math.round(1000 * Number(seconds)), 0);
-  const { cost: tofuFloor } = await measureTofuFloor(directory, tofu, plan, (command) =>
-    runChecked(site, command),
-  );
-  return { first, noOp, plan: embeddedPlan, tofuPlan, tofuTime, tofuFloor };
+  writeFiles(site, { "terraform.tfvars.json": JSON.stringify(variables) });
+  const conn3x = [process.execPath, join(dist, "conn3x.cjs")] as const;
+  return { apply: [...conn3x, "apply", "-auto-approve"], plan: [...conn3x, "plan", "-detailed-exitcode"] };
+}
+
+/**
+ * Measures one build of Conn3x.
+ * @param dist the build's `dist` directory
+ * @throws Error if a run fails, if the stack is incomplete, or if a later run changes something
+ */
+export async function measureConn3x(site: Site, dist: string): Promise<Conn3xRound> {
+  await resetSite(site);
+  const { apply, plan } = configureConn3x(site, dist);
+  return {
+    first: await measureFirstRun(site, apply),
+    noOp: await measureNoOp(site, apply, noChanges),
+    plan: await measureNoOp(site, plan, noChanges),
+  };
 }
 
 /**
@@ -100,7 +89,8 @@ export async function measurePlaybook(site: Site, ansible: Tool, mitogen: Tool):
   return { first, noOp, mitogenNoOp: await measureNoOp(site, mitogen.command, unchanged) };
 }
 
-async function resetSite({ hosts, directory }: Site): Promise<void> {
+/** Empties the directory and resets the hosts. */
+export async function resetSite({ hosts, directory }: Site): Promise<void> {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory);
   await Promise.all(
@@ -112,12 +102,14 @@ async function resetSite({ hosts, directory }: Site): Promise<void> {
   );
 }
 
-function writeFiles({ directory }: Site, files: Readonly<Record<string, string>>): void {
+/** Writes executable files to the directory. */
+export function writeFiles({ directory }: Site, files: Readonly<Record<string, string>>): void {
   for (const [name, text] of Object.entries(files))
     writeFileSync(join(directory, name), text, { mode: 0o700 });
 }
 
-async function measureFirstRun(site: Site, command: Command): Promise<Cost> {
+/** Measures a run that builds the stack, and throws an error if the stack is incomplete. */
+export async function measureFirstRun(site: Site, command: Command): Promise<Cost> {
   const { cost } = await runChecked(site, command);
   const problems = (await Promise.all(site.hosts.map(findStackProblems))).flat();
   if (problems.length > 0)
@@ -126,7 +118,7 @@ async function measureFirstRun(site: Site, command: Command): Promise<Cost> {
 }
 
 /** @param unchanged matches the output of a run that has changed nothing */
-async function measureNoOp(site: Site, command: Command, unchanged: RegExp): Promise<Cost> {
+export async function measureNoOp(site: Site, command: Command, unchanged: RegExp): Promise<Cost> {
   const readInvocations = async () => (await Promise.all(site.hosts.map(readServiceInvocations))).join();
   const before = await readInvocations();
   const { cost, output } = await runChecked(site, command);
@@ -135,7 +127,8 @@ async function measureNoOp(site: Site, command: Command, unchanged: RegExp): Pro
   return cost;
 }
 
-async function runChecked({ lab, directory }: Site, command: Command) {
+/** Measures a command, and throws an error if it fails. */
+export async function runChecked({ lab, directory }: Site, command: Command) {
   const { status, output, cost } = await measureCost(lab, command, directory);
   if (status !== 0) throw new Error(`${command.join(" ")} exited with status ${status}:\n${output}`);
   console.error(`${command.join(" ")}: ${JSON.stringify(cost)}`);

@@ -9,14 +9,14 @@ import { startReplayProvider } from "./replay-provider.ts";
  * Repeats the `plan` and `show` commands of a Conn3x plan against a provider that only returns recorded responses.
  *
  * @param tofu the path or name of OpenTofu
- * @param plan a Conn3x command that creates a plan, without its `-engine` option
- * @param measure runs a command in `directory`, and throws an error if it fails
- * @returns the result of `measure` for the two commands of OpenTofu
+ * @param runPlan runs a Conn3x plan in `directory` with the given `-engine` option, and throws an error if it fails
+ * @param measure receives a command that runs both commands of OpenTofu. It can run it repeatedly in `directory`.
+ * @returns the result of `measure`
  */
-export async function measureTofuFloor<T>(
+export async function withTofuFloor<T>(
   directory: string,
   tofu: string,
-  plan: Command,
+  runPlan: (engineOption: string) => Promise<unknown>,
   measure: (command: Command) => Promise<T>,
 ): Promise<T> {
   const socketPath = join(directory, "replay.sock");
@@ -33,7 +33,7 @@ export async function measureTofuFloor<T>(
   const getAttachedSocket = (): string => /"String":"([^"]+)"/.exec(read("plan.attached"))![1]!;
   const provider = await startReplayProvider(socketPath);
   try {
-    await provider.record(getAttachedSocket, () => measure([...plan, "-engine=./recorded-tofu"]));
+    await provider.record(getAttachedSocket, () => runPlan("-engine=./recorded-tofu"));
     const options = read("plan.arguments")
       .trim()
       .replace(/^-out=.*/m, "-out=floor.plan")
