@@ -41,8 +41,9 @@ export const storesCredentials = (schema: BlockSchema, text: string): boolean =>
   listCredentialPatterns(schema).some((pattern) => pattern.test(text)) &&
   hasCredentialValue(schema, parseJson(text));
 
+/** Each pattern also matches any escaped letter, because another program may have written the name in that form. */
 const listCredentialPatterns = memoize((schema: BlockSchema): readonly RegExp[] =>
-  listNestedNames(schema).map((name) => new RegExp(`"${name}":\\s*["{]`)),
+  listNestedNames(schema).map((name) => new RegExp(String.raw`"${name}"\s*:\s*["{]|\\u00[5-7]`)),
 );
 
 const listNestedNames = (schema: BlockSchema): readonly string[] => [
