@@ -27,7 +27,7 @@ test("does not keep large values in memory", () => {
   expect(fromWireValue(message(large), stringType)).not.toBe(first);
 });
 
-test("discards earlier values after a megabyte of messages", () => {
+test("discards earlier values when the cache is full", () => {
   const numbered = (n: number) => message(`da03e8${Buffer.from(String(n).padEnd(1000)).toString("hex")}`);
   const [first] = Array.from({ length: 1000 }, (_, n) => fromWireValue(numbered(n), stringType));
   expect(fromWireValue(numbered(0), stringType)).not.toBe(first);

@@ -9,6 +9,9 @@
  */
 export const minMemoizedEntries = 100;
 
+/** V8 hashes longer strings only by their length, so a map with many such keys would take quadratic time. */
+export const maxStringKeyLength = 16_383;
+
 /**
  * Memoises a function of one immutable object. Arguments are compared by identity, and a result is cached until its
  * argument is garbage collected.

@@ -1,7 +1,7 @@
 /** Tests value decoding with handwritten known, unknown and sensitive trees from a JSON plan. */
 import { expect, test } from "vitest";
 import { parseJson } from "../../values/json/json-text.ts";
-import { withMark } from "../../values/marks.ts";
+import { unmarkDeep, withMark } from "../../values/marks.ts";
 import {
   dynamicType,
   listOf,
@@ -90,4 +90,13 @@ test("decodes objects as maps when the schema is unknown", () => {
   const shown = value('{"tags":{"a":"1"}}', unknownSchema);
   expect(shown.type.kind).toBe("map");
   expect((shown.data as ReadonlyMap<string, Value>).get("tags")?.type.kind).toBe("map");
+});
+
+test("marks a shared login only in the objects whose mask covers it", () => {
+  const known = { ssh: { user: "deploy", bastion: [{ user: "jump" }] } };
+  const masks = [{}, true, { user: true }, { bastion: [{ user: true }] }, { bastion: [{}] }];
+  const counts = masks.map(
+    (ssh) => unmarkDeep(decodePlanValue({ known, sensitive: { ssh } }, dynamicType)).paths.length,
+  );
+  expect(counts).toEqual([0, 1, 1, 1, 0]);
 });

@@ -4,6 +4,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/#change-representation
  */
 
+import { sshSettingsName } from "../../core/index.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { CompactEntries, getLayout } from "../../values/compact-entries.ts";
 import { objectOfType } from "../../values/concrete-type.ts";
@@ -59,10 +60,7 @@ export function decodePlanValue(from: PlanValueWithMasks, type: Type): Value {
 function decodeKnownValue(from: PlanValueWithMasks, type: Type): Value {
   const { known } = from;
   if (isJsonArray(known)) return decodeElements(from, known, type);
-  if (isJsonObject(known))
-    return from.unknown === undefined && isEmptyMask(from.sensitive)
-      ? decodeUnmasked(type)(known)
-      : decodeEntries(from, known, type);
+  if (isJsonObject(known)) return decodeEntries(from, known, type);
   if (typeof known === "string") return stringValue(known);
   if (typeof known === "boolean") return boolValue(known);
   if (known instanceof BigFloat) return numberValue(known);
@@ -72,10 +70,15 @@ function decodeKnownValue(from: PlanValueWithMasks, type: Type): Value {
 const isEmptyMask = (mask: Json | undefined): boolean =>
   typeof mask === "object" && mask !== null ? Object.values(mask).every(isEmptyMask) : mask !== true;
 
-/** Decodes an object once, because the instances on a host share the JSON of their login. */
 const decodeUnmasked = memoize((type: Type) =>
   memoize((known: JsonObject) => decodeEntries({ known }, known, type)),
 );
+
+/** Like {@link decodePlanValue}, but reuses the result, because the instances on a host share the JSON of their login. */
+const decodeLogin = (from: PlanValueWithMasks, type: Type): Value =>
+  isJsonObject(from.known) && from.unknown === undefined && isEmptyMask(from.sensitive)
+    ? decodeUnmasked(type)(from.known)
+    : decodePlanValue(from, type);
 
 function decodeElements(from: PlanValueWithMasks, known: readonly Json[], type: Type): Value {
   const parts = known.map((element, index) =>
@@ -94,11 +97,16 @@ function decodeElements(from: PlanValueWithMasks, known: readonly Json[], type: 
 
 function decodeEntries(from: PlanValueWithMasks, known: JsonObject, type: Type): Value {
   const { unknown, sensitive } = from;
-  const decodeEntry = (name: string, inner: Type): Value =>
-    decodePlanValue(
-      { known: fieldOf(known, name), unknown: fieldOf(unknown, name), sensitive: fieldOf(sensitive, name) },
-      inner,
-    );
+  const decodeEntry = (name: string, inner: Type): Value => {
+    const part = {
+      known: fieldOf(known, name),
+      unknown: fieldOf(unknown, name),
+      sensitive: fieldOf(sensitive, name),
+    };
+    return name === "ssh" || name === sshSettingsName
+      ? decodeLogin(part, inner)
+      : decodePlanValue(part, inner);
+  };
   const present = Object.keys(known).concat(isJsonObject(unknown) ? Object.keys(unknown) : []);
   if (type.kind === "object" && present.every((name) => Object.hasOwn(type.attributes, name))) {
     const layout = getTypeLayout(type.attributes);

@@ -4,7 +4,7 @@
  * `JSON.parse` converts numbers to doubles, but a state file may contain numbers such as 2^53 + 1. Source: RFC 8259.
  */
 import { BigFloat } from "../big-float.ts";
-import { memoize } from "../memoize.ts";
+import { maxStringKeyLength, memoize } from "../memoize.ts";
 import { compareText } from "../set-order.ts";
 import { JsonScanner } from "./json-scanner.ts";
 import { JsonSyntaxError } from "./json-syntax-error.ts";
@@ -39,7 +39,7 @@ export function tryParseJson(text: string): Json | undefined {
 /**
  * Specifies which parts of a JSON value to parse: `true` for everything, or an object that lists the wanted properties.
  * For an array, that object applies to each element. `"source"` returns the unparsed text of the value as a string.
- * `"shared"` is like `true`, but values with the same text are parsed once and are the same object.
+ * `"shared"` is like `true`, but short values with the same text are parsed once and are the same object.
  */
 export type JsonSelection = true | "source" | "shared" | JsonPropertySelection;
 
@@ -101,11 +101,11 @@ function readShared(reading: JsonParseContext): Json {
   const { position } = scanner;
   const source = scanner.raw();
   const values = getSharedValues(reading);
-  if (!values.has(source)) {
-    scanner.rewind(position);
-    values.set(source, read(reading, true));
-  }
-  return values.get(source)!;
+  if (values.has(source)) return values.get(source)!;
+  scanner.rewind(position);
+  const json = read(reading, true);
+  if (source.length <= maxStringKeyLength) values.set(source, json);
+  return json;
 }
 
 function read(reading: JsonParseContext, selection: JsonSelection): Json {

@@ -119,11 +119,13 @@ export async function attachProvider(
     const provider = withConflictChecks(checked, held, () => checksConflicts);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };
+  const closing = new AbortController();
   try {
     const withPrefetch = preparePrefetch(
       createProvider({ sessions: createOfflineSessionPool() }),
       stored,
       logins,
+      closing.signal,
     );
     const serving = await serve({
       openProvider: async () =>
@@ -169,12 +171,14 @@ export async function attachProvider(
         }
       },
       async close() {
+        closing.abort();
         await serving.close();
         codes.stop();
         removeSocket();
       },
     };
   } catch (error) {
+    closing.abort();
     removeSocket();
     throw error;
   }

@@ -108,6 +108,22 @@ test("upgrades a prefetched object again only for another type or schema version
   expect(counted.upgradeState).toHaveBeenCalledTimes(2);
 });
 
+test("stops preparing the reads when the run has ended", async () => {
+  const closing = new AbortController();
+  const upgrade = vi.fn(() => {
+    closing.abort();
+    return { diagnostics: [] };
+  });
+  const served = withPrefetch(
+    { ...provider, upgradeState: upgrade },
+    Promise.resolve(all),
+    undefined,
+    closing.signal,
+  );
+  await expect(served.readResource(request("a", "/1"))).rejects.toThrow("aborted");
+  expect(upgrade).toHaveBeenCalledTimes(1);
+});
+
 test("does not prefetch instances of another provider configuration", async () => {
   const others = [storedInstance("a", "/1"), storedInstance("a", "/2", `${providerAddress}.other`)];
   const { readResource } = withPrefetch(provider, Promise.resolve(others));
@@ -163,24 +179,33 @@ describe("a configured login", () => {
   });
 });
 
-test("records the hash of a clear-text credential that is prefetched before the engine upgrades its instance", async () => {
-  const command = "conn3x_command";
-  const commandSchema = providerSchema.resources.get(command)!;
-  const instances = ["first", "second"].map((name) => ({
-    ...storedInstance("a", name),
-    type: command,
-    schemaVersion: commandSchema.version,
-    attributes: JSON.stringify({ run: name, id: name, revision: name, stdin: "word", ssh: { address: "a" } }),
-    private: new Uint8Array(),
-  }));
-  const session = (): never => {
-    throw new HostError("unreachable", "a", "no answer");
-  };
-  const open = () => createProvider({ sessions: { session, close: async () => undefined } });
-  const served = preparePrefetch(open(), Promise.resolve(instances))(open());
-  for (const { schemaVersion, attributes, private: before } of instances) {
-    const current = served.upgradeState(command, schemaVersion, attributes).value!;
-    const response = await served.readResource({ type: command, current, private: before });
-    expect([...decodePrivate(commandSchema, response.private).secrets.keys()]).toEqual(["stdin"]);
-  }
-});
+test.each(['"stdin":', '"stdin" : ', '"std\\u0069n":'])(
+  "records the hash of a clear-text credential that is prefetched before the engine upgrades its instance (%s)",
+  async (key) => {
+    const command = "conn3x_command";
+    const commandSchema = providerSchema.resources.get(command)!;
+    const instances = ["first", "second"].map((name) => ({
+      ...storedInstance("a", name),
+      type: command,
+      schemaVersion: commandSchema.version,
+      attributes: JSON.stringify({
+        run: name,
+        id: name,
+        revision: name,
+        stdin: "word",
+        ssh: { address: "a" },
+      }).replace('"stdin":', key),
+      private: new Uint8Array(),
+    }));
+    const session = (): never => {
+      throw new HostError("unreachable", "a", "no answer");
+    };
+    const open = () => createProvider({ sessions: { session, close: async () => undefined } });
+    const served = preparePrefetch(open(), Promise.resolve(instances))(open());
+    for (const { schemaVersion, attributes, private: before } of instances) {
+      const current = served.upgradeState(command, schemaVersion, attributes).value!;
+      const response = await served.readResource({ type: command, current, private: before });
+      expect([...decodePrivate(commandSchema, response.private).secrets.keys()]).toEqual(["stdin"]);
+    }
+  },
+);

@@ -7,6 +7,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { prepareUpgradedState } from "../../../../provider/wire/upgraded-state.ts";
 import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts";
+import { maxStringKeyLength } from "../../../values/memoize.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { storesCredentials } from "../../../values/schema/credential-settings.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
@@ -23,6 +24,7 @@ import type { EngineStateInstance } from "../state/state-instances.ts";
  * @param decoder any provider. It does not have to be configured.
  * @param stored the instances in the state, or an empty list if the state cannot be read
  * @param logins looks up the configured SSH settings. By default, the settings in the state are used.
+ * @param signal stops the preparation, which would otherwise delay the exit of a failed run
  * @returns a function that wraps the provider of one connection from OpenTofu or Terraform, so that the first read for a
  *   host also prefetches every other resource on that host
  */
@@ -30,9 +32,11 @@ export function preparePrefetch(
   decoder: Provider,
   stored: Promise<readonly EngineStateInstance[]>,
   logins: RefreshSshResolverFactory = () => () => undefined,
+  signal?: AbortSignal,
 ): (provider: Provider) => Provider {
   const upgraded: UpgradedObjects = new Map();
-  const build = () => stored.then((instances) => buildPrefetchIndex(decoder, instances, logins, upgraded));
+  const build = () =>
+    stored.then((instances) => buildPrefetchIndex(decoder, instances, logins, upgraded, signal));
   let prepared: Promise<PrefetchGroupLookup> | undefined = build();
   // Prevent an unhandled rejection. The first read still receives the error.
   prepared.catch(() => undefined);
@@ -128,23 +132,26 @@ interface PrefetchGroupLookup {
   readonly logins: ReadonlyMap<string, ConfiguredSshOverride>;
 }
 
-/** V8 hashes longer strings only by their length, so a map with many such keys would take quadratic time. */
-const maxHashedLength = 16_383;
+/** Limits the memory for encoded states, as the total length of their JSON. Further states are encoded on request. */
+const maxPreparedLength = 2_000_000;
 
 async function buildPrefetchIndex(
   provider: Provider,
   instances: readonly EngineStateInstance[],
   readLogins: RefreshSshResolverFactory,
   upgraded: UpgradedObjects,
+  signal: AbortSignal | undefined,
 ): Promise<PrefetchGroupLookup> {
   const groups = new Map<string, string>();
   const members = new Map<string, ResourcePrefetchRequest[]>();
   const logins = new Map<string, ConfiguredSshOverride>();
   if (instances.length === 0) return { groups, members, logins };
   const resolveLogin = readLogins(instances);
+  let preparedLength = 0;
   for (const stored of instances) {
     // The engine requests the schema and validates the configuration in the meantime, and must not wait for the index.
     await nextTurn();
+    signal?.throwIfAborted();
     const schema = provider.schema.resources.get(stored.type);
     if (schema === undefined) continue;
     const { value } = provider.upgradeState(stored.type, stored.schemaVersion, stored.attributes);
@@ -164,9 +171,11 @@ async function buildPrefetchIndex(
     const group = `${stored.provider} ${login === undefined ? "" : valueKey(login)}`;
     groups.set(key, group);
     const withCredentials = storesCredentials(schema, stored.attributes) ? stored : undefined;
-    if (withCredentials === undefined && stored.attributes.length <= maxHashedLength) {
+    if (withCredentials === undefined && stored.attributes.length <= maxStringKeyLength) {
       upgraded.set(stored.attributes, { stored, value });
-      prepareUpgradedState(value, stored.attributes, schemaType(schema));
+      preparedLength += stored.attributes.length;
+      if (preparedLength <= maxPreparedLength)
+        prepareUpgradedState(value, stored.attributes, schemaType(schema));
     }
     const others = members.get(group);
     if (others === undefined) members.set(group, [{ key, request, withCredentials }]);
