@@ -12,8 +12,8 @@ export interface EmitOptions {
   /** The checksum of the downloaded package that contains the sources. The check requires it to be in the lock file. */
   readonly packageChecksum?: string | undefined;
   /**
-   * Returns the current contents of a generated file by name, or undefined if it cannot be read. A file that is up to
-   * date is then not formatted again, which would take most of the time.
+   * Returns the current contents of a generated file by name, or undefined if it cannot be read. Formatting is the
+   * slowest step, so a file that already has the right tokens keeps its layout, even if another version has written it.
    */
   readonly readExisting?: (name: string) => string | undefined;
 }

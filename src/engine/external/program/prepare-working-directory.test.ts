@@ -2,8 +2,11 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFi
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { withHeader } from "../../../compiler/outputs/generated-file-header.ts";
 import { loadConfiguration } from "../../../compiler/source/load-configuration.ts";
+import { createSessionPool } from "../../../host/ssh/index.ts";
 import { kinds } from "../../../resources/index.ts";
+import { openSession } from "./engine-session.ts";
 import { compileFiles } from "./prepare-working-directory.ts";
 
 let directory: string;
@@ -61,4 +64,31 @@ test("reports an edit of a generated file even if it changes only the indentatio
   const path = join(directory, "main.circuit.tf");
   writeFileSync(path, readFileSync(path, "utf8").replace("  path", "   path"));
   expect(await compileWithHosts(validHosts)).toEqual([expect.stringMatching(/modified|edited/i)]);
+});
+
+test.each([
+  ["keeps a generated file that differs only in its layout", ' "/srv"', true],
+  ["replaces a generated file that differs in a value", '" /srv"', false],
+])("%s", async (_, replacement, isKept) => {
+  await compileWithHosts(validHosts);
+  const path = join(directory, "main.circuit.tf");
+  const original = readFileSync(path, "utf8");
+  const other = withHeader(
+    "main.circuit.hcl",
+    original.slice(original.indexOf("\n\n") + 2).replace('"/srv"', replacement),
+  );
+  expect(other).not.toBe(original);
+  writeFileSync(path, other);
+  expect(await compileWithHosts(validHosts)).toEqual([]);
+  expect(readFileSync(path, "utf8")).toBe(isKept ? other : original);
+});
+
+test("writes no files if the engine is unsuitable", async () => {
+  const configuration = await loadConfiguration(directory, { kinds });
+  const { problems } = await openSession(
+    { engine: "true", configuration, sessions: createSessionPool(), statePath: undefined },
+    { prepare: () => compileFiles(configuration), reads: false },
+  );
+  expect(problems?.map(({ code }) => code)).toEqual(["unknown-engine"]);
+  expect(readdirSync(directory)).toEqual(["main.circuit.hcl"]);
 });

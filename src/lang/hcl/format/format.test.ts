@@ -58,6 +58,7 @@ test.each([
   ["spaces in a comment", "# a b\n", "# a  b\n", false],
   ["spaces that separate tokens", "a = b - c\n", "a = b-c\n", false],
   ["line endings", "a = 1\n", "a = 1\r\n", false],
+  ["a byte order mark", "a = 1\n", "\ufeffa = 1\n", false],
   ["an added line", "a = 1\n", "a = 1\nb = 2\n", false],
 ])("compares the tokens of files that differ in %s", (_, text, other, expected) => {
   expect([haveSameTokens(text, other), haveSameTokens(other, text)]).toEqual([expected, expected]);

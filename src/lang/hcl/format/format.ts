@@ -31,6 +31,8 @@ export function canonicalTokens(text: string): readonly FormatToken[] | undefine
 /** Checks whether two configuration files differ only in the spaces between their tokens, and so have the same meaning. */
 export function haveSameTokens(text: string, other: string): boolean {
   if (text === other) return true;
+  // The scanner skips a leading byte order mark, which becomes an error if a header is added before it.
+  if (text.startsWith("\ufeff") !== other.startsWith("\ufeff")) return false;
   const [a, b] = [scan(text, "configuration"), scan(other, "configuration")];
   if (a.count !== b.count) return false;
   for (let at = 0; at < a.count; at++)
