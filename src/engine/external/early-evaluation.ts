@@ -25,19 +25,19 @@ export function registerConfiguredSecrets(
 }
 
 /**
- * Returns the problems that the engine would miss. It treats each `hosts` argument as an untyped map. It also treats an
- * unevaluated inventory variable as an ordinary object, so `try` would hide the error and a comparison would be false.
+ * Returns the problems that the engine would miss. For the engine, a `hosts` argument is an untyped map. An unevaluated
+ * inventory variable is an ordinary object, so `try` would hide the error and a comparison would be false.
  */
 export function findProblemsHiddenFromEngine(
   configuration: Configuration,
   variables: readonly VariableInput[],
 ): readonly Diagnostic[] {
-  const all = evaluateOnce(configuration)(variables);
-  // The evaluation includes the check of the hosts, which only has to be repeated to separate its problems.
-  if (all?.length === 0) return [];
+  const diagnostics = evaluateOnce(configuration)(variables);
+  // The evaluation validates the hosts too. If it has reported problems, validate them again to identify the host errors.
+  if (diagnostics?.length === 0) return [];
   const hostProblems = validateHosts({ configuration, variables, provider: { schema: providerSchema } });
   if (hasErrors(hostProblems)) return hostProblems;
-  return [...hostProblems, ...(all ?? []).filter(isUnevaluatedVariableError)];
+  return [...hostProblems, ...(diagnostics ?? []).filter(isUnevaluatedVariableError)];
 }
 
 const evaluateOnce = memoize((configuration: Configuration) =>

@@ -78,10 +78,14 @@ describe("findProgram", () => {
       `program ${directory}/none was not found.`,
     );
     expect((await findProblem(writeFakeProgram("g", "echo hello; exit 3")))?.detail).toContain(
-      'version output was "hello"',
+      'exited with status 3. Its version output was "hello"',
     );
     writeFileSync(join(directory, "h"), "", { mode: 0o644 });
     expect((await findProblem(join(directory, "h")))?.summary).toBe("Failed to start engine");
+  });
+
+  test("rejects a program that prints without end", async () => {
+    expect((await findProblem("yes"))?.code).toBe("unknown-engine");
   });
 
   test("reports a path that leads through a file", async () => {
@@ -96,6 +100,6 @@ describe("findProgram", () => {
     expect(await fast).toBeUndefined();
     const hanging = findProblem(writeFakeProgram("k", "exec sleep 600"));
     await vi.advanceTimersByTimeAsync(30_000);
-    expect((await hanging)?.code).toBe("engine-start-failed");
+    expect((await hanging)?.detail).toContain('version" did not finish within 30 seconds.');
   });
 });

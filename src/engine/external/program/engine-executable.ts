@@ -30,13 +30,20 @@ const minimumVersions: Readonly<Record<EngineProductName, readonly [number, numb
 export async function findProgram(
   engine: string,
 ): Promise<{ readonly program: EngineExecutable } | { readonly problem: Diagnostic }> {
-  const first = await queryVersion(engine);
+  const first = await queryVersion(engine).catch(toFailedOutput);
   // Ctrl-C on a terminal also kills this child process. Retry, and leave it to the calling command to handle the
   // interrupt.
-  const { error, stdout, stderr } = first.error?.signal === "SIGINT" ? await queryVersion(engine) : first;
-  // The code is a number if the program has exited with an error status.
-  if (typeof error?.code === "string")
+  const output = first?.error?.signal === "SIGINT" ? await queryVersion(engine) : first;
+  if (output === undefined)
+    return { problem: versionFailureError(engine, `did not finish within ${versionTimeout / 1000} seconds`) };
+  const { error, stdout, stderr } = output;
+  if (error?.syscall !== undefined)
     return { problem: startFailureError(engine, error as NodeJS.ErrnoException) };
+  // The wrapper of a version manager fails in this way if the selected version is not installed.
+  if (typeof error?.code === "number") {
+    const outcome = `exited with status ${error.code}. ${describeOutput(stdout + stderr)}`;
+    return { problem: versionFailureError(engine, outcome) };
+  }
   const found = /^(?<product>OpenTofu|Terraform) v(?<version>(?<major>\d+)\.(?<minor>\d+)\S*)/m.exec(stdout);
   if (error !== null || found?.groups === undefined)
     return { problem: unknownProgramError(engine, stdout + stderr) };
@@ -61,17 +68,21 @@ interface VersionOutput {
   readonly stderr: string;
 }
 
-/** Starts the `version` command at once, so that the caller can do other work before it awaits the result. */
-function queryVersion(engine: string): Promise<VersionOutput> {
+/**
+ * Starts the `version` command at once, so that the caller can do other work before it awaits the result.
+ *
+ * @returns undefined if the command times out
+ */
+function queryVersion(engine: string): Promise<VersionOutput | undefined> {
   // Disable Terraform's online update check, which would delay the command. `version` does not need any providers.
   const env = { ...queryEnvironment(), TF_REATTACH_PROVIDERS: undefined, CHECKPOINT_DISABLE: "1" };
-  return new Promise<VersionOutput>((resolve, reject) => {
+  return new Promise((resolve) => {
     const child = runProgram(engine, ["version"], { env }, (error, stdout, stderr) =>
       resolve({ error, stdout, stderr }),
     );
     child.stdin?.end();
     const giveUp = (): void => {
-      reject(Object.assign(new Error("the version command timed out"), { code: "ETIMEDOUT" }));
+      resolve(undefined);
       child.kill("SIGKILL");
       for (const stream of child.stdio) stream?.destroy();
     };
@@ -80,11 +91,24 @@ function queryVersion(engine: string): Promise<VersionOutput> {
       const timer = setTimeout(giveUp, versionTimeout).unref();
       child.on("close", () => clearTimeout(timer));
     });
-  }).catch((error: ExecFileException) => {
-    if (error.code === undefined) throw error;
-    return { error, stdout: "", stderr: "" };
   });
 }
+
+/** Returns the errors that Node.js throws instead of reporting them later, such as `ENOTDIR`, as a failed command. */
+function toFailedOutput(error: ExecFileException): VersionOutput {
+  if (error.syscall === undefined) throw error;
+  return { error, stdout: "", stderr: "" };
+}
+
+const versionFailureError = (engine: string, outcome: string): Diagnostic =>
+  errorDiagnostic(
+    "engine-start-failed",
+    "Failed to start engine",
+    `"${engine} version" ${outcome}. Check the installation of ${engine}, or omit -engine to use the embedded engine.`,
+  );
+
+const describeOutput = (output: string): string =>
+  `Its version output was ${JSON.stringify(output.trim().slice(0, 200))}`;
 
 function startFailureError(engine: string, error: NodeJS.ErrnoException): Diagnostic {
   const missing = isProgramMissing(engine, error);
@@ -109,7 +133,7 @@ const unknownProgramError = (engine: string, output: string): Diagnostic =>
   errorDiagnostic(
     "unknown-engine",
     "Unknown engine",
-    `${engine} is neither OpenTofu nor Terraform. Its version output was ${JSON.stringify(output.trim().slice(0, 200))}. Set -engine to tofu, terraform or the path of one of these programs.`,
+    `${engine} is neither OpenTofu nor Terraform. ${describeOutput(output)}. Set -engine to tofu, terraform or the path of one of these programs.`,
   );
 
 const outdatedVersionError = (engine: string, product: EngineProductName, version: string): Diagnostic =>

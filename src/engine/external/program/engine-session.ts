@@ -123,9 +123,7 @@ export async function openSession(
 ): Promise<OpenEngineSessionResult> {
   const { configuration, engine, sessions, signal, forceSignal } = options;
   keepHeapSmallWhileWaiting();
-  const finding = findProgram(engine);
-  const updateDirectory = setup.prepare?.();
-  const found = await finding;
+  const [found, updateDirectory] = await Promise.all([findProgram(engine), setup.prepare?.()]);
   if ("problem" in found) return { problems: [found.problem] };
   const encryption = found.program.product === "Terraform" ? checkEncryption(configuration) : undefined;
   if (encryption !== undefined) return { problems: [encryption] };
