@@ -84,6 +84,26 @@ const largeFile = (megabytes: number): Workload => ({
   ],
 });
 
+/**
+ * Compares a large file with a script that gives the same guarantees: it hashes the source for the plan, and verifies,
+ * syncs and renames the copy. Unlike the ratio to scp, this ratio does not depend on the processor's speed at SHA-256.
+ */
+const verifiedFile: Workload = {
+  ...largeFile(300),
+  name: "file of 300 MB with verification",
+  phases: [
+    {
+      name: "first copy",
+      peer: {
+        name: "ssh, sha256sum and sync",
+        script: `hash=$(openssl sha256 -r "$source/data" | cut -c1-64) && ssh -c aes128-gcm@openssh.com -F "$config" "root@$host" \\
+  "cd $destination && cat >staged && { sync staged & sha256sum staged | grep -q $hash && wait \\$!; } && mv staged data && sync ." <"$source/data"`,
+      },
+      budget: 1.2,
+    },
+  ],
+};
+
 // The budgets of `archive` and `directory` are not goals. Each is about 1.3 times the measured ratio, to catch a regression.
 const archive: Workload = {
   name: "archive of 5,000 files",
@@ -137,6 +157,7 @@ export const workloads: readonly Workload[] = [
   tree("tree of 5,000 files", 1),
   tree("tree of 5,000 files on 8 hosts", 8),
   largeFile(300),
+  verifiedFile,
   largeFile(1200),
   archive,
   recurse,
