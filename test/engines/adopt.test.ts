@@ -35,9 +35,6 @@ ${block("before", "drain", "command", log("drain"))}${block("after", "enable", "
 const engines = [{ name: "embedded", program: "embedded" }, ...findEngines()];
 
 describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, program }) => {
-  const exhaustive = { tags: ["exhaustive"] };
-  const options = name === "embedded" ? {} : exhaustive;
-
   /** Creates a configuration, and the files that the hosts already have, with the content `x`. */
   function setUp(configuration: string, existing: string) {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-adopt-"));
@@ -62,7 +59,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     return { directory, write, run, apply };
   }
 
-  test("runs commands and handlers only on the hosts that are not configured", options, async () => {
+  test("runs commands and handlers only on the hosts that are not configured", async () => {
     const render = (content: string) =>
       circuit(
         "bare done edited",
@@ -92,42 +89,34 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("build-done drain-done enable-done reload-done restart-done");
   });
 
-  test(
-    "needs a step that a bare host would lack, and runs a command whose output is used",
-    options,
-    async () => {
-      const { run, apply } = setUp(
-        circuit("a", block("step", "home", "directory", `path = ${path("")}`) + command("trivial"), "one") +
-          circuit("b", command("alone"), "two") +
-          circuit(
-            "c",
-            `${file("config") + command("token")}locals {\ntoken = step.token\n}\n` +
-              file("copy", "", "local.token.stdout"),
-            "three",
-          ),
-        "a/other c/config",
-      );
-      const plan = await run("plan -adopt");
-      expect(plan).toMatch(/trivial .{0,120} no step shows that the host is already configured/);
-      expect(plan).toMatch(/token .{0,120} not adopted because the configuration uses its output/);
-      expect(await apply()).toBe("alone-b token-c trivial-a");
-    },
-  );
+  test("needs a step that a bare host would lack, and runs a command whose output is used", async () => {
+    const { run, apply } = setUp(
+      circuit("a", block("step", "home", "directory", `path = ${path("")}`) + command("trivial"), "one") +
+        circuit("b", command("alone"), "two") +
+        circuit(
+          "c",
+          `${file("config") + command("token")}locals {\ntoken = step.token\n}\n` +
+            file("copy", "", "local.token.stdout"),
+          "three",
+        ),
+      "a/other c/config",
+    );
+    const plan = await run("plan -adopt");
+    expect(plan).toMatch(/trivial .{0,120} no step shows that the host is already configured/);
+    expect(plan).toMatch(/token .{0,120} not adopted because the configuration uses its output/);
+    expect(await apply()).toBe("alone-b token-c trivial-a");
+  });
 
-  test(
-    "does not take a file with ignored content as evidence, and never overwrites or deletes it",
-    options,
-    async () => {
-      const ignoring = file("config", 'drift {\nignore = ["content"]\n}', '"initial"');
-      const { directory, write, apply } = setUp(circuit("a", ignoring + command("init")), "a/config");
-      expect(await apply()).toBe("init-a");
-      write("main.circuit.hcl", circuit("a", command("init")));
-      await apply();
-      expect(readFileSync(join(directory, "a/config"), "utf8")).toBe("x");
-    },
-  );
+  test("does not take a file with ignored content as evidence, and never overwrites or deletes it", async () => {
+    const ignoring = file("config", 'drift {\nignore = ["content"]\n}', '"initial"');
+    const { directory, write, apply } = setUp(circuit("a", ignoring + command("init")), "a/config");
+    expect(await apply()).toBe("init-a");
+    write("main.circuit.hcl", circuit("a", command("init")));
+    await apply();
+    expect(readFileSync(join(directory, "a/config"), "utf8")).toBe("x");
+  });
 
-  test("stores and prints no secret, and restarts after a later rotation", options, async () => {
+  test("stores and prints no secret, and restarts after a later rotation", async () => {
     const render = (secret: string) =>
       circuit(
         "a",
@@ -144,7 +133,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("restart-a");
   });
 
-  test("lets the output of a command decide only the steps that depend on it", options, async () => {
+  test("lets the output of a command decide only the steps that depend on it", async () => {
     const check = `run = "echo check-\${host.name} >>\${path.cwd}/log; test ! -e \${path.cwd}/\${host.name}/fault"`;
     const failed = "when = step.check.exit_code != 0";
     const { directory, run } = setUp(
@@ -177,7 +166,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     await run("plan -detailed-exitcode");
   });
 
-  test("runs a handler and a command that a failed apply has left pending", options, async () => {
+  test("runs a handler and a command that a failed apply has left pending", async () => {
     const wait = block("step", "gate", "wait_for", `path = ${path("open")}\ntimeout = 1`);
     const { write, apply } = setUp(
       circuit("a", file("config", notify()) + wait + command("init") + file("other") + handler()),
@@ -188,7 +177,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("init-a restart-a");
   });
 
-  test("runs a recorded handler if its step changes the host after all", options, async () => {
+  test("runs a recorded handler if its step changes the host after all", async () => {
     const edit = 'run = "printf y >${path.cwd}/a/config"\nunless = "grep y ${path.cwd}/a/config"';
     const { run, apply } = setUp(
       circuit("a", block("step", "edit", "command", edit) + file("config", notify()) + handler()),
@@ -201,7 +190,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("restart-a");
   });
 
-  test("marks the creations that a plan without it cannot confirm", options, async () => {
+  test("marks the creations that a plan without it cannot confirm", async () => {
     const { run } = setUp(
       circuit(
         "a",
@@ -219,7 +208,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(plan).toContain("No object is known to differ.");
   });
 
-  test("lets the apply decide if a step depends on a read", options, async () => {
+  test("lets the apply decide if a step depends on a read", async () => {
     const { run, apply } = setUp(
       circuit(
         "done marked",
@@ -242,7 +231,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
   const edit = (name: string, kind: string, settings: string, target = "config"): string =>
     block("step", name, kind, `path = ${path(target)}\n${settings}`, notify());
 
-  test("adopts a file that already has the edits of later steps", options, async () => {
+  test("adopts a file that already has the edits of later steps", async () => {
     const { directory, write, run, apply } = setUp(
       circuit(
         "done unedited",
@@ -272,7 +261,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     await run("plan -detailed-exitcode");
   });
 
-  test("notices that a step has changed since a saved plan", options, async () => {
+  test("notices that a step has changed since a saved plan", async () => {
     const steps = file("config", "", '"x\\n"') + edit("line", "line", 'line = "y"') + handler();
     const { directory, write, run, apply } = setUp(
       circuit("a", steps, "one") + circuit("b", steps + command("init"), "two"),
@@ -288,7 +277,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("init-b restart-b");
   });
 
-  test("records the handler of an imported step that is up to date", options, async () => {
+  test("records the handler of an imported step that is up to date", async () => {
     const { write, run, apply } = setUp(circuit("a b", file("config", notify()) + handler()), "a/config");
     write("b/config", "y");
     write(
@@ -343,25 +332,21 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
         block("handler", "reload", "command", log("reload", ""), 'run_on = "lb"'),
     );
 
-  test("records a shared handler across batches and across runs with -limit", exhaustive, async () => {
+  test("records a shared handler across batches and across runs with -limit", async () => {
     const { run, apply } = setUp(shared("rollout {\nbatch = 1\n}"), "a/config b/config c/config");
     expect(await apply("-auto-approve -adopt -limit=a,b")).toBe("");
     expect(await apply("-auto-approve -adopt -limit=c")).toBe("");
     await run("plan -detailed-exitcode");
   });
 
-  test(
-    "runs a shared handler for a bare host, and every command after a run_once step",
-    exhaustive,
-    async () => {
-      expect(await setUp(shared(""), "a/config b/config").apply()).toBe("reload warm-c");
-      expect(await setUp(shared(""), "b/config c/config").apply()).toBe(
-        "migrate-a reload warm-a warm-b warm-c",
-      );
-    },
-  );
+  test("runs a shared handler for a bare host, and every command after a run_once step", async () => {
+    expect(await setUp(shared(""), "a/config b/config").apply()).toBe("reload warm-c");
+    expect(await setUp(shared(""), "b/config c/config").apply()).toBe(
+      "migrate-a reload warm-a warm-b warm-c",
+    );
+  });
 
-  test("decides separately for each target of a shared handler", exhaustive, async () => {
+  test("decides separately for each target of a shared handler", async () => {
     const target = 'run_on = "lb-${host.name}"';
     const { apply } = setUp(
       circuit("lb-a lb-b", "", "balancer") +
@@ -374,7 +359,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("reload");
   });
 
-  test("records the handlers and commands of modules", exhaustive, async () => {
+  test("records the handlers and commands of modules", async () => {
     const call = (name: string) =>
       `module "${name}" {\nsource = "./role"\nname = "${name}"\n${notify()}\n}\n`;
     const { write, run, apply } = setUp(

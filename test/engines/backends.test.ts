@@ -114,9 +114,6 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     await stateServer?.close();
   });
 
-  // `s3-backend.test.ts` covers that backend by default.
-  const slow = { tags: type === "s3" ? ["exhaustive"] : [] };
-
   const block = (settings: string): string => `terraform {\n  backend "${type}" {\n${settings}\n  }\n}\n`;
 
   const init = async (...more: readonly string[]) => {
@@ -126,7 +123,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     return result;
   };
 
-  test("requires init, which stores the settings privately and never prints them", slow, async () => {
+  test("requires init, which stores the settings privately and never prints them", async () => {
     const early = await conn3x("plan");
     expect(early.status).toBe(1);
     expect(early.stderr).toContain("Backend initialization required");
@@ -156,31 +153,27 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     expect(JSON.parse((await conn3x("state", "pull")).stdout).serial).toBe(99);
   });
 
-  test(
-    "makes every command that writes the state fail while another process holds the lock",
-    slow,
-    async () => {
-      await init();
-      await conn3x("apply", "-auto-approve");
-      const other = stateServer.backend();
-      const { lock } = await other.lock({ operation: "OperationTypeApply", timeout: 0 });
-      try {
-        for (const args of [["plan"], ["apply", "-auto-approve"], ["state", "rm", "conn3x_file.web__page"]]) {
-          const result = await conn3x(...args);
-          expect(result.status).toBe(1);
-          expect(result.stderr).toContain("Error acquiring the state lock");
-        }
-        // The drift command only reads the state, so it needs no lock.
-        expect((await conn3x("drift")).status).toBe(0);
-      } finally {
-        await lock!.release();
-        await other.close();
+  test("makes every command that writes the state fail while another process holds the lock", async () => {
+    await init();
+    await conn3x("apply", "-auto-approve");
+    const other = stateServer.backend();
+    const { lock } = await other.lock({ operation: "OperationTypeApply", timeout: 0 });
+    try {
+      for (const args of [["plan"], ["apply", "-auto-approve"], ["state", "rm", "conn3x_file.web__page"]]) {
+        const result = await conn3x(...args);
+        expect(result.status).toBe(1);
+        expect(result.stderr).toContain("Error acquiring the state lock");
       }
-      expect((await conn3x("plan", "-lock-timeout=5s")).status).toBe(0);
-    },
-  );
+      // The drift command only reads the state, so it needs no lock.
+      expect((await conn3x("drift")).status).toBe(0);
+    } finally {
+      await lock!.release();
+      await other.close();
+    }
+    expect((await conn3x("plan", "-lock-timeout=5s")).status).toBe(0);
+  });
 
-  test("migrates a local state to the backend and back with -migrate-state", slow, async () => {
+  test("migrates a local state to the backend and back with -migrate-state", async () => {
     rmSync(join(site.directory, "backend.tf"));
     await conn3x("apply", "-auto-approve");
     writeFileSync(join(site.directory, "backend.tf"), block(stateServer.settings));
@@ -198,9 +191,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     expect((await conn3x("plan", "-detailed-exitcode")).status).toBe(0);
   });
 
-  // The format of the state is the same in all backends.
-  const tags = type === "http" ? [] : ["exhaustive"];
-  describe.each(withTitles(findEngines()))("shared with %s", { tags }, (_, engine) => {
+  describe.each(withTitles(findEngines()))("shared with %s", (_, engine) => {
     /** Runs the engine directly, without Conn3x. */
     const runEngineDirectly = (...args: readonly string[]) =>
       program.spawn(engine.program, args, {

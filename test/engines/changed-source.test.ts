@@ -80,10 +80,7 @@ test("the table covers every kind that reads local files", () => {
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   for (const way of ["directly", "with -engine"])
     for (const before of [undefined, "applied\n"]) {
-      const isDefault = engine.name === "tofu" && way === "directly" && before === undefined;
-      test(`${way}: rejects a saved ${before ? "update" : "creation"} whose sources were edited`, {
-        tags: isDefault ? [] : ["exhaustive"],
-      }, async () => {
+      test(`${way}: rejects a saved ${before ? "update" : "creation"} whose sources were edited`, async () => {
         const { directory } = site;
         writeCircuits("1");
         await compileDirectory(directory);

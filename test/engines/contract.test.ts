@@ -169,9 +169,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
 });
 
 describe.each(withTitles(engines))("%s", (_, engine) => {
-  it("creates, updates, replaces and destroys the remaining kinds, with an empty plan after each apply", {
-    tags: ["exhaustive"],
-  }, async () => {
+  it("creates, updates, replaces and destroys the remaining kinds, with an empty plan after each apply", async () => {
     const all = createInstances(lifecycleCases.filter((row) => !isBasic(row)));
     for (const { row, root } of all) expect(shell(row.prepare?.(root) ?? "true")).toBe(0);
     const { plan, apply, write, destroy } = open(engine, all);

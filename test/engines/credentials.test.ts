@@ -122,10 +122,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
   }
 
   describe.each(["embedded", "driven", "plain"] as const)("%s", (runner) => {
-    const exhaustive = { tags: ["exhaustive"] };
-    const options = runner === "embedded" && engine.name === "tofu" ? {} : exhaustive;
-
-    test("runs commands again for a new secret, and masks it in their stored output", options, async () => {
+    test("runs commands again for a new secret, and masks it in their stored output", async () => {
       const { apply, state } = setUp(runner);
       expect((await apply(circuit(commands))).log).toEqual(commandLog(first));
       expect(state()).toMatch(/"stdout": ?"\(secret\)\\n"/);
@@ -135,7 +132,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect((await apply(circuit(commands), second)).log).toEqual(commandLog(second));
     });
 
-    test("refreshes with a rotated credential, and deletes a removed step with it", options, async () => {
+    test("refreshes with a rotated credential, and deletes a removed step with it", async () => {
       const { apply, workspace, exists } = setUp(runner);
       const both = circuit(customStep("a") + customStep("b"));
       expect((await apply(both)).log).toEqual(["write a", "write b"]);
@@ -154,7 +151,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(exists("object-a")).toBe(false);
     });
 
-    test("supplies values that differ by key and by host to the steps of a module", options, async () => {
+    test("supplies values that differ by key and by host to the steps of a module", async () => {
       const { apply, workspace, exists } = setUp(runner);
       const name = "${var.label}${each.key}";
       workspace.write(
@@ -188,7 +185,7 @@ circuit "child" {
       expect(["mx", "my", "nx", "ny"].filter((one) => exists(`object-${one}`))).toEqual([]);
     });
 
-    test("detects drift during the plan if a value comes from another step", exhaustive, async () => {
+    test("detects drift during the plan if a value comes from another step", async () => {
       const { apply, workspace } = setUp(runner);
       workspace.write("accepted", "from-step");
       const source = `step "source" {\n command {\n run = "printf from-step"\n}\n}\n`;
@@ -211,7 +208,7 @@ circuit "child" {
       expect(output).toContain("Missing credentials for the deletion");
     });
 
-    test("takes the credentials of a plain resource from the entry that it names", exhaustive, async () => {
+    test("takes the credentials of a plain resource from the entry that it names", async () => {
       const { apply, workspace, exists } = setUp(runner);
       const text = circuit(
         "",
@@ -237,7 +234,6 @@ resource "conn3x_custom" "a" {
 
     test.each(["[stdin]", "all"])(
       "does not run a command for a new secret with ignore_changes = %s",
-      exhaustive,
       async (ignored) => {
         const { apply } = setUp(runner);
         const text = (run: string) =>
@@ -249,7 +245,7 @@ lifecycle {\n ignore_changes = ${ignored}\n}\n}`);
       },
     );
 
-    test.skipIf(!hasEncryptionTools)("deletes with credentials from a sops file", exhaustive, async () => {
+    test.skipIf(!hasEncryptionTools)("deletes with credentials from a sops file", async () => {
       const { identity, recipient } = tools.createKey();
       vi.stubEnv("SOPS_AGE_KEY", identity);
       onTestFinished(() => void vi.unstubAllEnvs());
@@ -274,7 +270,7 @@ lifecycle {\n ignore_changes = ${ignored}\n}\n}`);
       expect(["a", "b", "c"].filter((name) => exists(`object-${name}`))).toEqual([]);
     });
 
-    test("runs a before action with the current secret", exhaustive, async () => {
+    test("runs a before action with the current secret", async () => {
       const { apply } = setUp(runner);
       const action = (phase: string) =>
         `${phase} "${phase}" {\n command {\n cwd = path.cwd\n run = "echo ${phase} $TOKEN >>log"\n secret_environment = { TOKEN = var.token }\n}\n}\n`;
@@ -290,7 +286,7 @@ maintenance "drain" {\n${action("before")}${action("after")}}`);
       ["runs nothing", [], first, []],
       ["runs nothing without a refresh", ["-refresh=false"], first, []],
       ["detects a simultaneous rotation", [], second, commandLog(second)],
-    ])("removes clear text from an older state and %s", exhaustive, async (_title, args, token, log) => {
+    ])("removes clear text from an older state and %s", async (_title, args, token, log) => {
       const { apply, workspace, state } = setUp(runner);
       const text = circuit(commands);
       await apply(text);

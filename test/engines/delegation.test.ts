@@ -49,28 +49,22 @@ circuit "web" {
 }`;
 
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
-  const exhaustive = { tags: ["exhaustive"] };
-
   test.each([
     ["embedded", '"lb1"'],
     ["plain", '"lb1"'],
     ["embedded", "host.vars.lb"],
     ["plain", "host.vars.lb"],
     ["driven", '"balancer/lb1"'],
-  ] as const)(
-    "%s: logs in with the other circuit's secret for run_on = %s",
-    exhaustive,
-    async (runner, runOn) => {
-      const workspace = open(engine, {});
-      const apply = applyWith(program, engine, workspace, runner);
-      const listMembers = () => ["web1", "web2"].filter((name) => existsSync(join(balancer.root, name)));
-      await apply(configuration(["web1", "web2"], runOn));
-      expect(listMembers()).toEqual(["web1", "web2"]);
-      expect(readFileSync(join(workspace.directory, "terraform.tfstate"), "utf8")).not.toContain("-secret");
-      await apply(configuration(["web1"], runOn));
-      expect(listMembers()).toEqual(["web1"]);
-    },
-  );
+  ] as const)("%s: logs in with the other circuit's secret for run_on = %s", async (runner, runOn) => {
+    const workspace = open(engine, {});
+    const apply = applyWith(program, engine, workspace, runner);
+    const listMembers = () => ["web1", "web2"].filter((name) => existsSync(join(balancer.root, name)));
+    await apply(configuration(["web1", "web2"], runOn));
+    expect(listMembers()).toEqual(["web1", "web2"]);
+    expect(readFileSync(join(workspace.directory, "terraform.tfstate"), "utf8")).not.toContain("-secret");
+    await apply(configuration(["web1"], runOn));
+    expect(listMembers()).toEqual(["web1"]);
+  });
 
   test("requires the circuit's name if other circuits define the host differently", async () => {
     const apply = applyWith(program, engine, open(engine, {}), "driven");

@@ -68,8 +68,6 @@ const planned = [
 
 type Step = readonly [name: string, kind: string, settings: string];
 
-const commonSteps = applied.filter(([name]) => ["edited", "text", "parts", "edit"].includes(name));
-
 const kindsWithPath = ["file", "fragments", "line", "block", "ini", "download", "archive"];
 
 function circuit(root: string, steps: readonly Step[], rest = ""): string {
@@ -102,11 +100,11 @@ function normalize({ directory }: Workspace, { status, stdout, stderr }: RunResu
 }
 
 /** Creates, changes after drift, and destroys the steps. Returns the output of each command. */
-async function runLifeCycle(engine: Engine, secret: string, steps: readonly Step[]) {
+async function runLifeCycle(engine: Engine, secret: string) {
   const workspace = open(engine, { "source/file": "public\n" });
   const root = join(workspace.directory, "host");
   mkdirSync(root);
-  await compile(workspace, circuit(root, steps));
+  await compile(workspace, circuit(root, applied));
   const create = normalize(workspace, await workspace.apply(`-var=secret=${secret}`));
   expect(readFileSync(join(root, "edited"), "utf8")).toContain(secret);
   for (const name of readdirSync(root))
@@ -125,27 +123,17 @@ async function planCreation(engine: Engine, secret: string) {
 const secrets = ["hunter2", "correct-horse"];
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  const tags = engine.name === "terraform" ? ["exhaustive"] : [];
+  test("prints the same for any secret when it creates, updates and destroys steps", async () => {
+    const [first, second] = await Promise.all(secrets.map((secret) => runLifeCycle(engine, secret)));
+    expect(first).toEqual(second);
+  });
 
-  for (const [title, steps, options] of [
-    ["common steps", commonSteps, { tags }],
-    ["all steps", applied, { tags: ["exhaustive"] }],
-  ] as const)
-    test(`prints the same for any secret when it creates, updates and destroys ${title}`, {
-      tags: [...options.tags],
-    }, async () => {
-      const [first, second] = await Promise.all(secrets.map((secret) => runLifeCycle(engine, secret, steps)));
-      expect(first).toEqual(second);
-    });
-
-  test("prints the same for any secret when it plans system settings", { tags: ["exhaustive"] }, async () => {
+  test("prints the same for any secret when it plans system settings", async () => {
     const [first, second] = await Promise.all(secrets.map((secret) => planCreation(engine, secret)));
     expect(first).toEqual(second);
   });
 
-  test("keeps references to the hash of public content usable, and plans no changes for an older state", {
-    tags,
-  }, async () => {
+  test("keeps references to the hash of public content usable, and plans no changes for an older state", async () => {
     const workspace = open(engine, { "terraform.tfvars": 'secret = "hunter2"' });
     const steps = [
       ["public", "file", 'content = "abc"'],

@@ -148,7 +148,7 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     expect(results.sort()).toEqual(["ok", "state-locked", "state-locked", "state-locked"]);
   });
 
-  test("stores an object of 50 MB", { tags: ["exhaustive"] }, async () => {
+  test("stores an object of 50 MB", async () => {
     vi.stubEnv("TF_ENCRYPTION", aesMethod("a") + target("aes_gcm.a"));
     const { objects } = await open();
     const text = randomBytes(37_500_000).toString("base64");

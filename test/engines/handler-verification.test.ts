@@ -63,26 +63,20 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
   }
 
   describe.each(["embedded", "driven", "plain"] as const)("%s", (runner) => {
-    const options = runner === "embedded" ? {} : { tags: ["exhaustive"] };
-
-    test(
-      "repeats the action until every check succeeds, but not when only a check changes",
-      options,
-      async () => {
-        const { workspace, takeLog, apply } = setUp(runner);
-        const text = circuit(verification(["config-1", "second"]));
-        const output = await apply(text, 1);
-        expect(output.replace(/[\s│]+/g, " ")).toContain("The handler stays pending");
-        expect(output).not.toContain("hush-hush");
-        workspace.write("healthy", "");
-        expect(await apply(text, 1)).toContain("Timed out");
-        workspace.write("second", "");
-        await apply(text);
-        expect(takeLog()).toEqual(["reload", "check", "reload", "check", "reload", "check"]);
-        await apply(circuit(verification(["missing"])));
-        await apply(circuit(""));
-        expect(takeLog()).toEqual([]);
-      },
-    );
+    test("repeats the action until every check succeeds, but not when only a check changes", async () => {
+      const { workspace, takeLog, apply } = setUp(runner);
+      const text = circuit(verification(["config-1", "second"]));
+      const output = await apply(text, 1);
+      expect(output.replace(/[\s│]+/g, " ")).toContain("The handler stays pending");
+      expect(output).not.toContain("hush-hush");
+      workspace.write("healthy", "");
+      expect(await apply(text, 1)).toContain("Timed out");
+      workspace.write("second", "");
+      await apply(text);
+      expect(takeLog()).toEqual(["reload", "check", "reload", "check", "reload", "check"]);
+      await apply(circuit(verification(["missing"])));
+      await apply(circuit(""));
+      expect(takeLog()).toEqual([]);
+    });
   });
 });

@@ -2,8 +2,6 @@
  * Tests common changes to a circuit's hosts by running the engines directly: adding, removing or renaming a host,
  * removing all hosts or the circuit, changing how hosts are declared, and moving a secret. The changes are applied in
  * sequence, and the hosts are checked after each.
- *
- * @module-tag exhaustive
  */
 import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -30,9 +30,7 @@ function openSite(engine: Engine) {
 }
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  const usual = { tags: engine.name === "tofu" ? [] : ["exhaustive"] };
-
-  test("runs init for local modules only after a source has changed", usual, async () => {
+  test("runs init for local modules only after a source has changed", async () => {
     const { write, listCommands } = openSite(engine);
     expect(await listCommands("plan")).toEqual(["version", "init", "plan", "show"]);
     expect(await listCommands("plan")).toEqual(["version", "plan", "show"]);
@@ -41,7 +39,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(await listCommands("plan")).toEqual(["version", "init", "plan", "show"]);
   });
 
-  test("runs init if a recorded module directory is missing", { tags: ["exhaustive"] }, async () => {
+  test("runs init if a recorded module directory is missing", async () => {
     const { cwd, write, listCommands } = openSite(engine);
     const manifest = ".terraform/modules/modules.json";
     await listCommands("plan");
@@ -49,7 +47,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(await listCommands("plan")).toEqual(["version", "init", "plan", "show"]);
   });
 
-  test("pulls the state of a backend after init in a new working directory", usual, async () => {
+  test("pulls the state of a backend after init in a new working directory", async () => {
     const { cwd, write, listCommands } = openSite(engine);
     write("backend.tf", 'terraform {\nbackend "local" {\npath = "elsewhere.tfstate"\n}\n}\n');
     expect(await builtProgram.run(["apply", "-auto-approve"], { cwd })).toMatchObject({ status: 0 });

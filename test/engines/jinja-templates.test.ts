@@ -26,7 +26,7 @@ function copyProject(): string {
 }
 
 const ansible = findTestProgram("ansible-playbook");
-test.skipIf(ansible === undefined)("the expected files are Ansible's", { tags: ["exhaustive"] }, () => {
+test.skipIf(ansible === undefined)("the expected files are Ansible's", () => {
   const cwd = copyProject();
   const env = { PATH: process.env.PATH, HOME: cwd, LC_ALL: "C.UTF-8" };
   execFileSync(ansible!, ["-i", "hosts", "-e", "output=out", "playbook.yml"], { cwd, env });

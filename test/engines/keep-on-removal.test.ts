@@ -44,7 +44,6 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
   describe.each(["embedded", "plain"] as const)("%s", (runner) => {
     test.each(Object.entries(forms))(
       "keeps the objects of a removed call, and deletes those of a removed key, with %s",
-      runner === "embedded" ? {} : { tags: ["exhaustive"] },
       async (_form, format) => {
         const workspace = open(engine, modules);
         const apply = applyWith(program, engine, workspace, runner);

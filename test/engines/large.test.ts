@@ -2,8 +2,6 @@
  * Tests many instances and large instances on simulated hosts with every installed engine. It covers both the attached
  * provider and a provider that the engine installs from a mirror. `CONN3X_LARGE` sets the number of instances. The
  * default is 200, and Conn3x is designed for about 2,000.
- *
- * @module-tag exhaustive
  */
 import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";

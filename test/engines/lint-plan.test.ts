@@ -46,10 +46,7 @@ async function createPlan(engine: Engine, mode: string, files: Readonly<Record<s
 }
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  const usual = { tags: engine.name === "tofu" ? [] : ["exhaustive"] };
-  const rare = { tags: ["exhaustive"] };
-
-  test("reports the same findings for a plan file and for its JSON form", usual, async () => {
+  test("reports the same findings for a plan file and for its JSON form", async () => {
     const { conn3x, directory } = await createPlan(engine, "0777");
     const json = await conn3x("lint", "-plan=plan.json", "-no-exec");
     expect(json.status).toBe(1);
@@ -60,7 +57,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(["open.txt", "terraform.tfstate"].filter((name) => existsSync(join(directory, name)))).toEqual([]);
   });
 
-  test("does not let forged Conn3x metadata hide the changes in a plan file", usual, async () => {
+  test("does not let forged Conn3x metadata hide the changes in a plan file", async () => {
     const { conn3x, directory } = await createPlan(engine, "0777");
     const option = `-engine=${engine.program}`;
     await conn3x("plan", option, "-var=mode=0600", "-out=harmless");
@@ -79,7 +76,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     });
   });
 
-  test("runs custom rules with masked secrets, and applies -strict to their warnings", rare, async () => {
+  test("runs custom rules with masked secrets, and applies -strict to their warnings", async () => {
     const { conn3x } = await createPlan(engine, "0600", {
       "policy.mjs": `export default { rules: [{ id: "echo", description: "Echo", severity: "warning", needsPlan: true,
         *analyzeResource({ change }) { yield { message: change.actions + " " + JSON.stringify(change.after.content) }; } }] };`,
@@ -92,7 +89,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   });
 
   for (const other of findEngines().filter(({ name }) => name !== engine.name))
-    test(`suggests the right engine if ${other.name} cannot read the plan`, rare, async () => {
+    test(`suggests the right engine if ${other.name} cannot read the plan`, async () => {
       const { conn3x } = await createPlan(engine, "0600");
       expect(await conn3x("lint", "-plan=tfplan", `-engine=${other.program}`)).toMatchObject({
         status: 1,
@@ -100,7 +97,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       });
     });
 
-  test("rejects the files that it cannot check", rare, async () => {
+  test("rejects the files that it cannot check", async () => {
     const failing =
       'output "a" {\nvalue = 1\nprecondition {\ncondition = var.mode == ""\nerror_message = "No."\n}\n}\n';
     const { conn3x, run, write } = await createPlan(engine, "0600", { "main.tf": failing });

@@ -56,9 +56,7 @@ function openProject(engine: Engine, runner: Runner) {
 
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
   for (const runner of ["embedded", "driven", "plain"] as const) {
-    const options = runner === "embedded" ? {} : { tags: ["exhaustive"] };
-
-    test(`${runner} reads after the earlier steps and handlers have run`, options, async () => {
+    test(`${runner} reads after the earlier steps and handlers have run`, async () => {
       const { apply, read, expectEmptyPlan } = openProject(engine, runner);
       const text = (version: string) =>
         circuit(
@@ -86,7 +84,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       await expectEmptyPlan();
     });
 
-    test(`${runner} runs a command whenever a read finds its path missing`, options, async () => {
+    test(`${runner} runs a command whenever a read finds its path missing`, async () => {
       const { apply, read, path, expectEmptyPlan } = openProject(engine, runner);
       const text = circuit(
         step("key", "stat", `path = ${at("key")}`) +
@@ -108,7 +106,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(read("log")).toBe("ran\nhandler\n".repeat(2));
     });
 
-    test(`${runner} repeats a step for the results of find`, options, async () => {
+    test(`${runner} repeats a step for the results of find`, async () => {
       const { apply, write, path } = openProject(engine, runner);
       for (const name of ["a.old", "b c.old", "d.conf"]) write(name, "");
       await apply(
@@ -120,7 +118,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(["a.old", "b c.old", "d.conf"].filter((name) => existsSync(path(name)))).toEqual(["d.conf"]);
     });
 
-    test(`${runner} reports neither a new result nor a secret one`, options, async () => {
+    test(`${runner} reports neither a new result nor a secret one`, async () => {
       const { apply, write, read, conn3x, option, expectEmptyPlan } = openProject(engine, runner);
       write("secret", "hunter2-hunter2");
       const output = await apply(
@@ -141,7 +139,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       if (runner !== "plain") expect(await conn3x("drift", ...option)).toMatchObject({ status: 0 });
     });
 
-    test(`${runner} skips a step of any kind whose settings are null or invalid`, options, async () => {
+    test(`${runner} skips a step of any kind whose settings are null or invalid`, async () => {
       const { apply, conn3x, expectEmptyPlan } = openProject(engine, runner);
       const steps = [...kinds.values()]
         .filter(({ role, name }) => role === "step" && name !== "facts")
@@ -167,7 +165,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       await apply(circuit(step("other", "assert", "condition = true")));
     });
 
-    test(`${runner} skips a step whose settings or for_each cannot be evaluated`, options, async () => {
+    test(`${runner} skips a step whose settings or for_each cannot be evaluated`, async () => {
       const { workspace, apply, path, expectEmptyPlan } = openProject(engine, runner);
       workspace.write(
         "site/main.circuit.hcl",
@@ -206,7 +204,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       );
     });
 
-    test(`${runner} skips a step whose for_each is an unevaluated inventory value`, options, async () => {
+    test(`${runner} skips a step whose for_each is an unevaluated inventory value`, async () => {
       const { workspace, apply, expectEmptyPlan } = openProject(engine, runner);
       workspace.write("hosts.yml", 'all: { hosts: { a: { later: "{{ from_a_role }}" } } }');
       const text = (when: boolean) =>

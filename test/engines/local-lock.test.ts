@@ -53,9 +53,7 @@ async function openProject(engine: Engine) {
 const refused = { status: 1, stderr: expect.stringContaining("Error acquiring the state lock") };
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  const tags = engine.name === "terraform" ? ["exhaustive"] : [];
-
-  test("waits for an embedded apply, and then reads the state that it wrote", { tags }, async () => {
+  test("waits for an embedded apply, and then reads the state that it wrote", async () => {
     const { workspace, read, waitFor, startEmbedded } = await openProject(engine);
     const { exited } = startEmbedded();
     // The lock must survive a write of the state.
@@ -73,7 +71,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     );
   });
 
-  test("excludes an embedded run until it is killed", { tags }, async () => {
+  test("excludes an embedded run until it is killed", async () => {
     const { workspace, conn3x, waitFor } = await openProject(engine);
     const running = workspace.start(["apply", "-auto-approve"]);
     await waitFor("log", "second");
@@ -84,7 +82,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(await conn3x("plan")).toMatchObject({ status: 0 });
   });
 
-  test("stops until the journal of a killed embedded run is saved", { tags }, async () => {
+  test("stops until the journal of a killed embedded run is saved", async () => {
     const { workspace, conn3x, read, waitFor, startEmbedded } = await openProject(engine);
     const { child, exited } = startEmbedded();
     await waitFor(".terraform.tfstate.journal", '{"put":');
@@ -103,9 +101,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(read("log").match(/first/g)).toHaveLength(1);
   });
 
-  test("is stopped by the provider if the embedded run cannot take the kernel's lock", {
-    tags: ["exhaustive"],
-  }, async () => {
+  test("is stopped by the provider if the embedded run cannot take the kernel's lock", async () => {
     const { workspace, conn3x, read, waitFor } = await openProject(engine);
     // With -no-exec, Conn3x cannot start the helper that takes the lock. The run holds its lock files at the prompt.
     const child = spawn(process.execPath, [program.file, "apply", "-no-exec"], { cwd: workspace.directory });

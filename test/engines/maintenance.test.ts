@@ -101,8 +101,6 @@ const runners = [
 ];
 
 describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
-  const exhaustive = { tags: ["exhaustive"] };
-  const unlessEmbedded = mode === "embedded" ? {} : exhaustive;
   const env = { TF_CLI_CONFIG_FILE: "/dev/null" };
   const engineOption = mode === "driven" ? [`-engine=${engine.program}`] : [];
 
@@ -153,7 +151,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await logOf(shop({ hosts: [] }))).toEqual(web1("mute", "drain removal"));
   });
 
-  test("drains a host before it is destroyed", unlessEmbedded, async () => {
+  test("drains a host before it is destroyed", async () => {
     const { logOf, run } = createProject();
     await logOf(shop());
     await run(0, "destroy", "-auto-approve");
@@ -171,8 +169,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     { failing: "ready", old: change, repeated: change.slice(5) },
   ];
   for (const { failing, old, repeated } of recoveries) {
-    const tags = failing === "drain" || (failing === "build" && mode === "embedded") ? {} : exhaustive;
-    test(`returns the host to service with the old release after ${failing} fails`, tags, async () => {
+    test(`returns the host to service with the old release after ${failing} fails`, async () => {
       const { apply, logOf, run, configure } = createProject();
       await logOf(shop());
       const failed = await apply(shop({ release: 2 }), failing);
@@ -189,7 +186,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
       await run(0, "plan", "-detailed-exitcode");
     });
 
-    test(`resumes the new release after ${failing} fails`, exhaustive, async () => {
+    test(`resumes the new release after ${failing} fails`, async () => {
       const { logOf } = createProject();
       await logOf(shop());
       await logOf(shop({ release: 2 }), failing);
@@ -201,7 +198,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     for (const [i, name] of change.entries()) {
       for (const next of [1, 2]) {
         const title = `ends the maintenance with release ${next} after ${withChildren ? "all processes are" : "Conn3x is"} killed during ${name}`;
-        test(title, name === "drain" && next === 1 ? {} : exhaustive, async () => {
+        test(title, async () => {
           const { logOf, configure, workspace, run } = createProject();
           await logOf(shop());
           await configure(shop({ release: 2 }));
@@ -226,14 +223,14 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     }
   }
 
-  test("runs no action when an action is edited or the block is removed", unlessEmbedded, async () => {
+  test("runs no action when an action is edited or the block is removed", async () => {
     const { logOf } = createProject();
     await logOf(shop());
     expect(await logOf(shop({ maintenance: actions(command("drain", " again")) }))).toEqual([]);
     expect(await logOf(shop({ maintenance: null }))).toEqual([]);
   });
 
-  test("ignores changes that it does not watch", unlessEmbedded, async () => {
+  test("ignores changes that it does not watch", async () => {
     const { logOf } = createProject();
     const maintenance = `watch = [handler.restart]\n${actions()}`;
     const more = `step "motd" {\n${command("motd")}\n}`;
@@ -242,7 +239,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await logOf(shop({ maintenance, more, release: 2 }))).toEqual(web1(...change));
   });
 
-  test("watches the steps and handlers of modules, and removed steps", unlessEmbedded, async () => {
+  test("watches the steps and handlers of modules, and removed steps", async () => {
     const { logOf, workspace, run } = createProject();
     workspace.write(
       "app/main.circuit.hcl",
@@ -271,7 +268,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await logOf(shop())).toEqual(around());
   });
 
-  test("skips an action whose condition is false, and nests two blocks", unlessEmbedded, async () => {
+  test("skips an action whose condition is false, and nests two blocks", async () => {
     const { logOf } = createProject();
     const maintenance = actions(`when = false\n${command("drain")}`);
     const more = `maintenance "inner" {\nbefore "stop" {\n${command("stop")}\n}\nafter "start" {\n${command("start")}\n}\n}`;
@@ -281,7 +278,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     );
   });
 
-  test("does not drain a host in the apply that turns the condition false", unlessEmbedded, async () => {
+  test("does not drain a host in the apply that turns the condition false", async () => {
     const { logOf, apply } = createProject();
     const text = (release: number, when: boolean) =>
       shop({
@@ -297,7 +294,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await logOf(text(4, true))).toEqual(web1("drain", "build", "restart", "ready", "healthy"));
   });
 
-  test("runs a failed command or wait again after its triggers are reverted", unlessEmbedded, async () => {
+  test("runs a failed command or wait again after its triggers are reverted", async () => {
     const { logOf } = createProject();
     const wait = (release: number) =>
       `step "check" {\nwait_for {\ncommand = "${logged("check")}"\ntimeout = 1\ntriggers = { release = "${release}" }\n}\n}`;
@@ -318,24 +315,20 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
       `step "members" {\ncommand {\nrun = "${logged("members")}"\ntriggers = { hosts = "${hosts}" }\n}\n}`,
     ) + shop({ hosts, release, more: `${rollout}\ndepends_on = [circuit.lb]` });
 
-  test(
-    "drains a removed host before the load balancer drops it, and then rolls out",
-    unlessEmbedded,
-    async () => {
-      const { logOf } = createProject();
-      await logOf(fleet(["web1", "web2", "web3"], 1));
-      expect(await logOf(fleet(["web1", "web2"], 2), "drain-web3")).toEqual(on("web3", ["mute", "drain"]));
-      const log = await logOf(fleet(["web1", "web2"], 2));
-      expect(log.slice(0, 1)).toEqual(["web3 drain"]);
-      expect(log).toContain("lb1 members");
-      expect(log.filter((line) => /^web[12]/.test(line))).toEqual([
-        ...on("web1", change),
-        ...on("web2", change),
-      ]);
-    },
-  );
+  test("drains a removed host before the load balancer drops it, and then rolls out", async () => {
+    const { logOf } = createProject();
+    await logOf(fleet(["web1", "web2", "web3"], 1));
+    expect(await logOf(fleet(["web1", "web2"], 2), "drain-web3")).toEqual(on("web3", ["mute", "drain"]));
+    const log = await logOf(fleet(["web1", "web2"], 2));
+    expect(log.slice(0, 1)).toEqual(["web3 drain"]);
+    expect(log).toContain("lb1 members");
+    expect(log.filter((line) => /^web[12]/.test(line))).toEqual([
+      ...on("web1", change),
+      ...on("web2", change),
+    ]);
+  });
 
-  test("starts a rollout with the host that is still in maintenance", unlessEmbedded, async () => {
+  test("starts a rollout with the host that is still in maintenance", async () => {
     const { logOf } = createProject();
     await logOf(fleet(["web1", "web2"], 1));
     await logOf(fleet(["web1", "web2"], 2), "build-web2");
@@ -345,7 +338,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     ]);
   });
 
-  test("resumes a drained host before one whose drain has failed", unlessEmbedded, async () => {
+  test("resumes a drained host before one whose drain has failed", async () => {
     const { logOf, configure, run } = createProject();
     await logOf(fleet(["web1", "web2"], 1));
     await logOf(fleet(["web1", "web2"], 2), "build-web2");
@@ -375,7 +368,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     { cause: "a dependency fails on the first host", text: afterBase(hosts), failing: "base-web1" },
     { cause: "a run_once step fails", text: tolerant(migration), failing: "migrate" },
     { cause: "the host of a run_once step fails", text: tolerant(migration), failing: "build-web1" },
-  ])("drains no further host after $cause", unlessEmbedded, async ({ text, failing }) => {
+  ])("drains no further host after $cause", async ({ text, failing }) => {
     const { logOf } = createProject();
     await logOf(text(1));
     const log = await logOf(text(2), failing);
@@ -384,42 +377,34 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(returned).toEqual(log.includes("web1 drain") ? web1("ready") : []);
   });
 
-  test.each([1, 2])(
-    "finishes the maintenance of a dependency first, with %i hosts",
-    unlessEmbedded,
-    async (count) => {
-      const { logOf } = createProject();
-      const some = hosts.slice(0, count);
-      const text = twoMaintenances(some);
-      await logOf(text(1));
-      expect(await logOf(text(2))).toEqual([
-        ...some.flatMap((host) => on(host, ["mute", "drain", "base", "healthy", "ready"])),
-        ...some.flatMap((host) => on(host, change)),
-      ]);
-    },
-  );
+  test.each([1, 2])("finishes the maintenance of a dependency first, with %i hosts", async (count) => {
+    const { logOf } = createProject();
+    const some = hosts.slice(0, count);
+    const text = twoMaintenances(some);
+    await logOf(text(1));
+    expect(await logOf(text(2))).toEqual([
+      ...some.flatMap((host) => on(host, ["mute", "drain", "base", "healthy", "ready"])),
+      ...some.flatMap((host) => on(host, change)),
+    ]);
+  });
 
-  test(
-    "warns if a run_once step postpones a drained host, and resumes that host next",
-    unlessEmbedded,
-    async () => {
-      const { logOf, configure, run, conn3x } = createProject();
-      const text = (release: number) => shop({ hosts, release, more: `${rollout}\n${migration(release)}` });
-      const warning = "More hosts than one batch will be out of service";
-      await logOf(text(1));
-      await logOf(text(2), "build-web3");
-      expect(await run(0, "plan")).not.toContain(warning);
-      await configure(text(1));
-      const plan = await run(0, "plan");
-      expect(plan).toContain(warning);
-      expect(plan).toContain("web1, then web3, then web2");
-      await conn3x("apply", "-auto-approve", "-limit", "web3");
-      expect(takeLog().at(-1)).toBe("web3 ready");
-      expect(await run(0, "plan")).not.toContain(warning);
-    },
-  );
+  test("warns if a run_once step postpones a drained host, and resumes that host next", async () => {
+    const { logOf, configure, run, conn3x } = createProject();
+    const text = (release: number) => shop({ hosts, release, more: `${rollout}\n${migration(release)}` });
+    const warning = "More hosts than one batch will be out of service";
+    await logOf(text(1));
+    await logOf(text(2), "build-web3");
+    expect(await run(0, "plan")).not.toContain(warning);
+    await configure(text(1));
+    const plan = await run(0, "plan");
+    expect(plan).toContain(warning);
+    expect(plan).toContain("web1, then web3, then web2");
+    await conn3x("apply", "-auto-approve", "-limit", "web3");
+    expect(takeLog().at(-1)).toBe("web3 ready");
+    expect(await run(0, "plan")).not.toContain(warning);
+  });
 
-  test("starts with a host that is added again after its removal has failed", unlessEmbedded, async () => {
+  test("starts with a host that is added again after its removal has failed", async () => {
     const { logOf, apply } = createProject();
     await logOf(fleet(["web1", "web2"], 1));
     await logOf(fleet(["web1"], 1), "drain");
@@ -428,14 +413,14 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(output).toContain("have not succeeded on web2");
   });
 
-  test("warns if the block is removed while a host is drained", unlessEmbedded, async () => {
+  test("warns if the block is removed while a host is drained", async () => {
     const { logOf, apply } = createProject();
     await logOf(shop());
     await logOf(shop({ release: 2 }), "build");
     expect((await apply(shop({ maintenance: null }))).output).toContain("without running them");
   });
 
-  test("warns if a dependency would end the maintenance of a drained host", unlessEmbedded, async () => {
+  test("warns if a dependency would end the maintenance of a drained host", async () => {
     const { logOf, configure, run, conn3x } = createProject();
     const text = twoMaintenances(["web1", "web2"]);
     await logOf(text(1));
@@ -451,7 +436,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     ]);
   });
 
-  test("drains a single host before a dependency deletes an object", unlessEmbedded, async () => {
+  test("drains a single host before a dependency deletes an object", async () => {
     const { logOf } = createProject();
     const maintenance = actions(`command { run = "test -e ${server.root}/library && ${logged("drain")}" }`);
     const text = (release: number, step: string) =>
@@ -461,7 +446,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await logOf(text(2, ""))).toEqual(web1(...change));
   });
 
-  test("does not name a step as a handler's reason if only its state changes", unlessEmbedded, async () => {
+  test("does not name a step as a handler's reason if only its state changes", async () => {
     const { logOf, configure, run } = createProject();
     await logOf(shop());
     await logOf(shop({ release: 2 }), "restart");
@@ -469,13 +454,13 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await run(0, "plan")).not.toContain("unit will change");
   });
 
-  test("stops the other hosts at a failed run_once step without a rollout", unlessEmbedded, async () => {
+  test("stops the other hosts at a failed run_once step without a rollout", async () => {
     const { logOf } = createProject();
     const text = circuit("shop", hosts, `${migration(1)}\n${perRelease("switch", 1)}`);
     expect(await logOf(text, "migrate")).toEqual(web1("migrate"));
   });
 
-  test("warns if a plan replaces every host, and not if one stays", unlessEmbedded, async () => {
+  test("warns if a plan replaces every host, and not if one stays", async () => {
     const { apply } = createProject();
     const warning = "No host will stay in service";
     await apply(fleet(["web1", "web2"], 1));
@@ -483,7 +468,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect((await apply(fleet(["web1"], 1))).output).toContain(warning);
   });
 
-  test("runs, renames and forgets a block by its name", unlessEmbedded, async () => {
+  test("runs, renames and forgets a block by its name", async () => {
     const { logOf, run, configure } = createProject();
     await logOf(shop());
     writeFileSync(inRoot("fail-ready"), "");
@@ -506,7 +491,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await logOf(renamed)).toEqual(web1("healthy", "ready"));
   });
 
-  test("ignores -replace for a skipped step, but not for other steps", unlessEmbedded, async () => {
+  test("ignores -replace for a skipped step, but not for other steps", async () => {
     const { logOf, run } = createProject();
     await logOf(
       shop({ more: `step "off" {\nwhen = false\n${command("off")}\nnotify = [handler.restart]\n}` }),
@@ -522,23 +507,19 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
   test.each([
     ['on_remove = "keep"', "", 'on_remove = "keep"'],
     ["keep_on_removal", "keep_on_removal = true", ""],
-  ])(
-    "removes an unreachable host without predicting a failure, given %s",
-    unlessEmbedded,
-    async (_, inCircuit, inStep) => {
-      const { apply, run } = createProject();
-      const body = `${inCircuit}
+  ])("removes an unreachable host without predicting a failure, given %s", async (_, inCircuit, inStep) => {
+    const { apply, run } = createProject();
+    const body = `${inCircuit}
       step "build" {\n${command("build")}\n}
       step "data" {\n${inStep}\nfile {\npath = "${inRoot("data")}"\ncontent = host.facts.hostname\n}\n}`;
-      await apply(circuit("shop", ["web1"], body));
-      await server.close();
-      const { output } = await apply(circuit("shop", [], body));
-      expect(output).not.toContain("Removed host is unreachable");
-      expect(await run(0, "state", "list")).toBe("");
-    },
-  );
+    await apply(circuit("shop", ["web1"], body));
+    await server.close();
+    const { output } = await apply(circuit("shop", [], body));
+    expect(output).not.toContain("Removed host is unreachable");
+    expect(await run(0, "state", "list")).toBe("");
+  });
 
-  test("names a failed action by its new name after state mv", unlessEmbedded, async () => {
+  test("names a failed action by its new name after state mv", async () => {
     const { apply, run } = createProject();
     await apply(shop());
     await run(0, "state", "mv", "shop/balancer/drain", "shop/balancer/leave");
@@ -546,7 +527,7 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(output).toContain("conn3x state rm shop/balancer/leave -limit web1");
   });
 
-  test("gets past a stored command that no longer works by following the error", unlessEmbedded, async () => {
+  test("gets past a stored command that no longer works by following the error", async () => {
     const { logOf, configure, run } = createProject();
     await logOf(shop({ maintenance: actions('command { run = "false" }') }));
     await configure(shop({ release: 2 }));
@@ -556,19 +537,15 @@ describe.each(runners)("$title", { timeout: 600_000 }, ({ mode, engine }) => {
     expect(await logOf(shop({ release: 2 }))).toEqual(web1(...change.slice(2)));
   });
 
-  test(
-    "warns that a new block cannot drain ahead of the changes in the same plan",
-    unlessEmbedded,
-    async () => {
-      const { apply } = createProject();
-      const warning = "Hosts will change without being taken out of service";
-      await apply(shop({ maintenance: null }));
-      const { output } = await apply(shop({ release: 2 }));
-      expect(output).toContain(warning);
-      expect(output).not.toContain("in maintenance");
-      expect((await apply(shop({ release: 3 }))).output).not.toContain(warning);
-    },
-  );
+  test("warns that a new block cannot drain ahead of the changes in the same plan", async () => {
+    const { apply } = createProject();
+    const warning = "Hosts will change without being taken out of service";
+    await apply(shop({ maintenance: null }));
+    const { output } = await apply(shop({ release: 2 }));
+    expect(output).toContain(warning);
+    expect(output).not.toContain("in maintenance");
+    expect((await apply(shop({ release: 3 }))).output).not.toContain(warning);
+  });
 
   if (mode !== "embedded") return;
 

@@ -109,7 +109,6 @@ async function direct(workspace: Workspace, ...args: readonly string[]): Promise
 }
 
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
-  const exhaustive = { tags: ["exhaustive"] };
   async function compile(files: Readonly<Record<string, string>>): Promise<Workspace> {
     const workspace = open(engine, { ...modules, ...files });
     await conn3x(workspace, "compile");
@@ -118,32 +117,28 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
   }
   const secretUser = 'sensitive("hush")';
 
-  test(
-    "stores the same logins as the embedded engine, and hides a sensitive setting",
-    engine.name === "tofu" ? {} : exhaustive,
-    async () => {
-      const workspace = await compile(root(secretUser, '{ address = "b" }'));
-      expect(await conn3x(workspace, "apply", "-auto-approve")).not.toContain("hush");
-      const shared = { transport: "local", become_user: "hush" };
-      const host = { ...shared, address: "a", port: 2222 };
-      const bastion = [{ address: "jump", port: 23 }];
-      const logins = readState(workspace).state.resources.map(({ name, instances }) => [
-        name,
-        withoutNulls(instances[0]!.attributes.ssh_settings),
-      ]);
-      expect(Object.fromEntries(logins)).toEqual({
-        outer__plain: { ...host, bastion },
-        outer__log: { ...host, bastion },
-        outer__own: { ...host, keepalive: 7, proxy_jump: "none" },
-        outer__delegated: { ...shared, address: "b" },
-        inner__nested: { ...host, bastion, retries: 3 },
-      });
-      await direct(workspace, "plan", "-detailed-exitcode");
-      expect(await direct(workspace, "destroy", "-auto-approve")).not.toContain("hush");
-    },
-  );
+  test("stores the same logins as the embedded engine, and hides a sensitive setting", async () => {
+    const workspace = await compile(root(secretUser, '{ address = "b" }'));
+    expect(await conn3x(workspace, "apply", "-auto-approve")).not.toContain("hush");
+    const shared = { transport: "local", become_user: "hush" };
+    const host = { ...shared, address: "a", port: 2222 };
+    const bastion = [{ address: "jump", port: 23 }];
+    const logins = readState(workspace).state.resources.map(({ name, instances }) => [
+      name,
+      withoutNulls(instances[0]!.attributes.ssh_settings),
+    ]);
+    expect(Object.fromEntries(logins)).toEqual({
+      outer__plain: { ...host, bastion },
+      outer__log: { ...host, bastion },
+      outer__own: { ...host, keepalive: 7, proxy_jump: "none" },
+      outer__delegated: { ...shared, address: "b" },
+      inner__nested: { ...host, bastion, retries: 3 },
+    });
+    await direct(workspace, "plan", "-detailed-exitcode");
+    expect(await direct(workspace, "destroy", "-auto-approve")).not.toContain("hush");
+  });
 
-  test.each(["null", '"a"'])("applies an unknown setting with run_on = %s", exhaustive, async (target) => {
+  test.each(["null", '"a"'])("applies an unknown setting with run_on = %s", async (target) => {
     const account = 'resource "terraform_data" "account" {\n  input = "deploy"\n}\n';
     const workspace = await compile(root("terraform_data.account.output", target, account));
     const shown = await direct(workspace, "apply", "-auto-approve");
@@ -153,7 +148,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     await conn3x(workspace, "plan", `-engine=${engine.program}`, "-detailed-exitcode");
   });
 
-  test("keeps revisions and runs no handler if the state has ssh blocks", exhaustive, async () => {
+  test("keeps revisions and runs no handler if the state has ssh blocks", async () => {
     const workspace = await compile(root(secretUser, "null"));
     expect(await direct(workspace, "apply", "-auto-approve")).not.toContain("hush");
     await conn3x(workspace, "plan", "-detailed-exitcode");

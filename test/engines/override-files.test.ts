@@ -122,9 +122,7 @@ const summarise = ({ resource_changes, output_changes }: ComparedPlan) => ({
 const condition = 'condition = var.name != ""\nerror_message = "Empty."';
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  const usual = { tags: engine.name === "tofu" ? [] : ["exhaustive"] };
-
-  test("plans the same values as the embedded engine", usual, async () => {
+  test("plans the same values as the embedded engine", async () => {
     const workspace = open(engine, { ...original, ...overrides });
     expect(await conn3x(workspace, "compile")).toMatchObject({ status: 0 });
     const read = (name: string): string => readFileSync(join(workspace.directory, name), "utf8");
@@ -163,7 +161,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       "unsupported-override",
     ],
     ["an import", 'import {\nto = conn3x_file.plain[0]\nid = "/a"\n}', "unsupported-override"],
-  ])("rejects %s like the embedded engine", { tags: ["exhaustive"] }, async (_, text, code) => {
+  ])("rejects %s like the embedded engine", async (_, text, code) => {
     const workspace = open(engine, { ...original, ...overrides });
     await conn3x(workspace, "compile");
     await workspace.run(["get"]);

@@ -108,16 +108,15 @@ circuit "db" {
 const clients = JSON.stringify({ a: availableParallelism(), b: availableParallelism() });
 
 const runners = [
-  { title: "the embedded engine", options: [], tags: [] },
+  { title: "the embedded engine", options: [] },
   ...withTitles(engines).map(([title, { program }]) => ({
     title: `-engine with ${title}`,
     options: [`-engine=${program}`],
-    tags: ["exhaustive"],
   })),
 ];
 
-for (const { title, options, tags } of runners) {
-  describe(title, { timeout: 600_000, tags }, () => {
+for (const { title, options } of runners) {
+  describe(title, { timeout: 600_000 }, () => {
     async function run(
       { directory }: Workspace,
       expected: number,
@@ -200,7 +199,7 @@ for (const { title, options, tags } of runners) {
   });
 }
 
-describe.each(withTitles(engines))("plain %s", { timeout: 600_000, tags: ["exhaustive"] }, (_, engine) => {
+describe.each(withTitles(engines))("plain %s", { timeout: 600_000 }, (_, engine) => {
   async function compile(files: Readonly<Record<string, string>>, format: string): Promise<Workspace> {
     const workspace = open(engine, files);
     const compiled = await builtProgram.run(["compile", `-format=${format}`], { cwd: workspace.directory });

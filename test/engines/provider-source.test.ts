@@ -44,10 +44,7 @@ function openSite(engine: Engine, files: Readonly<Record<string, string>>) {
 }
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  const usual = { tags: engine.name === "tofu" ? [] : ["exhaustive"] };
-  const rare = { tags: ["exhaustive"] };
-
-  test("shares a state with the embedded engine under a private source address", usual, async () => {
+  test("shares a state with the embedded engine under a private source address", async () => {
     const site = openSite(engine, { "versions.tf": requirement(`{ source = "${privateSource}" }`) });
     expect(await site.conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
     expect(site.listProviders()).toEqual(Array(2).fill(`provider["${privateSource}"]`));
@@ -60,7 +57,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(await site.run(["plan", "-detailed-exitcode"])).toMatchObject({ status: 0 });
   });
 
-  test("keeps the address that the engine gives to a source without a host", rare, async () => {
+  test("keeps the address that the engine gives to a source without a host", async () => {
     const site = openSite(engine, { "versions.tf": requirement('{ source = "conn3x/conn3x" }') });
     expect(await site.conn3x("apply", `-engine=${engine.program}`, "-auto-approve")).toMatchObject({
       status: 0,
@@ -76,7 +73,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     ["with JSON output", "versions.tf", "json"],
     ["in a child module", "inner/versions.tf", "hcl"],
     ["in an override file", "a_override.tf", "hcl"],
-  ])("enforces a version pin %s that was edited after the compilation", rare, async (_, name, format) => {
+  ])("enforces a version pin %s that was edited after the compilation", async (_, name, format) => {
     const pin = (version: string) => requirement(`{ source = "${providerAddress}", version = "${version}" }`);
     const site = openSite(engine, { [name]: pin("0.1.0") });
     expect(await site.conn3x("compile", `-format=${format}`)).toMatchObject({ status: 0 });
@@ -86,7 +83,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(stdout).toContain('conn3x/conn3x versions matching "9.9.9"');
   });
 
-  test.each(["hcl", "json"])("keeps configuration_aliases in %s output", rare, async (format) => {
+  test.each(["hcl", "json"])("keeps configuration_aliases in %s output", async (format) => {
     const site = openSite(engine, {
       "main.tf": `${requirement(`{ source = "${privateSource}" }`)}provider "conn3x" { alias = "edge" }\nmodule "edge" {\nsource = "./edge"\nproviders = { conn3x.edge = conn3x.edge }\n}\n`,
       "edge/main.tf": `${requirement(`{ source = "${privateSource}", configuration_aliases = [conn3x.edge] }`)}resource "conn3x_file" "a" {\nprovider = conn3x.edge\npath = "\${abspath(path.root)}/edge.txt"\ncontent = "edge"\nssh {\naddress = "localhost"\ntransport = "local"\n}\n}\n`,

@@ -8,7 +8,6 @@ import { git, publish, writeFiles } from "../integration/modules/module-server.t
 import { findEngines, withTitles } from "./engine.ts";
 
 const project = useModuleProject();
-const rare = { tags: ["exhaustive"] };
 
 describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, { name, program }) => {
   async function runEngine(status: number, command: string, cwd = project.directory): Promise<string> {
@@ -24,7 +23,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, { name,
   }
 
   if (name === "tofu")
-    test("resolves each form of a source to the same module as Conn3x", rare, async () => {
+    test("resolves each form of a source to the same module as Conn3x", async () => {
       const { served, server, home } = project;
       const repository = join(served, "team/lib.git");
       const release = (version: string, tag: string) =>
@@ -94,7 +93,6 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, { name,
 
   test.each(["main.tf", "main.circuit.hcl", "a_override.tf"])(
     "uses the pinned content for a source in %s after the tag has moved",
-    rare,
     async (file) => {
       const repository = join(project.served, "lib.git");
       const source = `git::https://${project.server.host}/lib.git`;
@@ -123,25 +121,21 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, { name,
     },
   );
 
-  test(
-    "runs a module that was published without its sources, which the embedded engine refuses",
-    rare,
-    async () => {
-      const repository = join(project.served, "lib.git");
-      writeFiles(repository, { "main.circuit.hcl": versionModule("one")["./main.tf"]! });
-      await project.run(0, "compile -module", { cwd: repository });
-      rmSync(join(repository, "main.circuit.hcl"));
-      publish(repository, {});
-      project.call(`git::file://${repository}`);
-      expect(await project.run(1, "init")).toContain("published without its .circuit.hcl files");
-      await project.run(0, `init -engine=${program}`);
-      expect(await project.run(0, `plan -engine=${program}`)).toContain('version = "one"');
-      project.write({
-        ".conn3x/modules/m/main.circuit.tf": project
-          .read(".conn3x/modules/m/main.circuit.tf")
-          .replace("one", "two"),
-      });
-      expect(await project.run(1, `plan -engine=${program}`)).toContain("Installed module does not match");
-    },
-  );
+  test("runs a module that was published without its sources, which the embedded engine refuses", async () => {
+    const repository = join(project.served, "lib.git");
+    writeFiles(repository, { "main.circuit.hcl": versionModule("one")["./main.tf"]! });
+    await project.run(0, "compile -module", { cwd: repository });
+    rmSync(join(repository, "main.circuit.hcl"));
+    publish(repository, {});
+    project.call(`git::file://${repository}`);
+    expect(await project.run(1, "init")).toContain("published without its .circuit.hcl files");
+    await project.run(0, `init -engine=${program}`);
+    expect(await project.run(0, `plan -engine=${program}`)).toContain('version = "one"');
+    project.write({
+      ".conn3x/modules/m/main.circuit.tf": project
+        .read(".conn3x/modules/m/main.circuit.tf")
+        .replace("one", "two"),
+    });
+    expect(await project.run(1, `plan -engine=${program}`)).toContain("Installed module does not match");
+  });
 });

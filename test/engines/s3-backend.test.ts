@@ -15,7 +15,6 @@ import { type S3Server, s3Keys, startS3Server } from "./s3-server.ts";
 
 const weed = findTestProgram("weed");
 const engine = findEngines()[0];
-const exhaustive = { tags: ["exhaustive"] };
 
 describe.skipIf(weed === undefined || engine === undefined)("the s3 backend", { timeout: 180_000 }, () => {
   let server: S3Server;
@@ -99,7 +98,6 @@ os.waitpid(pid, 0)`;
 
   test.each(["env:", "", "teams/web"])(
     "shares workspaces and their histories with the prefix %j",
-    exhaustive,
     async (prefix) => {
       await initBoth(`${(await server.createBucket()).block}\nworkspace_key_prefix = "${prefix}"`);
       await apply("conn3x", "default");
@@ -122,7 +120,7 @@ os.waitpid(pid, 0)`;
     'encrypt = true\nkms_key_id = "alias/state"\nacl = "private"\nstate_tags = { team = "a b&c" }\nlock_tags = { kind = "lock" }',
     "encrypt = true\nskip_s3_checksum = true",
     'kms_key_id = "alias/unused"',
-  ])("sends the same headers as the engine for %j", exhaustive, async (more) => {
+  ])("sends the same headers as the engine for %j", async (more) => {
     const recorder = await startAwsServer();
     try {
       await initBoth(

@@ -38,7 +38,7 @@ describe.skipIf(weed === undefined)("a bucket on SeaweedFS", () => {
     expect(await bucket.get(key, failure)).toBeUndefined();
   });
 
-  test("lists more keys than fit in one response", { tags: ["exhaustive"], timeout: 120_000 }, async () => {
+  test("lists more keys than fit in one response", { timeout: 120_000 }, async () => {
     const bucket = open((await server.createBucket()).settings);
     const keys = Array.from({ length: 1010 }, (_, index) => `many/${String(index).padStart(4, "0")}`);
     for (const key of [...keys, "other"]) await bucket.put(key, bytes(""), failure);

@@ -78,8 +78,7 @@ describe.each(withTitles(findEngines()))("%s", (_, { program: engine }) => {
   const run = (where: string, ...args: readonly string[]) =>
     program.run(args, { cwd: where, env: { TF_CLI_CONFIG_FILE: "/dev/null" } });
 
-  // `drift-selection.test.ts` also selects steps and hosts with each engine.
-  test("selects the same instances as the embedded engine", { tags: ["exhaustive"] }, async () => {
+  test("selects the same instances as the embedded engine", async () => {
     write("main.circuit.hcl", circuit("top", file("root")));
     write(
       "modules.tf",

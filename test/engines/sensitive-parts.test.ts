@@ -166,7 +166,7 @@ test.each(engines)("%s masks sensitive parts of steps", { timeout: 180_000 }, as
 
 test.each(engines)(
   "%s masks the old and the new value of a sensitive address",
-  { timeout: 180_000, tags: ["exhaustive"] },
+  { timeout: 180_000 },
   async (_, engine) => {
     const site = await openSite();
     onTestFinished(site.remove);

@@ -14,7 +14,6 @@ import { createMirror } from "./workspace.ts";
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 120_000 });
 
 const engines = findEngines();
-const exhaustive = { tags: ["exhaustive"] };
 
 let program: Program;
 let provider: Awaited<ReturnType<typeof bundleProvider>>;
@@ -103,40 +102,36 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     return () => rmSync(directory, { recursive: true });
   });
 
-  it(
-    "splits a state that OpenTofu can then show but not plan, and merges it back",
-    type === "pg" ? {} : exhaustive,
-    async () => {
-      await conn3x("compile");
-      await tofu("init");
-      const readResources = (text: string) => JSON.parse(text).resources;
-      const before = readResources(await tofu("state pull"));
-      addFleetBlock();
-      expect(await conn3x("shards split")).toBe(
-        "Moved 3 instances. The state has 3 hosts in 2 shards. No host was changed.",
-      );
-      const shown = JSON.parse(await tofu("show -json", { TF_WORKSPACE: "default@shard-dmz-1" }));
-      expect(shown.values.root_module.resources).toMatchObject([
-        { address: address("web3"), values: { content: "web3" } },
-      ]);
-      expect(readResources(await conn3x("state pull"))).toEqual(before);
-      await conn3x("compile");
-      await expectFailure(
-        runEngine(engines[0]!, "plan -no-color"),
-        "The state of this configuration is sharded",
-      );
-      removeFleetBlock();
-      await conn3x("compile");
-      await expectFailure(runEngine(engines[0]!, "plan -no-color"), "run_conn3x_shards_merge_first");
-      await expectFailure(attempt("plan"), "State is sharded");
-      await conn3x("shards merge");
-      expect(readResources(await tofu("state pull"))).toEqual(before);
-      expect(await tofu("workspace list")).toBe("* default");
-      await tofu("plan -detailed-exitcode");
-    },
-  );
+  it("splits a state that OpenTofu can then show but not plan, and merges it back", async () => {
+    await conn3x("compile");
+    await tofu("init");
+    const readResources = (text: string) => JSON.parse(text).resources;
+    const before = readResources(await tofu("state pull"));
+    addFleetBlock();
+    expect(await conn3x("shards split")).toBe(
+      "Moved 3 instances. The state has 3 hosts in 2 shards. No host was changed.",
+    );
+    const shown = JSON.parse(await tofu("show -json", { TF_WORKSPACE: "default@shard-dmz-1" }));
+    expect(shown.values.root_module.resources).toMatchObject([
+      { address: address("web3"), values: { content: "web3" } },
+    ]);
+    expect(readResources(await conn3x("state pull"))).toEqual(before);
+    await conn3x("compile");
+    await expectFailure(
+      runEngine(engines[0]!, "plan -no-color"),
+      "The state of this configuration is sharded",
+    );
+    removeFleetBlock();
+    await conn3x("compile");
+    await expectFailure(runEngine(engines[0]!, "plan -no-color"), "run_conn3x_shards_merge_first");
+    await expectFailure(attempt("plan"), "State is sharded");
+    await conn3x("shards merge");
+    expect(readResources(await tofu("state pull"))).toEqual(before);
+    expect(await tofu("workspace list")).toBe("* default");
+    await tofu("plan -detailed-exitcode");
+  });
 
-  it("moves a host to another zone, and edits the state across shards", exhaustive, async () => {
+  it("moves a host to another zone, and edits the state across shards", async () => {
     await conn3x("compile");
     await tofu("init");
     addFleetBlock();
@@ -171,7 +166,7 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     expect(await conn3x("history")).toMatch(/state push.*import.*state mv.*state rm.*apply/s);
   });
 
-  it("refuses everything that would treat one shard as the whole state", exhaustive, async () => {
+  it("refuses everything that would treat one shard as the whole state", async () => {
     await conn3x("workspace new blue");
     addFleetBlock();
     await conn3x("shards split");
@@ -207,35 +202,31 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     await expectFailure(attempt("init -migrate-state"), "cannot be copied to another backend");
   });
 
-  it(
-    "plans no change after a split, a move or a rename, and destroys what is removed",
-    exhaustive,
-    async () => {
-      const handler = `step "site" {\nfile {\npath = "${directory}/\${host.name}.conf"\ncontent = ""\n}\nnotify = [handler.reload]\n}
+  it("plans no change after a split, a move or a rename, and destroys what is removed", async () => {
+    const handler = `step "site" {\nfile {\npath = "${directory}/\${host.name}.conf"\ncontent = ""\n}\nnotify = [handler.reload]\n}
       handler "reload" {\nrun_on = "web1"\ncommand {\nrun = "true"\n}\n}\n`;
-      const edit = (from: string, to: string) =>
-        write(
-          "main.circuit.hcl",
-          readFileSync(join(directory, "main.circuit.hcl"), "utf8").replace(from, () => to),
-        );
-      edit('step "motd"', `${handler}step "motd"`);
-      await conn3x("apply -auto-approve");
-      addFleetBlock();
-      await expectFailure(attempt("plan -local"), "conn3x shards split");
-      await conn3x("shards split");
-      await conn3x("plan -local -detailed-exitcode");
-      edit('zone = "default"', 'zone = "dmz"');
-      await expectFailure(attempt("plan -local"), "conn3x shards move web2 dmz-1");
-      await conn3x("shards move web2 dmz-1");
-      await conn3x("plan -local -detailed-exitcode");
-      edit(handler, "moved {\nfrom = host.web3\nto = host.web4\n}\n");
-      edit("web3 = {", "web4 = {");
-      await conn3x("apply -local -auto-approve");
-      expect(await conn3x("state list")).toBe(["web1", "web2", "web4"].map(address).join("\n"));
-    },
-  );
+    const edit = (from: string, to: string) =>
+      write(
+        "main.circuit.hcl",
+        readFileSync(join(directory, "main.circuit.hcl"), "utf8").replace(from, () => to),
+      );
+    edit('step "motd"', `${handler}step "motd"`);
+    await conn3x("apply -auto-approve");
+    addFleetBlock();
+    await expectFailure(attempt("plan -local"), "conn3x shards split");
+    await conn3x("shards split");
+    await conn3x("plan -local -detailed-exitcode");
+    edit('zone = "default"', 'zone = "dmz"');
+    await expectFailure(attempt("plan -local"), "conn3x shards move web2 dmz-1");
+    await conn3x("shards move web2 dmz-1");
+    await conn3x("plan -local -detailed-exitcode");
+    edit(handler, "moved {\nfrom = host.web3\nto = host.web4\n}\n");
+    edit("web3 = {", "web4 = {");
+    await conn3x("apply -local -auto-approve");
+    expect(await conn3x("state list")).toBe(["web1", "web2", "web4"].map(address).join("\n"));
+  });
 
-  it("releases all shards of a run with force-unlock", exhaustive, async () => {
+  it("releases all shards of a run with force-unlock", async () => {
     addFleetBlock();
     await conn3x("shards split");
     const [previous, elsewhere] = [process.cwd(), mkdtempSync(join(directory, "run-"))];

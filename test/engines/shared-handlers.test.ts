@@ -83,23 +83,18 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
       return existsSync(log) ? readFileSync(log, "utf8").trim().split("\n") : [];
     };
   }
-  const getOptions = (runner: Runner) => (runner === "embedded" ? {} : { tags: ["exhaustive"] });
 
   describe.each(["embedded", "plain"] as const)("%s", (runner) => {
-    test(
-      "reloads the target once when hosts are added, changed and removed",
-      getOptions(runner),
-      async () => {
-        const apply = setUp(runner);
-        expect(await apply(fleet({ a: 1, b: 1 }))).toEqual(["reloada1b1"]);
-        expect(await apply(fleet({ a: 1, b: 1 }))).toEqual([]);
-        expect(await apply(fleet({ a: 1, b: 2, c: 1 }))).toEqual(["reloada1b2c1"]);
-        expect(await apply(fleet({ b: 2, c: 1 }))).toEqual(["reloadb2c1"]);
-        expect(await apply(fleet({}))).toEqual(["reload"]);
-      },
-    );
+    test("reloads the target once when hosts are added, changed and removed", async () => {
+      const apply = setUp(runner);
+      expect(await apply(fleet({ a: 1, b: 1 }))).toEqual(["reloada1b1"]);
+      expect(await apply(fleet({ a: 1, b: 1 }))).toEqual([]);
+      expect(await apply(fleet({ a: 1, b: 2, c: 1 }))).toEqual(["reloada1b2c1"]);
+      expect(await apply(fleet({ b: 2, c: 1 }))).toEqual(["reloadb2c1"]);
+      expect(await apply(fleet({}))).toEqual(["reload"]);
+    });
 
-    test("keeps targets with the same name in different circuits apart", getOptions(runner), async () => {
+    test("keeps targets with the same name in different circuits apart", async () => {
       const apply = setUp(runner);
       const regions = (version: number) => `
         ${["eu", "us"].map((name) => `circuit "${name}" {\nhosts = { lb = "${name}" }\n${local}\n}`).join("\n")}
@@ -119,12 +114,9 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
       expect(await apply(regions(2))).toEqual(["reload"]);
     });
 
-    test(
-      "ignores notifications while when is false, including the removal of the last step",
-      getOptions(runner),
-      async () => {
-        const apply = setUp(runner);
-        const circuit = (keys: string, when: boolean) => `circuit "web" {
+    test("ignores notifications while when is false, including the removal of the last step", async () => {
+      const apply = setUp(runner);
+      const circuit = (keys: string, when: boolean) => `circuit "web" {
         hosts = { a = "a" }
         ${local}
         ${file("config", "x", `for_each = toset([${keys}])\nnotify = [handler.reload]`)}
@@ -133,14 +125,13 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
           ${logCommand("reload")}
         }
       }`;
-        expect(await apply(circuit('"x"', false))).toEqual([]);
-        expect(await apply(circuit('"x"', true))).toEqual([]);
-        expect(await apply(circuit("", false))).toEqual([]);
-        expect(await apply(circuit('"y"', true))).toEqual(["reload"]);
-      },
-    );
+      expect(await apply(circuit('"x"', false))).toEqual([]);
+      expect(await apply(circuit('"x"', true))).toEqual([]);
+      expect(await apply(circuit("", false))).toEqual([]);
+      expect(await apply(circuit('"y"', true))).toEqual(["reload"]);
+    });
 
-    test("runs a module's handler for steps before and after the module", getOptions(runner), async () => {
+    test("runs a module's handler for steps before and after the module", async () => {
       const apply = setUp(runner, modules);
       const once = ["reload-a", "check"];
       expect(await apply(caller("1", "1"))).toEqual([...once, ...once]);
@@ -154,19 +145,15 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
   describe.each(["embedded", "driven"] as const)("%s", (runner) => {
     const rollout = "rollout {\nbatch = 2\n}";
 
-    test(
-      "reloads the target in each batch that changes it, and stops after a failure",
-      getOptions(runner),
-      async () => {
-        const apply = setUp(runner);
-        expect(await apply(fleet({ a: 1, b: 1, c: 1 }, rollout))).toEqual(["reloada1b1", "reloada1b1c1"]);
-        expect(await apply(fleet({ a: 9, b: 2, c: 2 }, rollout), 1)).toEqual(["reloada9b2c1"]);
-        expect(await apply(fleet({ a: 3, b: 3 }, rollout))).toEqual(["reloada3b3c1", "reloada3b3"]);
-        expect(await apply(fleet({ a: 3, b: 3 }, rollout))).toEqual([]);
-      },
-    );
+    test("reloads the target in each batch that changes it, and stops after a failure", async () => {
+      const apply = setUp(runner);
+      expect(await apply(fleet({ a: 1, b: 1, c: 1 }, rollout))).toEqual(["reloada1b1", "reloada1b1c1"]);
+      expect(await apply(fleet({ a: 9, b: 2, c: 2 }, rollout), 1)).toEqual(["reloada9b2c1"]);
+      expect(await apply(fleet({ a: 3, b: 3 }, rollout))).toEqual(["reloada3b3c1", "reloada3b3"]);
+      expect(await apply(fleet({ a: 3, b: 3 }, rollout))).toEqual([]);
+    });
 
-    test("includes the handler when -limit selects a notifying host", getOptions(runner), async () => {
+    test("includes the handler when -limit selects a notifying host", async () => {
       const apply = setUp(runner);
       expect(await apply(fleet({ a: 1, b: 1 }), 0, "-limit=a")).toEqual(["reloada1"]);
       expect(await apply(fleet({ b: 1 }), 0, "-limit=a")).toEqual(["reload"]);

@@ -43,10 +43,7 @@ const edit = (workspace: Workspace, name: string, change: (text: string) => stri
 const remove = ({ directory }: Workspace, name: string): void => rmSync(join(directory, name));
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  const usual = { tags: engine.name === "tofu" ? [] : ["exhaustive"] };
-  const rare = { tags: ["exhaustive"] };
-
-  test("reports changed, deleted and new circuit files until they are compiled", usual, async () => {
+  test("reports changed, deleted and new circuit files until they are compiled", async () => {
     const workspace = open(engine, { "a.circuit.hcl": circuit("a"), "b.circuit.hcl": circuit("b") });
     await compile(workspace);
     edit(workspace, "a.circuit.hcl", (text) => text.replace('"note"\n', '"edited"\n'));
@@ -64,7 +61,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(await check(workspace, "plan")).toEqual([0]);
   });
 
-  test("checks a Git module, unless it is published without its sources", usual, async () => {
+  test("checks a Git module, unless it is published without its sources", async () => {
     const workspace = open(engine, { "remote/web/main.circuit.hcl": circuit("web") });
     const repository = join(workspace.directory, "remote");
     const publish = async (): Promise<void> => {
@@ -101,7 +98,6 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
 
   test.each(["hcl", "json"])(
     "accepts CRLF, a byte order mark and unusual names in %s output",
-    rare,
     async (format) => {
       const name = "my ${site}.v2.circuit.hcl";
       const workspace = open(engine, {
@@ -118,27 +114,23 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     },
   );
 
-  test(
-    "stops every kind of plan, but applies a saved plan and leaves no trace in the state",
-    rare,
-    async () => {
-      const workspace = open(engine, { "a.circuit.hcl": circuit("a") });
-      await compile(workspace);
-      expect((await workspace.plan()).status).toBe(2);
-      remove(workspace, "a.circuit.hcl");
-      expect((await workspace.apply("tfplan")).status).toBe(0);
-      expect(readFileSync(join(workspace.directory, "terraform.tfstate"), "utf8")).not.toContain(
-        "conn3x_a_checksum",
-      );
-      for (const option of ["-target=conn3x_file.a__note", "-destroy", "-refresh-only"])
-        expect(await check(workspace, "plan", option), option).toEqual([
-          1,
-          "./a.circuit.hcl was changed or deleted",
-        ]);
-    },
-  );
+  test("stops every kind of plan, but applies a saved plan and leaves no trace in the state", async () => {
+    const workspace = open(engine, { "a.circuit.hcl": circuit("a") });
+    await compile(workspace);
+    expect((await workspace.plan()).status).toBe(2);
+    remove(workspace, "a.circuit.hcl");
+    expect((await workspace.apply("tfplan")).status).toBe(0);
+    expect(readFileSync(join(workspace.directory, "terraform.tfstate"), "utf8")).not.toContain(
+      "conn3x_a_checksum",
+    );
+    for (const option of ["-target=conn3x_file.a__note", "-destroy", "-refresh-only"])
+      expect(await check(workspace, "plan", option), option).toEqual([
+        1,
+        "./a.circuit.hcl was changed or deleted",
+      ]);
+  });
 
-  test("checks the output of -out against its sources, if they exist", rare, async () => {
+  test("checks the output of -out against its sources, if they exist", async () => {
     const workspace = open(engine, { "a.circuit.hcl": circuit("a") });
     await compile(workspace, "-out=build");
     expect(await check(workspace, "-chdir=build", "plan")).toEqual([0]);

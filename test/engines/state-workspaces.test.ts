@@ -110,9 +110,7 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
     expect(await tofu("workspace list")).toBe("  default\n* amber");
   });
 
-  test("deletes a workspace with resources only with -force", {
-    tags: type === "local" ? [] : ["exhaustive"],
-  }, async () => {
+  test("deletes a workspace with resources only with -force", async () => {
     useLocation("forced");
     writeFileSync(join(directory, "data.tf"), 'resource "terraform_data" "a" {}\n');
     await tofu("init");
@@ -131,9 +129,8 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
 
   describe.each(["embedded", "external"])("with the %s engine, the journal of a killed run", (kind) => {
     const env = () => ({ CONN3X_ENGINE: kind === "embedded" ? kind : engine!.program });
-    const tags = type === "pg" && kind === "external" ? [] : ["exhaustive"];
 
-    test("prevents the deletion of its workspace, unless that is forced", { tags }, async () => {
+    test("prevents the deletion of its workspace, unless that is forced", async () => {
       useLocation(`deleted_${kind}`);
       await conn3x("init", env());
       expect(await conn3x("state list", env())).toBe("");
@@ -145,19 +142,15 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
       await conn3x("plan", env());
     });
 
-    test.skipIf(type === "local")(
-      "is migrated, even if its workspace has no state yet",
-      { tags },
-      async () => {
-        useLocation(`source_${kind}`);
-        await conn3x("init", env());
-        await leaveJournal(`source_${kind}`);
-        useLocation(`target_${kind}`);
-        await conn3x("init -migrate-state", env());
-        await tofu("init -reconfigure");
-        expect(await tofu("state pull", { TF_WORKSPACE: "blue" })).toContain('"web1"');
-      },
-    );
+    test.skipIf(type === "local")("is migrated, even if its workspace has no state yet", async () => {
+      useLocation(`source_${kind}`);
+      await conn3x("init", env());
+      await leaveJournal(`source_${kind}`);
+      useLocation(`target_${kind}`);
+      await conn3x("init -migrate-state", env());
+      await tofu("init -reconfigure");
+      expect(await tofu("state pull", { TF_WORKSPACE: "blue" })).toContain('"web1"');
+    });
   });
 
   test.skipIf(type === "local")("does not let an external engine overwrite a migrated state", async () => {

@@ -5,6 +5,6 @@ import { findEngines, withTitles } from "./engine.ts";
 
 vi.setConfig({ testTimeout: 240_000 });
 
-describe.each(withTitles(findEngines()))("%s", { tags: ["exhaustive"] }, (_, { program }) => {
+describe.each(withTitles(findEngines()))("%s", (_, { program }) => {
   defineStepNameTests(useStepNameSite(program));
 });

@@ -50,18 +50,14 @@ const applies: readonly (readonly [answer: boolean, name: string])[] = [
 
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
   for (const runner of ["embedded", "plain"] as const)
-    test(
-      `${runner} applies or skips a step according to the output of an earlier one`,
-      runner === "embedded" ? {} : { tags: ["exhaustive"] },
-      async () => {
-        const workspace = open(engine, {});
-        const apply = applyWith(program, engine, workspace, runner);
-        for (const [answer, name] of applies) {
-          await apply(circuit(answer, name));
-          const expected = answer ? Object.keys(kinds).map((kind) => `made-${name}-${kind}`) : [];
-          const found = readdirSync(workspace.directory).filter((one) => one.startsWith("made-"));
-          expect(found, `${answer} ${name}`).toEqual(expected.sort());
-        }
-      },
-    );
+    test(`${runner} applies or skips a step according to the output of an earlier one`, async () => {
+      const workspace = open(engine, {});
+      const apply = applyWith(program, engine, workspace, runner);
+      for (const [answer, name] of applies) {
+        await apply(circuit(answer, name));
+        const expected = answer ? Object.keys(kinds).map((kind) => `made-${name}-${kind}`) : [];
+        const found = readdirSync(workspace.directory).filter((one) => one.startsWith("made-"));
+        expect(found, `${answer} ${name}`).toEqual(expected.sort());
+      }
+    });
 });

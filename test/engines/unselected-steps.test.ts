@@ -9,7 +9,7 @@ import { findEngines } from "./engine.ts";
 const step = (name: string, meta = "") =>
   `step "${name}" {\n${meta}\ndirectory {\npath = "\${path.cwd}/data"\non_remove = "delete"\n}\n}\n`;
 
-describe.each(findEngines())("under $name", { tags: ["exhaustive"], timeout: 240_000 }, ({ program }) => {
+describe.each(findEngines())("under $name", { timeout: 240_000 }, ({ program }) => {
   test.each([
     ["is new", step("a"), step("a", "when = false") + step("b"), "apply -step=a"],
     [

@@ -53,7 +53,7 @@ function expectNoTrace(what: string, text: string): void {
 }
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  test("writes an ephemeral value to the host without storing it", { tags: ["exhaustive"] }, async () => {
+  test("writes an ephemeral value to the host without storing it", async () => {
     site.write(circuit(site, "ephemeral = true"));
     const compiled = await program.run(["compile"], { cwd: site.directory });
     expect([compiled.status, compiled.stderr]).toEqual([0, ""]);
@@ -129,9 +129,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   });
 
   for (const variable of ["", "ephemeral = true"])
-    test(`plans no changes after switching engines (${variable})`, {
-      tags: variable === "" ? ["exhaustive"] : [],
-    }, async () => {
+    test(`plans no changes after switching engines (${variable})`, async () => {
       site.write(circuit(site, variable));
       const run = async (...args: string[]) => {
         const { status, stdout, stderr } = await program.run(args, {

@@ -158,9 +158,7 @@ describe.skipIf(skipBrowserTests)("the HTML report", { timeout: 180_000 }, () =>
     expect([await listVisibleHosts(page), await page.textContent("ins")]).toEqual([[attack], `+ ${attack}`]);
   });
 
-  test("stays small and fast with 1,000 hosts × 40 steps that all differ", {
-    tags: ["exhaustive"],
-  }, async () => {
+  test("stays small and fast with 1,000 hosts × 40 steps that all differ", async () => {
     const fleet = Array.from({ length: 40_000 }, (_, i) =>
       edit(
         `web${i % 1000}`,

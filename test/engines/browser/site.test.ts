@@ -77,7 +77,7 @@ describe.skipIf(skipBrowserTests || lacksMdbook)("the documentation site", { tim
     ["vault", "docs/guides/secrets.html"],
     ["bastion", "docs/guides/bastion.html"],
     ["import", "docs/guides/import.html"],
-  ])("a search for %j ranks %s first", { tags: ["exhaustive"] }, async (query, expected) => {
+  ])("a search for %j ranks %s first", async (query, expected) => {
     const page = await openPage();
     await page.goto(`file://${site}/index.html?search=${encodeURIComponent(query)}`);
     const firstResult = await page.locator("#mdbook-searchresults a").first().getAttribute("href");

@@ -148,7 +148,7 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
 
   test.each(Object.keys(rare))(
     "each engine reads the other's state: %s",
-    { timeout, tags: ["exhaustive"] },
+    { timeout },
     async (name) => void (await expectExchange(rare[name]!)),
   );
 
@@ -165,7 +165,7 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
 
   test.runIf(sops && keygen)(
     "-engine passes the passphrase in a sops file to every command",
-    { timeout, tags: ["exhaustive"] },
+    { timeout },
     async () => {
       const identity = execFileSync(keygen!, { encoding: "utf8", stdio: "pipe" });
       const provider = 'key_provider "pbkdf2" "k" {\npassphrase = var.passphrase\niterations = 200000\n}\n';

@@ -33,9 +33,7 @@ describe.runIf(hasEncryptionTools)("encrypted binary files", () => {
   afterEach(() => void vi.unstubAllEnvs());
 
   for (const [title, engine] of allEngines)
-    test(`${title} deploys the exact bytes, reverts drift and stores nothing`, {
-      tags: engine === "embedded" ? [] : ["exhaustive"],
-    }, async () => {
+    test(`${title} deploys the exact bytes, reverts drift and stores nothing`, async () => {
       const { conn3x, write, login, path, findLeaks, put } = await openSecretSite(engine, files);
       const run = (...args: string[]) => conn3x({ SOPS_AGE_KEY: key.identity }, ...args);
       const steps = Object.entries(expressions).map(

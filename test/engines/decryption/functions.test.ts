@@ -67,12 +67,8 @@ describe.runIf(hasEncryptionTools)("the functions that decrypt files", () => {
     };
   });
 
-  for (const [index, [title, engine]] of allEngines.entries()) {
-    const exhaustive = engine === "embedded" ? [] : ["exhaustive"];
-
-    test(`${title} deploys write-only secrets without storing them`, {
-      tags: index < 2 ? [] : exhaustive,
-    }, async () => {
+  for (const [title, engine] of allEngines) {
+    test(`${title} deploys write-only secrets without storing them`, async () => {
       const { conn3x, readHostFile, findLeaks } = await openCircuit(engine);
       expect(await conn3x(withKey, "plan", "-out=saved")).toEqual(success);
       expect(await conn3x(withKey, "apply", "-log=log", "saved")).toEqual(success);
@@ -84,9 +80,7 @@ describe.runIf(hasEncryptionTools)("the functions that decrypt files", () => {
       expect(findLeaks()).toEqual([]);
     });
 
-    test(`${title} validates without a key, and explains why a plan fails`, {
-      tags: exhaustive,
-    }, async () => {
+    test(`${title} validates without a key, and explains why a plan fails`, async () => {
       const { conn3x, put } = await openCircuit(engine);
       expect(await conn3x({}, "validate")).toEqual(success);
       expect(await conn3x({}, "plan", "-step=local")).toEqual(failure("secrets.yaml: no age key was found"));
@@ -97,9 +91,7 @@ describe.runIf(hasEncryptionTools)("the functions that decrypt files", () => {
       expect(await conn3x({}, "validate")).toEqual(failure("Unsupported attribute"));
     });
 
-    test(`${title} hides the results, and masks them in a program's output`, {
-      tags: exhaustive,
-    }, async () => {
+    test(`${title} hides the results, and masks them in a program's output`, async () => {
       const { conn3x, write, login, step, findLeaks } = await openCircuit(engine);
       const secret = 'provider::conn3x::sops("secrets.yaml").token';
       write(`output "a" { value = ${secret} }`);
@@ -121,7 +113,7 @@ describe.runIf(hasEncryptionTools)("the functions that decrypt files", () => {
     expect(await conn3x({}, "plan", "-step=plain")).toEqual(success);
   });
 
-  test("the other commands work without any key", { tags: ["exhaustive"] }, async () => {
+  test("the other commands work without any key", async () => {
     const { conn3x } = await openCircuit("embedded");
     expect(await conn3x(withKey, "apply", "-auto-approve")).toEqual(success);
     for (const command of [
@@ -150,7 +142,7 @@ describe.runIf(hasEncryptionTools)("the functions that decrypt files", () => {
     expect(findLeaks()).toEqual([]);
   });
 
-  test("-no-exec forbids the sops program, but not age keys", { tags: ["exhaustive"] }, async () => {
+  test("-no-exec forbids the sops program, but not age keys", async () => {
     const { conn3x, put } = await openCircuit("embedded");
     const env = { ...withKey, PATH: dirname(programs.sops!) };
     expect(await conn3x(env, "plan", "-no-exec")).toEqual(success);
@@ -165,28 +157,24 @@ describe.runIf(hasEncryptionTools)("the functions that decrypt files", () => {
     return tools.run("sops", ["--config=rules.yaml", "--encrypt", tools.write("a.yaml", text)]).toString();
   }
 
-  test.each(withTitles(findEngines()))(
-    "plain %s decrypts in the provider",
-    { tags: ["exhaustive"] },
-    async (_, engine) => {
-      const { conn3x, put, directory, readHostFile, findLeaks } = await openCircuit("embedded");
-      const provider = await bundleProvider("provider/main.ts");
-      onTestFinished(() => rmSync(provider.directory, { recursive: true, force: true }));
-      put("secrets.yaml", encryptForGroups("db: { password: db-HUSH }\ntoken: token-HUSH"));
-      expect(await conn3x({}, "compile")).toEqual(success);
-      const open = (environment: NodeJS.ProcessEnv) =>
-        openWorkspace({ engine, provider, files: {}, directory, environment });
-      expect(await open({}).run(["get"])).toMatchObject({ status: 0 });
-      expect(await open({}).run(["validate"])).toMatchObject({ status: 0 });
-      const workspace = open({ ...withKey, PATH: `${process.env.PATH}:${dirname(programs.sops!)}` });
-      expect(await workspace.run(["plan", "-out=saved"])).toMatchObject({ status: 0 });
-      expect(await workspace.apply("saved")).toMatchObject({ status: 0 });
-      expect(["local", "vault", "module"].map(readHostFile)).toEqual([
-        "db-HUSH",
-        "a-HUSH",
-        "token-HUSH age-HUSH",
-      ]);
-      expect(findLeaks()).toEqual([]);
-    },
-  );
+  test.each(withTitles(findEngines()))("plain %s decrypts in the provider", async (_, engine) => {
+    const { conn3x, put, directory, readHostFile, findLeaks } = await openCircuit("embedded");
+    const provider = await bundleProvider("provider/main.ts");
+    onTestFinished(() => rmSync(provider.directory, { recursive: true, force: true }));
+    put("secrets.yaml", encryptForGroups("db: { password: db-HUSH }\ntoken: token-HUSH"));
+    expect(await conn3x({}, "compile")).toEqual(success);
+    const open = (environment: NodeJS.ProcessEnv) =>
+      openWorkspace({ engine, provider, files: {}, directory, environment });
+    expect(await open({}).run(["get"])).toMatchObject({ status: 0 });
+    expect(await open({}).run(["validate"])).toMatchObject({ status: 0 });
+    const workspace = open({ ...withKey, PATH: `${process.env.PATH}:${dirname(programs.sops!)}` });
+    expect(await workspace.run(["plan", "-out=saved"])).toMatchObject({ status: 0 });
+    expect(await workspace.apply("saved")).toMatchObject({ status: 0 });
+    expect(["local", "vault", "module"].map(readHostFile)).toEqual([
+      "db-HUSH",
+      "a-HUSH",
+      "token-HUSH age-HUSH",
+    ]);
+    expect(findLeaks()).toEqual([]);
+  });
 });

@@ -83,10 +83,8 @@ output "sensitive" {
   return { ...site, step, write, expectDeployed };
 }
 
-for (const [index, [title, engine]] of allEngines.entries()) {
-  test(`${title} marks only vaulted values, and logs in with a vaulted password`, {
-    tags: index < 2 ? [] : ["exhaustive"],
-  }, async () => {
+for (const [title, engine] of allEngines) {
+  test(`${title} marks only vaulted values, and logs in with a vaulted password`, async () => {
     const { conn3x, expectDeployed } = await openCircuit(engine);
     expect(await conn3x(withPassword, "plan", "-out=saved")).toEqual(success);
     expect(await conn3x(withPassword, "show", "-json", "saved")).toEqual(success);
@@ -94,9 +92,7 @@ for (const [index, [title, engine]] of allEngines.entries()) {
     expectDeployed();
   });
 
-  test(`${title} explains a wrong password and an unevaluated variable`, {
-    tags: ["exhaustive"],
-  }, async () => {
+  test(`${title} explains a wrong password and an unevaluated variable`, async () => {
     const { conn3x, write, step, findLeaks } = await openCircuit(engine);
     expect(await conn3x({}, "validate")).toEqual(success);
     expect(await conn3x({ TF_VAR_vault_password: "hunter2" }, "plan")).toEqual(
@@ -108,7 +104,7 @@ for (const [index, [title, engine]] of allEngines.entries()) {
   });
 }
 
-test("-untrusted decrypts nothing, even with the password", { tags: ["exhaustive"] }, async () => {
+test("-untrusted decrypts nothing, even with the password", async () => {
   const { conn3x, put, directory, write, step, findLeaks } = await openCircuit("embedded");
   write(step("a", "secret_content = host.vars.db_password"), ", skip_vaulted = true");
   expect(await conn3x(withPassword, "apply", "-auto-approve")).toEqual(success);
@@ -122,24 +118,20 @@ test("-untrusted decrypts nothing, even with the password", { tags: ["exhaustive
   expect(findLeaks("hunter2")).toEqual([]);
 });
 
-test.each(withTitles(findEngines()))(
-  "plain %s marks only vaulted values",
-  { tags: ["exhaustive"] },
-  async (_, engine) => {
-    const { conn3x, directory, write, step, expectDeployed } = await openCircuit("embedded");
-    const provider = await bundleProvider("provider/main.ts");
-    onTestFinished(() => rmSync(provider.directory, { recursive: true, force: true }));
+test.each(withTitles(findEngines()))("plain %s marks only vaulted values", async (_, engine) => {
+  const { conn3x, directory, write, step, expectDeployed } = await openCircuit("embedded");
+  const provider = await bundleProvider("provider/main.ts");
+  onTestFinished(() => rmSync(provider.directory, { recursive: true, force: true }));
+  expect(await conn3x({}, "compile")).toEqual(success);
+  const workspace = openWorkspace({ engine, provider, files: {}, directory, environment: withPassword });
+  for (const command of [["get"], ["validate"], ["plan", "-out=saved"]])
+    expect(await workspace.run(command)).toMatchObject({ status: 0 });
+  expect(JSON.stringify(await workspace.run(["show", "-json", "saved"]))).not.toContain("hunter2");
+  expect(await workspace.apply("saved")).toMatchObject({ status: 0 });
+  expectDeployed();
+  for (const encode of ["jsonencode", "yamlencode"]) {
+    write(step("a", `content = ${encode}([host.vars.later])`));
     expect(await conn3x({}, "compile")).toEqual(success);
-    const workspace = openWorkspace({ engine, provider, files: {}, directory, environment: withPassword });
-    for (const command of [["get"], ["validate"], ["plan", "-out=saved"]])
-      expect(await workspace.run(command)).toMatchObject({ status: 0 });
-    expect(JSON.stringify(await workspace.run(["show", "-json", "saved"]))).not.toContain("hunter2");
-    expect(await workspace.apply("saved")).toMatchObject({ status: 0 });
-    expectDeployed();
-    for (const encode of ["jsonencode", "yamlencode"]) {
-      write(step("a", `content = ${encode}([host.vars.later])`));
-      expect(await conn3x({}, "compile")).toEqual(success);
-      expect(JSON.stringify(await workspace.run(["plan"]))).toContain("group_vars/all/main.yml:1:");
-    }
-  },
-);
+    expect(JSON.stringify(await workspace.run(["plan"]))).toContain("group_vars/all/main.yml:1:");
+  }
+});

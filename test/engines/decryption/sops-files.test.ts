@@ -156,7 +156,7 @@ describe.runIf(hasEncryptionTools)("sops files", () => {
     );
   };
   test("returns random documents unchanged", roundTrip(8));
-  test("returns many random documents unchanged", { tags: ["exhaustive"], timeout: 300_000 }, roundTrip(400));
+  test("returns many random documents unchanged", { timeout: 300_000 }, roundTrip(400));
 
   describe("a modified file", () => {
     let lines: string[];
@@ -183,9 +183,7 @@ describe.runIf(hasEncryptionTools)("sops files", () => {
       expect(() => decryptWithSops("a.yaml", text)).toThrow();
     });
 
-    test("never yields other data or an internal error after any single changed character", {
-      tags: ["exhaustive"],
-    }, () => {
+    test("never yields other data or an internal error after any single changed character", () => {
       const text = lines.join("\n");
       const outcomes = new Set<string>();
       for (let at = 0; at < text.length; at++) {

@@ -42,10 +42,8 @@ describe.runIf(hasEncryptionTools)("an encrypted variables file", () => {
     withKey = { SOPS_AGE_KEY: key.identity };
   });
 
-  for (const [index, [title, engine]] of allEngines.entries()) {
-    test(`is decrypted for ${title} with the usual precedence, and is not stored`, {
-      tags: index < 2 ? [] : ["exhaustive"],
-    }, async () => {
+  for (const [title, engine] of allEngines) {
+    test(`is decrypted for ${title} with the usual precedence, and is not stored`, async () => {
       const { conn3x, readHostFile, findLeaks } = await openCircuit(engine);
       expect(await conn3x(withKey, "plan", "-out=saved", ...options)).toEqual(
         success('not declared: "unused"'),
@@ -59,8 +57,7 @@ describe.runIf(hasEncryptionTools)("an encrypted variables file", () => {
       expect(findLeaks()).toEqual([]);
     });
 
-    const tags = engine === "embedded" ? [] : ["exhaustive"];
-    test(`is never deployed as ENC[…] by ${title}`, { tags }, async () => {
+    test(`is never deployed as ENC[…] by ${title}`, async () => {
       const { conn3x, put, path } = await openCircuit(
         engine,
         '"a=${yamldecode(file("secrets.yaml")).db.password}"',
@@ -72,7 +69,7 @@ describe.runIf(hasEncryptionTools)("an encrypted variables file", () => {
       expect(existsSync(path("a"))).toBe(false);
     });
 
-    test(`is not quoted in the errors of ${title}`, { tags: ["exhaustive"] }, async () => {
+    test(`is not quoted in the errors of ${title}`, async () => {
       const { conn3x, put, findLeaks } = await openCircuit(engine);
       put("port.tf", 'variable "port" { type = number }');
       for (const text of ['port = "a-HUSH"', 'port = "a-HUSH', "port = a-HUSH", "port = HUSH()"]) {
@@ -94,7 +91,7 @@ describe.runIf(hasEncryptionTools)("an encrypted variables file", () => {
     expect(await conn3x(withKey, "validate", ...options)).toEqual(success('in clear text: "unused"'));
   });
 
-  test("can be copied to a host as a whole", { tags: ["exhaustive"] }, async () => {
+  test("can be copied to a host as a whole", async () => {
     const { conn3x, readHostFile } = await openCircuit("embedded", 'file("secrets.yaml")');
     expect(await conn3x({}, "apply", "-auto-approve")).toEqual(success());
     expect(readHostFile("a")).toContain("password: ENC[");

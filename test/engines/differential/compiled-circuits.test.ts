@@ -143,7 +143,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     ]);
   });
 
-  it("produces the same plan from HCL and from JSON", { tags: ["exhaustive"] }, async () => {
+  it("produces the same plan from HCL and from JSON", async () => {
     const [hcl, json] = await Promise.all(
       [emitHcl, emitJson].map(async (emit) => {
         const workspace = workspaceWith(compileAsModules(emit));

@@ -43,7 +43,7 @@ describe.skipIf(tofu === undefined).each(Object.entries(generatedCalls))("%s", (
     compareCalls(fc.sample(generator, { seed, numRuns: 150 }));
   });
 
-  it("returns the same results as OpenTofu for 2,000 more calls", { tags: ["exhaustive"] }, () => {
+  it("returns the same results as OpenTofu for 2,000 more calls", () => {
     compareCalls(fc.sample(generator, { seed: seed + 1, numRuns: 2000 }));
   });
 });
@@ -53,7 +53,7 @@ describe.skipIf(tofu === undefined)("base64gzip with long strings", () => {
     compareCalls(fc.sample(longGzipCall, { seed, numRuns: 3, unbiased: true }));
   });
 
-  it("returns the same results as OpenTofu for 20 more calls", { tags: ["exhaustive"] }, () => {
+  it("returns the same results as OpenTofu for 20 more calls", () => {
     compareCalls(fc.sample(longGzipCall, { seed: seed + 1, numRuns: 20 }));
   });
 });

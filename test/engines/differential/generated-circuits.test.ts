@@ -1,8 +1,6 @@
 /**
  * Checks with real engines that randomly generated circuits compile to valid HCL and JSON, and that the HCL is
  * canonically formatted. One engine run covers all circuits.
- *
- * @module-tag exhaustive
  */
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";

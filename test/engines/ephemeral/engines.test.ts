@@ -124,15 +124,12 @@ describe.skipIf(lacksPrograms)("ephemeral resources", () => {
   ];
   for (const { runner, engine } of runs) {
     const title = runner === "embedded" ? runner : `${runner} ${engine.name}`;
-    const isDefault = runner === "embedded" || title === "plain tofu";
     const start = (files: Readonly<Record<string, string>> = {}) => {
       const workspace = open(engine, { "s.yaml": sopsFile, "out/.keep": "", ...files });
       return { workspace, apply: applyWith(program, engine, workspace, runner) };
     };
 
-    test(`${title}: logs in with a password from Vault, whose secret ID comes from sops`, {
-      tags: isDefault ? [] : ["exhaustive"],
-    }, async () => {
+    test(`${title}: logs in with a password from Vault, whose secret ID comes from sops`, async () => {
       const { workspace, apply } = start();
       const login = `approle {\nrole_id = "${role.roleId}"\nsecret_id = local.secrets.secret_id\n}`;
       const text =
@@ -150,9 +147,7 @@ describe.skipIf(lacksPrograms)("ephemeral resources", () => {
       expect((await vault.call("LIST", "auth/token/accessors")).data.keys).toHaveLength(1);
     });
 
-    test(`${title}: refreshes and destroys with a password from a direct call of sops`, {
-      tags: ["exhaustive"],
-    }, async () => {
+    test(`${title}: refreshes and destroys with a password from a direct call of sops`, async () => {
       const { workspace, apply } = start();
       const text = circuit(
         'provider::conn3x::sops("s.yaml").login',
@@ -165,9 +160,7 @@ describe.skipIf(lacksPrograms)("ephemeral resources", () => {
       expect(readdirSync(join(workspace.directory, "out"))).toEqual([".keep"]);
     });
 
-    test(`${title}: passes a step's credential from Vault to the refresh`, {
-      tags: ["exhaustive"],
-    }, async () => {
+    test(`${title}: passes a step's credential from Vault to the refresh`, async () => {
       const { workspace, apply } = start();
       const step = `step "token" {
         command {
@@ -185,7 +178,7 @@ describe.skipIf(lacksPrograms)("ephemeral resources", () => {
       expect(findLeaks(workspace)).toEqual([]);
     });
 
-    test(`${title}: takes secrets from .tf files and child modules`, { tags: ["exhaustive"] }, async () => {
+    test(`${title}: takes secrets from .tf files and child modules`, async () => {
       const selection = engine.name === "terraform" ? "provider = conn3x.secrets" : "";
       writeFileSync(join(keys, "password"), "vault password");
       writeFileSync(join(keys, "vault.txt"), "planted-ansible");

@@ -33,7 +33,6 @@ const library: WorkerLibrary = createRequire(import.meta.url)(
   join(dirname(builtProgram.file), "worker/index.cjs"),
 );
 const getHistoryPath = (name: string): string => join(import.meta.dirname, `fixtures/conn3x-${name}.json`);
-const exhaustive = { tags: ["exhaustive"] };
 
 interface Script {
   readonly stages?: readonly StageSummary[];
@@ -251,7 +250,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     expect((await run.readHistory()).match(/"name":\s*"applyStage"/g)).toHaveLength(1);
   });
 
-  test("does not accept the first approval again after a canary batch", exhaustive, async () => {
+  test("does not accept the first approval again after a canary batch", async () => {
     const run = await start({ stages: [{ shards: [0] }, { shards: [1], needsApproval: true }] });
     await run.planned();
     await run.handle.approve("digest");
@@ -265,7 +264,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     expect(await run.finished()).toMatchObject({ result: "applied", completedStages: 2 });
   });
 
-  test("releases the shards when the approval expires", exhaustive, async () => {
+  test("releases the shards when the approval expires", async () => {
     const run = await start({}, { approvalTimeout: 1 });
     expect(await run.finished()).toMatchObject({
       result: "cancelled",
@@ -315,7 +314,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     await run.finished();
   });
 
-  test("lets a worker record an apply unless its client has done so", exhaustive, async () => {
+  test("lets a worker record an apply unless its client has done so", async () => {
     const runs = await Promise.all([start({}), start({})]);
     for (const run of runs) {
       await run.planned();
@@ -329,44 +328,40 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     recordHistory("runs-v1-without-client", await runs[1].readHistory());
   });
 
-  test(
-    "checks all shards of a busy zone, and fails only the shards that are refused or have no worker",
-    exhaustive,
-    async () => {
-      const schedule = "hourly";
-      const run = { id: "3f9a1c2b7d10", workspace: "default", version, bundle: "bundle", schedule };
-      // The worker has four slots, so the last shard of the zone "a" waits for longer than the timeout.
-      const ids = ["a-1", "a-2", "a-3", "a-4", "a-5", "b-1", "dmz-1"];
-      const shards = ids.map((id) => ({ id, zone: id.split("-")[0] }));
-      const [calls, reported]: [string[], unknown[]] = [[], []];
-      scripts.set(schedule, {
-        calls,
-        async execute({ name, task }) {
-          const { round, failures } = task as { readonly round?: number; readonly failures?: unknown[] };
-          if (name === "startCheck") return { result: { run, shards } };
-          if (name === "finishCheck") return { result: reported.push(...failures!) };
-          if (task.shard === "b-1") return refuse(true);
-          if (name === "checkShard" && round === 0 && calls.length <= 6) await delay(4000);
-          return { result: { status: round === 0 ? "incomplete" : "planned", hasUnmatched: false } };
-        },
-      });
-      const args = [{ workspace: "default", schedule, workerTimeout: 2500 }];
-      await temporal.request(
-        (client) =>
-          client.workflow.execute("conn3xCheck", { workflowId: "check", taskQueue: workflowQueue, args }),
-        60_000,
-      );
-      expect(reported.sort()).toEqual([
-        ["b-1", "test-problem"],
-        ["dmz-1", "zone-without-worker"],
-      ]);
-      expect(calls.filter((call) => call.startsWith("checkShard a"))).toHaveLength(10);
-      recordHistory(
-        "runs-v1-check",
-        await server.run("workflow", "show", "--workflow-id=check", "--output=json"),
-      );
-    },
-  );
+  test("checks all shards of a busy zone, and fails only the shards that are refused or have no worker", async () => {
+    const schedule = "hourly";
+    const run = { id: "3f9a1c2b7d10", workspace: "default", version, bundle: "bundle", schedule };
+    // The worker has four slots, so the last shard of the zone "a" waits for longer than the timeout.
+    const ids = ["a-1", "a-2", "a-3", "a-4", "a-5", "b-1", "dmz-1"];
+    const shards = ids.map((id) => ({ id, zone: id.split("-")[0] }));
+    const [calls, reported]: [string[], unknown[]] = [[], []];
+    scripts.set(schedule, {
+      calls,
+      async execute({ name, task }) {
+        const { round, failures } = task as { readonly round?: number; readonly failures?: unknown[] };
+        if (name === "startCheck") return { result: { run, shards } };
+        if (name === "finishCheck") return { result: reported.push(...failures!) };
+        if (task.shard === "b-1") return refuse(true);
+        if (name === "checkShard" && round === 0 && calls.length <= 6) await delay(4000);
+        return { result: { status: round === 0 ? "incomplete" : "planned", hasUnmatched: false } };
+      },
+    });
+    const args = [{ workspace: "default", schedule, workerTimeout: 2500 }];
+    await temporal.request(
+      (client) =>
+        client.workflow.execute("conn3xCheck", { workflowId: "check", taskQueue: workflowQueue, args }),
+      60_000,
+    );
+    expect(reported.sort()).toEqual([
+      ["b-1", "test-problem"],
+      ["dmz-1", "zone-without-worker"],
+    ]);
+    expect(calls.filter((call) => call.startsWith("checkShard a"))).toHaveLength(10);
+    recordHistory(
+      "runs-v1-check",
+      await server.run("workflow", "show", "--workflow-id=check", "--output=json"),
+    );
+  });
 
   test("refuses a run of another version", async () => {
     const run = await start({}, {}, "9.9.9");
@@ -377,7 +372,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     expect(run.listCalls("").sort()).toEqual(["releaseReservation a-1", "releaseReservation b-1"]);
   });
 
-  test("releases the shards after a cancellation with Temporal's CLI", exhaustive, async () => {
+  test("releases the shards after a cancellation with Temporal's CLI", async () => {
     const run = await start({});
     await run.planned();
     await server.run("workflow", "cancel", `--workflow-id=conn3x-${run.id}`);
@@ -385,7 +380,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     expect(run.listCalls("releaseShard")).toHaveLength(2);
   });
 
-  test("reports a terminated workflow", exhaustive, async () => {
+  test("reports a terminated workflow", async () => {
     const run = await start({});
     await server.run("workflow", "terminate", `--workflow-id=conn3x-${run.id}`);
     expect(await run.finished()).toMatchObject({
@@ -394,7 +389,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     });
   });
 
-  test("names a zone without a worker, and can still be cancelled", exhaustive, async () => {
+  test("names a zone without a worker, and can still be cancelled", async () => {
     const run = await start({}, { shards: ["a", "dmz"].map((zone) => ({ id: `${zone}-1`, zone })) });
     const { diagnostics } = await run.until((status) => status.diagnostics.length > 0);
     expect(diagnostics).toMatchObject([
@@ -405,10 +400,7 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
     expect(run.listCalls("release")).toEqual(["releaseShard a-1", "releaseReservation dmz-1"]);
   });
 
-  test("retries a failed activity, and survives a restart of Temporal", {
-    ...exhaustive,
-    timeout: 180_000,
-  }, async () => {
+  test("retries a failed activity, and survives a restart of Temporal", { timeout: 180_000 }, async () => {
     let attempts = 0;
     let warnings: unknown;
     const run = await start({

@@ -80,13 +80,13 @@ test.skipIf(!ansible)(
   () => compareWithAnsible("embedded", []),
 );
 
-test.skipIf(!ansible)("OpenTofu does the same", { timeout: 300_000, tags: ["exhaustive"] }, () =>
+test.skipIf(!ansible)("OpenTofu does the same", { timeout: 300_000 }, () =>
   compareWithAnsible("tofu", ["-engine=tofu"]),
 );
 
 test.skipIf(!ansible)(
   "procedures follow serial, run_once, delegate_to, until, rescue and always",
-  { timeout: 300_000, tags: ["exhaustive"] },
+  { timeout: 300_000 },
   async () => {
     const [playbook, inventory] = ["keywords/procedures.yml", "keywords/inventory/hosts"];
     const files = await runAnsible(["-i", inventory, playbook], 2);

@@ -102,9 +102,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     readFileSync(join(host.root, "run/units/web.service/active"), "utf8").trim();
 
   // `contract.test.ts` covers this life cycle, and `test/e2e/engines/tofu.test.ts` covers it with handlers.
-  it("plans, applies, plans no changes, reverts drift, updates and destroys", {
-    tags: ["exhaustive"],
-  }, async () => {
+  it("plans, applies, plans no changes, reverts drift, updates and destroys", async () => {
     const { write, plan, apply, destroy, state } = open(main('"hello\\n"'));
     const first = await plan();
     expect(first.status, first.stdout + first.stderr).toBe(2);
@@ -145,7 +143,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     expect(existsSync(join(host.root, "site"))).toBe(false);
   });
 
-  it("recreates a deleted file and runs the handler", { tags: ["exhaustive"] }, async () => {
+  it("recreates a deleted file and runs the handler", async () => {
     const { plan, apply } = open(main('"hello\\n"'));
     await expectSuccess(apply());
     const before = invocation();
@@ -157,9 +155,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(0);
   });
 
-  it("replaces a file when its path changes, and updates it in place when its mode changes", {
-    tags: ["exhaustive"],
-  }, async () => {
+  it("replaces a file when its path changes, and updates it in place when its mode changes", async () => {
     const { write, plan, apply } = open(main('"hello\\n"'));
     await expectSuccess(apply());
     write("main.tf", main('"hello\\n"', 'mode = "0600"'));
@@ -173,9 +169,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(0);
   });
 
-  it("plans content that is unknown until apply, and applies consistently with the plan", {
-    tags: ["exhaustive"],
-  }, async () => {
+  it("plans content that is unknown until apply, and applies consistently with the plan", async () => {
     const later = 'resource "terraform_data" "later" { input = "v1" }\n';
     const text = main('"is ${terraform_data.later.output}\\n"') + later;
     const { write, plan, apply } = open(text);
@@ -190,7 +184,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(0);
   });
 
-  it("plans for a host whose address is unknown until apply", { tags: ["exhaustive"] }, async () => {
+  it("plans for a host whose address is unknown until apply", async () => {
     const machine = `resource "terraform_data" "machine" { input = "${host.address}" }\n`;
     const text = main('"hello\\n"').replace(`"${host.address}"`, "terraform_data.machine.output") + machine;
     const { plan, apply } = open(text);
@@ -248,9 +242,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     expect(host.connections()).toBe(1);
   });
 
-  it("plans from the prior state if the provider's login is unknown until apply", {
-    tags: ["exhaustive"],
-  }, async () => {
+  it("plans from the prior state if the provider's login is unknown until apply", async () => {
     const later = `terraform {
   required_providers {
     conn3x = { source = "registry.opentofu.org/conn3x/conn3x" }
@@ -280,9 +272,7 @@ resource "conn3x_file" "note" {
     expect((await plan()).status).toBe(0);
   });
 
-  it("keeps the prior state and warns if the host is unreachable", {
-    tags: ["exhaustive"],
-  }, async () => {
+  it("keeps the prior state and warns if the host is unreachable", async () => {
     const { plan, apply } = open(main('"hello\\n"'));
     await expectSuccess(apply());
     await host.close();
@@ -291,9 +281,7 @@ resource "conn3x_file" "note" {
     expect(planned.stdout).toMatch(/Warning/);
   });
 
-  it("reports the path that blocks an apply, and succeeds once it is removed", {
-    tags: ["exhaustive"],
-  }, async () => {
+  it("reports the path that blocks an apply, and succeeds once it is removed", async () => {
     const { plan, apply } = open(main('"hello\\n"'));
     writeFileSync(join(host.root, "site"), "in the way");
     const applied = await apply();

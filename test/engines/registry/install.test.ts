@@ -156,9 +156,7 @@ resource "conn3x_file" "note" {
     expect(installed.filter((path) => path.includes("terraform-provider-"))).toEqual([]);
   });
 
-  test("applies a compiled circuit from the default address, through a plugin cache with a space in its path", {
-    tags: ["exhaustive"],
-  }, async () => {
+  test("applies a compiled circuit from the default address, through a plugin cache with a space in its path", async () => {
     const circuit = `circuit "self" {
   hosts = { here = { address = "localhost", transport = "local" } }
   step "note" {
@@ -178,7 +176,7 @@ resource "conn3x_file" "note" {
     await succeed(workspace, "plan", "-detailed-exitcode");
   });
 
-  test("passes the smoke test of the release workflow", { tags: ["exhaustive"] }, async () => {
+  test("passes the smoke test of the release workflow", async () => {
     const script = join(import.meta.dirname, "../../../scripts/release/smoke-test.sh");
     const env = { PATH: process.env.PATH, HOME: mkdtempSync(join(tmpdir(), "conn3x-home-")) };
     onTestFinished(() => rmSync(env.HOME, { recursive: true }));
