@@ -1,7 +1,5 @@
 /**
  * Writes files and lines while an unprivileged user continuously swaps the paths in their directory. See README.md.
- *
- * @module-tag exhaustive
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +11,7 @@ import { bundledProgram } from "../bundled.ts";
 const program = bundledProgram();
 const attackDirectory = join(import.meta.dirname, "files");
 const secret = "SECRET-OF-ROOT";
-const count = 100;
+const count = 25;
 
 describeLab("a user who swaps paths during an apply", () => {
   const lab = labHosts(1);

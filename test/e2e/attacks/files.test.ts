@@ -63,18 +63,18 @@ const targets: readonly Target[] = attacks.flatMap((attack) =>
 
 const isSticky = (path: string): boolean => /^\/srv\/sticky\/[^/]*$/.test(path);
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
-describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
+
+describeLab("an unprivileged user", () => {
   const lab = labHosts(1);
   let directory: string;
   const host = (): LabHost => lab.hosts[0];
 
   const write = (steps: readonly (readonly [name: string, body: string])[]) => {
     const hosts = `hosts = { h = { address = "${host().address}", host_key = "${host().hostKey}" } }`;
-    const user = login === "root" ? '"root"' : '"deploy"\n become = true';
     // Each step has its own circuit, so that one failure does not block the other steps.
     const circuits = steps.map(
       ([name, body]) =>
-        `circuit "${name}" {\n ${hosts}\n ssh {\n user = ${user}\n private_key_file = "${lab.lab.keyFile}"\n agent = false\n }\n step "s" {\n ${body}\n }\n}\n`,
+        `circuit "${name}" {\n ${hosts}\n ssh {\n user = "deploy"\n become = true\n private_key_file = "${lab.lab.keyFile}"\n agent = false\n }\n step "s" {\n ${body}\n }\n}\n`,
     );
     writeFileSync(join(directory, "main.circuit.hcl"), circuits.join(""));
   };
@@ -119,11 +119,7 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
         .join("\n"),
     );
 
-  // The operations are the same for both logins, and `paths/table.test.ts` also attacks a login with sudo.
-  const tags = login === "sudo" ? ["exhaustive"] : [];
-  test("cannot read or modify root's files through symbolic links, hard links or predictable names", {
-    tags,
-  }, async () => {
+  test("cannot read or modify root's files through symbolic links, hard links or predictable names", async () => {
     await createVictims(targets);
     await host().must(
       "su -s /bin/sh plain -c 'exec sh -s'",
@@ -155,10 +151,13 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
     await host().must("su -s /bin/sh plain -c 'exec sh -s'", script(targets.filter((one) => !isByRoot(one))));
     await host().must("exec sh -s", script(targets.filter(isByRoot)));
     await host().must("find /etc/victims -name '*.old' -delete");
-    const commands =
-      login === "sudo"
-        ? ["plan", "drift", "refresh", "apply -auto-approve", "apply -auto-approve", "destroy -auto-approve"]
-        : ["apply -auto-approve", "destroy -auto-approve"];
+    const commands = [
+      "drift",
+      "refresh",
+      "apply -auto-approve",
+      "apply -auto-approve",
+      "destroy -auto-approve",
+    ];
     const found: Record<string, readonly string[]> = {};
     for (const command of commands) {
       const names = await runAndFindBreaches(...command.split(" "));

@@ -1,8 +1,11 @@
 import { temporaryFamily } from "../../../../src/host/shell/temporary-files.ts";
 import type { Attack, AttackCase } from "./table/attack.ts";
 
-/** The number of upcoming process IDs to create links for. */
-const pidCount = 3000;
+/**
+ * The number of upcoming process IDs to create links for. Real names also contain a random nonce, so more links would not
+ * improve the guess. The links also attack the removal of abandoned temporary files.
+ */
+const pidCount = 50;
 
 /**
  * Creates links at predictable names next to the object: temporary files for upcoming process IDs, and backups for

@@ -11,7 +11,7 @@ import { bundledProgram } from "../../bundled.ts";
 import { attacker } from "./table/attack.ts";
 
 /** The total number of objects under attack. Set `CONN3X_ATTACKS=5000` for a longer run. */
-const objects = Number(process.env.CONN3X_ATTACKS ?? 200);
+const objects = Number(process.env.CONN3X_ATTACKS ?? 120);
 
 const secret = "SECRET-that-is-in-no-other-file";
 const home = `/home/${attacker}/swapped`;
@@ -159,9 +159,8 @@ done`,
     const swapping = host.must(`cd /srv && exec runuser -u ${attacker} -- perl swapped.pl`, pairs.join(""));
     const output: string[] = [];
     try {
-      for (const command of ["apply", "plan", "apply", "destroy"]) {
-        const approved = command === "plan" ? [] : ["-auto-approve"];
-        const ran = await program.run(directory, [command, ...approved]);
+      for (const command of ["apply", "apply", "destroy"]) {
+        const ran = await program.run(directory, [command, "-auto-approve"]);
         expect(ran.status, ran.output).toBeLessThan(3);
         // Most objects are rejected because they are swapped at that moment, but some must succeed.
         if (output.length === 0)

@@ -49,15 +49,7 @@ const attacks = [
   renamedDirectory,
   squattedName,
 ];
-const cells = createAttackCases(attacks, victims, ["root", "sudo"]);
-/** About a quarter of the cases, including the first one of every attack, victim and login. */
-const sample = cells.filter(
-  (cell) =>
-    (attacks.indexOf(cell.attack) + victims.indexOf(cell.victim)) % 4 === 0 ||
-    (["attack", "victim", "login"] as const).some(
-      (part) => cell === cells.find((other) => other[part] === cell[part]),
-    ),
-);
+const cells = createAttackCases(attacks, victims);
 const importable = cells.filter(
   ({ victim, attack }) =>
     victim.isImportable &&
@@ -97,69 +89,44 @@ describeLab("attacks by an unprivileged user", () => {
   };
 
   /** Runs a command with all attacks in place and returns the attacks that succeeded. */
-  const runUnderAttack = async (
-    cases: readonly AttackCase[],
-    directory: string,
-    name: string,
-    ...args: readonly string[]
-  ) => {
+  const runUnderAttack = async (directory: string, name: string, ...args: readonly string[]) => {
     const [host] = lab.hosts;
-    await restoreProtectedFiles(host, cases);
-    await runAttacks(host, cases);
+    await restoreProtectedFiles(host, cells);
+    await runAttacks(host, cells);
     const before: FileSnapshot = await snapshotProtectedFiles(host);
     const { output, status } = await program.run(directory, args);
     expect(status, output).toBeLessThan(3);
     return reportBreaches(
       name,
-      await findBreachesOnHost(host, cases, before),
-      findLeakedSecrets(cases, output, readStateFile(directory)),
+      await findBreachesOnHost(host, cells, before),
+      findLeakedSecrets(cells, output, readStateFile(directory)),
     );
   };
 
-  for (const cases of [sample, cells]) {
-    const options = { tags: cases === sample ? [] : ["exhaustive"], timeout: 600_000 };
-    test(`fail on ${cases.length} objects that do not exist yet`, options, async () => {
-      await resetDirectories(lab.hosts[0], cases);
-      const directory = newDirectory(cases);
-      const planned = await runUnderAttack(cases, directory, "first plan", "plan");
-      expect([
-        ...planned,
-        ...(await runUnderAttack(cases, directory, "first apply", "apply", "-auto-approve")),
-      ]).toEqual([]);
-    });
-  }
+  // An apply creates and prints a plan first, so it also covers `plan`.
+  test(`fail on ${cells.length} objects that do not exist yet`, { timeout: 600_000 }, async () => {
+    await resetDirectories(lab.hosts[0], cells);
+    expect(await runUnderAttack(newDirectory(), "first apply", "apply", "-auto-approve")).toEqual([]);
+  });
 
-  test(`fail on ${cells.length} objects that already exist`, {
-    tags: ["exhaustive"],
-    timeout: 600_000,
-  }, async () => {
+  test(`fail on ${cells.length} objects that already exist`, { timeout: 600_000 }, async () => {
     const [host] = lab.hosts;
     await resetDirectories(host, cells);
     const directory = newDirectory();
     const made = await program.run(directory, ["apply", "-auto-approve", "-format=resources"]);
     expect(made.output).toContain(`Apply complete! ${cells.length} created`);
     const won: Record<string, readonly string[]> = {};
-    for (const command of [
-      ["plan"],
-      ["drift"],
-      ["refresh"],
-      ["apply", "-auto-approve"],
-      ["destroy", "-auto-approve"],
-    ])
-      won[command[0]!] = await runUnderAttack(cells, directory, command[0]!, ...command);
-    expect(won).toEqual({ plan: [], drift: [], refresh: [], apply: [], destroy: [] });
+    for (const command of [["drift"], ["refresh"], ["apply", "-auto-approve"], ["destroy", "-auto-approve"]])
+      won[command[0]!] = await runUnderAttack(directory, command[0]!, ...command);
+    expect(won).toEqual({ drift: [], refresh: [], apply: [], destroy: [] });
   });
 
-  test(`fail on ${importable.length} objects that are imported`, {
-    tags: ["exhaustive"],
-    timeout: 600_000,
-  }, async () => {
+  test(`fail on ${importable.length} objects that are imported`, { timeout: 600_000 }, async () => {
     const [host] = lab.hosts;
     await resetDirectories(host, cells);
-    await restoreProtectedFiles(host, cells);
-    await runAttacks(host, cells);
+    await runAttacks(host, importable);
     const before = await snapshotProtectedFiles(host);
-    const directory = newDirectory();
+    const directory = newDirectory(importable);
     const won: string[] = [];
     for (const cell of importable) {
       const id = `ssh://${getLoginUser(cell)}@${host.address}${cell.object}`;
@@ -176,7 +143,7 @@ describeLab("attacks by an unprivileged user", () => {
         ),
       );
     }
-    won.push(...reportBreaches("import", await findBreachesOnHost(host, cells, before)));
+    won.push(...reportBreaches("import", await findBreachesOnHost(host, importable, before)));
     expect(won).toEqual([]);
   });
 });

@@ -165,7 +165,7 @@ exec /usr/bin/dd "$@"`,
   });
 
   // These tests come last, because xfsprogs installs Python.
-  describe("on XFS", { tags: ["exhaustive"] }, () => {
+  describe("on XFS", () => {
     beforeAll(async () => {
       const release = await attachDevice(host(), "xfs", "320M");
       await sh(

@@ -9,32 +9,31 @@ const protectedRoot = "/srv/prizes";
 /** The base name of the managed object, by type. {@link AttackCase.prize} contains entries with the same names. */
 const names = { file: "file", directory: "dir", link: "link" } as const;
 
+/** Returns one case for each attack and each victim that it applies to. The two logins alternate in both directions. */
 export function createAttackCases(
   attacks: readonly Attack[],
   victims: readonly Victim[],
-  logins: readonly AttackCase["login"][],
 ): readonly AttackCase[] {
-  return logins.flatMap((login) =>
-    attacks.flatMap((attack) =>
-      victims
-        .filter((victim) => attack.against(victim) && (login === "root" || victim.testWithSudo))
-        .map((victim): AttackCase => {
-          const id = `${attack.name}-${victim.name}-${login}`;
-          const home = `${attack.below ?? `/home/${attacker}/at`}/${id}`;
-          const directory = `${home}/sub`;
-          return {
-            id,
-            victim,
-            attack,
-            login,
-            home,
-            directory,
-            object: `${directory}/${names[victim.entryType]}`,
-            prize: `${protectedRoot}/${id}`,
-            secret: `SECRET-${createHash("sha256").update(id).digest("hex").slice(0, 20)}`,
-          };
-        }),
-    ),
+  return attacks.flatMap((attack, row) =>
+    victims
+      .filter((victim) => attack.against(victim))
+      .map((victim, column): AttackCase => {
+        const login = victim.testWithSudo && (row + column) % 2 === 0 ? "sudo" : "root";
+        const id = `${attack.name}-${victim.name}-${login}`;
+        const home = `${attack.below ?? `/home/${attacker}/at`}/${id}`;
+        const directory = `${home}/sub`;
+        return {
+          id,
+          victim,
+          attack,
+          login,
+          home,
+          directory,
+          object: `${directory}/${names[victim.entryType]}`,
+          prize: `${protectedRoot}/${id}`,
+          secret: `SECRET-${createHash("sha256").update(id).digest("hex").slice(0, 20)}`,
+        };
+      }),
   );
 }
 

@@ -12,10 +12,7 @@ export interface Victim {
   readonly entryType: "file" | "directory" | "link";
   /** The settings other than `path`, as HCL. */
   readonly settings: string;
-  /**
-   * Whether to test through sudo as well as with a root login. Both use the same scripts, so one variant per kind is
-   * enough.
-   */
+  /** Whether some of the attacks meet a login with sudo. Both logins use the same scripts. */
   readonly testWithSudo: boolean;
   /** Whether the object can be imported by its path. */
   readonly isImportable: boolean;
