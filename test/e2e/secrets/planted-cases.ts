@@ -223,5 +223,5 @@ const containers: PlantedGroup = {
   ],
 };
 
-/** The groups. Only the first one needs no further packages. */
-export const plantedGroups: readonly PlantedGroup[] = [basics, transfers, postgresql, mariadb, containers];
+/** The groups, by name. Only `basics` needs no further packages. */
+export const plantedGroups = { basics, transfers, postgresql, mariadb, containers } as const;

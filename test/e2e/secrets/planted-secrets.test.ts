@@ -1,137 +1,19 @@
-/**
- * Plants a different ephemeral secret in every write-only setting, and searches for it in output, logs, states, journals,
- * history, saved plans, temporary files and argument lists, on the controller and on the host.
- */
-import { randomBytes } from "node:crypto";
-import { beforeAll, describe, expect, test } from "vitest";
+/** Searches for the secrets of files, accounts and scripts after runs of the embedded engine. */
+import { expect, test } from "vitest";
 import { kinds } from "../../../src/resources/index.ts";
 import { writeOnlySettings } from "../../../src/values/schema/attribute-flags.ts";
-import { findEngines } from "../../engines/engine.ts";
-import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
-import { createCircuitFixture } from "../circuit-fixture.ts";
-import { step } from "../diagnostics/diagnostic-cases.ts";
-import { type PlantedCase, type PlantedGroup, plantedGroups } from "./planted-cases.ts";
-import { findLeaks } from "./secret-traces.ts";
-import { type EngineUse, filterTrace, traceOptions, traceProject } from "./traced-project.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
+import { plantedGroups } from "./planted-cases.ts";
+import { definePlantedTests } from "./planted-suite.ts";
 
 test("has a case for every write-only setting", () => {
   const declared = [...kinds.values()].flatMap(({ type, schema }) =>
     writeOnlySettings(schema).map(({ name }) => `${type}.${name}`),
   );
-  const planted = plantedGroups
+  const planted = Object.values(plantedGroups)
     .flatMap(({ cases }) => cases)
     .flatMap(({ kind, secrets }) => Object.keys(secrets).map((name) => `conn3x_${kind}.${name}`));
   expect(new Set(planted), "Add the setting to planted-cases.ts.").toEqual(new Set(declared));
 });
 
-const getKey = ({ kind }: PlantedCase, setting: string): string => `${kind}.${setting}`;
-
-/** Returns a new secret for each write-only setting. The slash makes its URL encoding differ. */
-const generateSecrets = ({ cases }: PlantedGroup): Readonly<Record<string, string>> =>
-  Object.fromEntries(
-    cases.flatMap((one) =>
-      Object.keys(one.secrets).map((name) => [
-        getKey(one, name),
-        `Pl4nted/${randomBytes(8).toString("hex")}`,
-      ]),
-    ),
-  );
-
-function renderCase(one: PlantedCase, index: number): string {
-  const secrets = Object.entries(one.secrets).map(
-    ([name, value]) =>
-      `${name} = ${value.replace("SECRET", () => `\${var.secrets["${getKey(one, name)}"]}`)}`,
-  );
-  const block = step(`s${index}`, one.kind.replace(/_action$/, ""), [one.settings, ...secrets].join("; "));
-  if (!one.kind.endsWith("_action")) return block;
-  return `step "notifier" {\nnotify = [handler.s${index}]\ncommand {\nrun = "true"\n}\n}\n${block.replace("step", "handler")}`;
-}
-
-const variable = 'variable "secrets" {\ntype = map(string)\nephemeral = true\n}';
-
-const engineUses: readonly (readonly [title: string, use: EngineUse])[] = [
-  ["the embedded engine", { program: "embedded", isDirect: false }],
-  ...findEngines().flatMap(({ name, program }) => [
-    [`-engine=${name}`, { program, isDirect: false }] as const,
-    [`plain ${name}`, { program, isDirect: true }] as const,
-  ]),
-];
-
-describeLab("secrets in write-only settings", () => {
-  const lab = labHosts(1);
-  const conn3x = bundledProgram();
-  const must = (script: string) => lab.hosts[0].must(`set -e\n${script}`);
-  const canary = "printf Can4ry-file >/tmp/canary; rm /tmp/canary; /bin/true Can4ry-argument";
-
-  beforeAll(() => must("apt-get install -qy strace; mkdir /srv/planted").then(() => undefined));
-
-  /** Runs `work` while strace follows all new SSH sessions, and returns the trace. */
-  async function traceHost(work: () => Promise<void>): Promise<string> {
-    await must(`pid=$(systemctl show -P MainPID ssh)
-systemd-run -q --collect --unit=trace strace ${traceOptions} -o /srv/trace -p "$pid"
-while grep -q '^TracerPid:.0$' /proc/$pid/status; do sleep 0.05; done`);
-    await work().finally(() => must("systemctl stop trace"));
-    return must("cat /srv/trace; rm /srv/trace");
-  }
-
-  async function checkGroup(group: PlantedGroup, use: EngineUse): Promise<void> {
-    const steps =
-      group.cases.map(renderCase).join("") +
-      step("canary", "command", `run = "${canary.replaceAll(";", " &&")}"`);
-    const { directory } = createCircuitFixture(lab, steps, variable);
-    const { evidence, compile, run } = traceProject(directory, conn3x, use);
-    const [first, second] = [generateSecrets(group), generateSecrets(group)];
-    const runHooks = (hook: "prepare" | "proof", secrets: typeof first) =>
-      must(group.cases.map((one) => one[hook]?.((name) => secrets[getKey(one, name)]!) ?? "").join("\n"));
-    const runAll = async (secrets: typeof first, ...commandLines: readonly string[]) => {
-      await runHooks("prepare", secrets);
-      for (const line of commandLines) await run(line, { TF_VAR_secrets: JSON.stringify(secrets) });
-    };
-
-    // A destroy keeps unpacked archives and releases. The next engine would adopt them without a download.
-    await must("rm -rf /srv/fetched");
-    if (use.isDirect) await compile();
-    const trace = await traceHost(async () => {
-      await runAll(first, "plan -out=saved", "show -json saved", "apply saved");
-      await runHooks("proof", first);
-      const received = new Map([["host", await must("find /srv/planted -type f -exec cat {} +")]]);
-      const missing = group.cases
-        .flatMap((one) => (one.proof ? [] : Object.keys(one.secrets).map((name) => getKey(one, name))))
-        .filter((key) => findLeaks(received, { [key]: first[key]! }).length === 0);
-      expect(missing, "These secrets did not reach the host.").toEqual([]);
-      await runAll(second, "apply -auto-approve");
-      await runHooks("proof", second);
-      await runAll(second, "destroy -auto-approve");
-    });
-
-    const isStore = (path: string) => path.startsWith("/srv/planted/") || group.stores?.test(path) === true;
-    const onHost = filterTrace(trace, isStore);
-    evidence.set("the trace of the host", onHost);
-    evidence.set(
-      "the logs and temporary files of the host",
-      await must(`journalctl -o export; find /tmp /var/tmp /dev/shm /root /home /var/log -path /var/log/journal -prune -o -type f -exec cat {} +
-find /srv/planted -name '.*' -type f -exec cat {} +`),
-    );
-    // The search must be able to find a deleted file, an argument, and the files that the engine writes.
-    expect(onHost).toMatch(/write\(\d+<\/tmp\/canary>, "Can4ry-file/);
-    expect(onHost).toContain('["/bin/true", "Can4ry-argument"]');
-    const origins = findLeaks(evidence, { canary: "Can4ry-argument" })
-      .map((leak) => leak.split("\n")[0])
-      .join("\n");
-    for (const origin of ["/saved after", "/terraform.tfstate after", "the trace of", "the output of"])
-      expect(origins).toContain(origin);
-    const log = use.isDirect ? "/engine.log after" : "/logs-";
-    expect([...evidence].some(([origin, text]) => origin.includes(log) && text !== "")).toBe(true);
-    expect([first, second].flatMap((secrets) => findLeaks(evidence, secrets))).toEqual([]);
-  }
-
-  for (const [index, group] of plantedGroups.entries())
-    describe(group.name, { tags: index === 0 ? [] : ["exhaustive"], timeout: 900_000 }, () => {
-      beforeAll(() => must(group.setUp).then(() => undefined), 500_000);
-      for (const [title, use] of engineUses)
-        test(`leave no trace with ${title}`, { tags: use.program === "embedded" ? [] : ["exhaustive"] }, () =>
-          checkGroup(group, use),
-        );
-    });
-});
+describeLab("secrets in write-only settings", () => definePlantedTests([plantedGroups.basics, "embedded"]));

@@ -77,9 +77,11 @@ describeLab("secret forms of edits", () => {
     };
   }
 
+  const secretKey = step("secret", "json_value", 'path = "/srv/s/app"; key = ["pw"]; secret_value = var.pw');
+
   const engines = [{ name: "embedded", program: "embedded" }, ...findEngines()];
   for (const { name, program } of engines)
-    describe(name, { tags: name === "embedded" ? [] : ["exhaustive"], timeout: 600_000 }, () => {
+    describe(name, { timeout: 600_000 }, () => {
       const readFiles = () => Promise.all(kinds.map((kind) => cat(`/srv/s/${kind}`)));
       const expectFiles = async (secret: string, runs: number) => {
         expect(await readFiles()).toEqual(kinds.map((kind) => edits[kind][4].replace("@", secret)));
@@ -120,8 +122,8 @@ describeLab("secret forms of edits", () => {
           yaml_value: "db.pw",
           toml_value: "pw",
         };
-        // An import finds only a block with the default markers.
-        const imported = kinds.filter((kind) => kind !== "block");
+        // An import finds only a block with the default markers. The kinds share the code for external engines.
+        const imported = name === "embedded" ? kinds.filter((kind) => kind !== "block") : (["line"] as const);
         const { configure, run, evidence } = createProject(program);
         for (const kind of kinds) await write(kind, edits[kind][4].replace("@", secrets.first));
         await write("whole", secrets.first);
@@ -162,15 +164,7 @@ describeLab("secret forms of edits", () => {
         expect(inodes.size).toBe(1);
       });
 
-      const secretKey = step(
-        "secret",
-        "json_value",
-        'path = "/srv/s/app"; key = ["pw"]; secret_value = var.pw',
-      );
-
-      test("keeps the secret out of the plans of other steps on its file", {
-        tags: ["exhaustive"],
-      }, async () => {
+      test("keeps the secret out of the plans of other steps on its file", async () => {
         const { configure, run, evidence } = createProject(program);
         const file = step("file", "file", 'path = "/srv/s/app"; mode = "0640"; content = "{}"');
         const port = step("port", "json_value", 'path = "/srv/s/app"; key = ["port"]; value = 80');
@@ -198,47 +192,7 @@ describeLab("secret forms of edits", () => {
         expect(findLeaks(evidence, { ...secrets, hash })).toEqual([]);
       });
 
-      test.each([
-        ["a link to the file", 'path = "/srv/s/link"; follow = true'],
-        ["a link to its directory", 'path = "/srv/s/current/app"'],
-      ])(
-        "keeps the secret out of the plan of a step that uses %s",
-        { tags: ["exhaustive"] },
-        async (_, alias) => {
-          const { configure, run, evidence } = createProject(program);
-          await write("app", "{}");
-          await host().must("ln -s app /srv/s/link; ln -s . /srv/s/current");
-          const withLink = (text: string) => text.replace('path = "/srv/s/app"', alias.replace("; ", "\n"));
-          const port = step("port", "json_value", 'path = "/srv/s/app"; key = ["port"]; value = 80');
-          for (const [secret, other] of [
-            [secretKey, withLink(port)],
-            [withLink(secretKey), port],
-          ] as const) {
-            configure(secret);
-            await run("apply -auto-approve");
-            configure(secret + other);
-            expect(await run("plan -out=saved")).toContain("may contain a sensitive value");
-            for (const command of ["show saved", "plan -json"]) await run(command);
-          }
-          expect(findLeaks(evidence, secrets)).toEqual([]);
-        },
-      );
-
-      test("rejects another step that would undo the secret", { tags: ["exhaustive"] }, async () => {
-        await write("app", "{}");
-        const { configure, run, evidence } = createProject(program);
-        configure(secretKey);
-        await run("apply -auto-approve");
-        for (const rival of ['value = "other"', 'secret_value = "other"']) {
-          configure(secretKey + step("rival", "yaml_value", `path = "/srv/s/app"; key = ["pw"]; ${rival}`));
-          expect(await run("plan", 1)).toContain("Conflicting file edits");
-        }
-        expect(findLeaks(evidence, secrets)).toEqual([]);
-      });
-
-      test("hides the validation output of another step on the same file", {
-        tags: ["exhaustive"],
-      }, async () => {
+      test("hides the validation output of another step on the same file", async () => {
         await write("app", "{}");
         const { configure, run, evidence } = createProject(program);
         configure(secretKey);
@@ -250,6 +204,40 @@ describeLab("secret forms of edits", () => {
         expect(findLeaks(evidence, secrets)).toEqual([]);
       });
     });
+
+  test.each([
+    ["a link to the file", 'path = "/srv/s/link"; follow = true'],
+    ["a link to its directory", 'path = "/srv/s/current/app"'],
+  ])("keeps the secret out of the plan of a step that uses %s", async (_, alias) => {
+    const { configure, run, evidence } = createProject("embedded");
+    await write("app", "{}");
+    await host().must("ln -s app /srv/s/link; ln -s . /srv/s/current");
+    const withLink = (text: string) => text.replace('path = "/srv/s/app"', alias.replace("; ", "\n"));
+    const port = step("port", "json_value", 'path = "/srv/s/app"; key = ["port"]; value = 80');
+    for (const [secret, other] of [
+      [secretKey, withLink(port)],
+      [withLink(secretKey), port],
+    ] as const) {
+      configure(secret);
+      await run("apply -auto-approve");
+      configure(secret + other);
+      expect(await run("plan -out=saved")).toContain("may contain a sensitive value");
+      for (const command of ["show saved", "plan -json"]) await run(command);
+    }
+    expect(findLeaks(evidence, secrets)).toEqual([]);
+  });
+
+  test("rejects another step that would undo the secret", async () => {
+    await write("app", "{}");
+    const { configure, run, evidence } = createProject("embedded");
+    configure(secretKey);
+    await run("apply -auto-approve");
+    for (const rival of ['value = "other"', 'secret_value = "other"']) {
+      configure(secretKey + step("rival", "yaml_value", `path = "/srv/s/app"; key = ["pw"]; ${rival}`));
+      expect(await run("plan", 1)).toContain("Conflicting file edits");
+    }
+    expect(findLeaks(evidence, secrets)).toEqual([]);
+  });
 
   const path = "/srv/s/file";
   const line = { path, regexp: "^PW=", secret_line: "PW=hunter22", create: true };
