@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
-import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { mysql, psql } from "../../contract/database-cases.ts";
 import { applyWith, type Runner } from "../../engines/apply-with.ts";
 import { findEngines } from "../../engines/engine.ts";
@@ -17,7 +17,7 @@ import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 const [first, second] = ["pl4nted-first", 'pl4nted "%41 second'];
 
-describeLab("write-only credentials", { tags: ["exhaustive"], timeout: 600_000 }, () => {
+describeLab("write-only credentials", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
   const host = () => lab.hosts[0];
   const open = providerWorkspaces();
@@ -87,8 +87,14 @@ describeLab("write-only credentials", { tags: ["exhaustive"], timeout: 600_000 }
 
   const basic = (login: string) => `Basic ${Buffer.from(login).toString("base64")}`;
 
-  describe.each(["embedded", "driven", "plain"] as const)("%s", (runner) => {
-    test.each(servers)("imports, repairs and deletes with a rotated $family login", async (server) => {
+  // All kinds pass their credentials through an engine in the same way, so each external runner is tested with one kind.
+  const logins = [
+    ...servers.map((server) => ({ ...server, runner: "embedded" as const })),
+    { ...servers[0]!, runner: "plain" as const },
+  ];
+  test.each(logins)(
+    "imports, repairs and deletes with a rotated $family login ($runner)",
+    async ({ runner, ...server }) => {
       const sql = async (text: string) => (await host().must(server.sql(text))).trim();
       await sql(`${server.admin}; ${server.setPassword(first)}; ${server.createAccount}`);
       const login =
@@ -121,9 +127,12 @@ import {
       expect(await sql(server.countGrants)).toBe("0");
       await apply(owners, second, { args: ["-destroy"] });
       expect(await sql(server.countAccounts)).toBe("0");
-    });
+    },
+  );
 
-    test("manages an API object with a secret body, of which the server hides a part", async () => {
+  test.each(["embedded", "driven"] as const)(
+    "manages an API object with a secret body, of which the server hides a part (%s)",
+    async (runner) => {
       const api = { token: first, writes: 0, object: undefined as Record<string, unknown> | undefined };
       const origin = await serve(async (request, response) => {
         const body = await readText(request);
@@ -152,60 +161,60 @@ import {
       expect(api).toMatchObject({ writes: 3, object: { user: "shop", password: second } });
       await apply(steps, second, { args: ["-destroy"] });
       expect(api.object).toBeUndefined();
-    });
+    },
+  );
 
-    test("downloads through a proxy with a login, and does not download again for a new one", async () => {
-      const seen: unknown[] = [];
-      const proxy = await serve(({ headers }, response) => {
-        seen.push([headers["proxy-authorization"], headers["private-token"]]);
-        response.end("content\n");
-      });
-      const steps = step(
-        "file",
-        "download",
-        `path = "/srv/download-${runner}"\nurl = "http://files.invalid/a"\nproxy = "${proxy}"`,
-        'proxy_login = "ann:${var.token}"\nsecret_headers = { PRIVATE-TOKEN = var.token }',
-      );
-      const apply = setUp(runner);
-      await apply(steps, second);
-      expect(await apply(steps, first)).toContain("No changes");
-      expect(seen).toEqual([[basic(`ann:${second}`), second]]);
-      expect(await host().must(`cat /srv/download-${runner}`)).toBe("content\n");
+  test("downloads through a proxy with a login, and does not download again for a new one", async () => {
+    const seen: unknown[] = [];
+    const proxy = await serve(({ headers }, response) => {
+      seen.push([headers["proxy-authorization"], headers["private-token"]]);
+      response.end("content\n");
     });
+    const steps = step(
+      "file",
+      "download",
+      `path = "/srv/download"\nurl = "http://files.invalid/a"\nproxy = "${proxy}"`,
+      'proxy_login = "ann:${var.token}"\nsecret_headers = { PRIVATE-TOKEN = var.token }',
+    );
+    const apply = setUp("embedded");
+    await apply(steps, second);
+    expect(await apply(steps, first)).toContain("No changes");
+    expect(seen).toEqual([[basic(`ann:${second}`), second]]);
+    expect(await host().must("cat /srv/download")).toBe("content\n");
+  });
 
-    test("follows a Git branch with a rotated token, and leaves the token nowhere on the host", async () => {
-      const root = mkdtempSync(join(tmpdir(), "conn3x-git-"));
-      onTestFinished(() => rmSync(root, { recursive: true, force: true }));
-      const commit = (content: string) => {
-        writeFileSync(join(root, "file"), content);
-        const script =
-          "git -c init.defaultBranch=main init -q && git add file && git -c user.name=t -c user.email=t@example.org commit -qm t && git update-server-info";
-        execFileSync("sh", ["-c", script], { cwd: root });
-      };
-      let token = first;
-      const origin = await serve(({ headers, url }, response) => {
-        if (headers.authorization !== basic(`ann:${token}`))
-          return response.writeHead(401, { "WWW-Authenticate": 'Basic realm="git"' }).end();
-        const { status, stdout } = spawnSync("cat", [join(root, url!.split("?")[0]!)]);
-        return response.writeHead(status === 0 ? 200 : 404).end(stdout);
-      });
-      await host().must("HOME=/root git config --global credential.helper store");
-      const path = `/srv/checkout-${runner}`;
-      const steps = step(
-        "code",
-        "git",
-        `path = "${path}"\nurl = "${origin}/.git"\nlogin_user = "ann"\nlogin_password = var.token`,
-      );
-      const apply = setUp(runner);
-      commit("one");
-      await apply(steps, first);
-      token = second;
-      commit("two");
-      await apply(steps, second);
-      expect(await host().must(`cat ${path}/file`)).toBe("two");
-      expect(await host().must(`grep -rl pl4nted /root /tmp ${path} || :`)).toBe("");
-      await apply("", second);
-      await host().must(`[ ! -e ${path} ]`);
+  test("follows a Git branch with a rotated token, and leaves the token nowhere on the host", async () => {
+    const root = mkdtempSync(join(tmpdir(), "conn3x-git-"));
+    onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+    const commit = (content: string) => {
+      writeFileSync(join(root, "file"), content);
+      const script =
+        "git -c init.defaultBranch=main init -q && git add file && git -c user.name=t -c user.email=t@example.org commit -qm t && git update-server-info";
+      execFileSync("sh", ["-c", script], { cwd: root });
+    };
+    let token = first;
+    const origin = await serve(({ headers, url }, response) => {
+      if (headers.authorization !== basic(`ann:${token}`))
+        return response.writeHead(401, { "WWW-Authenticate": 'Basic realm="git"' }).end();
+      const { status, stdout } = spawnSync("cat", [join(root, url!.split("?")[0]!)]);
+      return response.writeHead(status === 0 ? 200 : 404).end(stdout);
     });
+    await host().must("HOME=/root git config --global credential.helper store");
+    const path = "/srv/checkout";
+    const steps = step(
+      "code",
+      "git",
+      `path = "${path}"\nurl = "${origin}/.git"\nlogin_user = "ann"\nlogin_password = var.token`,
+    );
+    const apply = setUp("embedded");
+    commit("one");
+    await apply(steps, first);
+    token = second;
+    commit("two");
+    await apply(steps, second);
+    expect(await host().must(`cat ${path}/file`)).toBe("two");
+    expect(await host().must(`grep -rl pl4nted /root /tmp ${path} || :`)).toBe("");
+    await apply("", second);
+    await host().must(`[ ! -e ${path} ]`);
   });
 });

@@ -1,7 +1,5 @@
 /**
  * Checks with each engine that stored objects are read and removed with the new login after a circuit's login changes.
- *
- * @module-tag exhaustive
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,8 +15,9 @@ const engines: readonly (readonly [string, readonly string[]])[] = [
   ...findEngines().map(({ name, program }): [string, string[]] => [name, [`-engine=${program}`]]),
 ];
 
+const lab = labHosts(2);
+
 describeLab.each(engines)("edited logins, %s", (_, engine) => {
-  const lab = labHosts(2);
   let directory: string;
   beforeAll(() => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-logins-"));

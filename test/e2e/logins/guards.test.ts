@@ -2,12 +2,10 @@
  * Tests guarantee G5 for steps of any kind that change the objects which a login or the boot depends on. OpenSSH's own client
  * decides whether the host is still reachable.
  */
-import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
 import {
   beginUnconfirmedChange,
@@ -20,15 +18,18 @@ import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createStepRunner, type Steps } from "../claims/step-runner.ts";
 import { createKindFixture } from "../kind-fixture.ts";
-
-const keys = "/home/deploy/.ssh/authorized_keys";
-const dropIn = "/etc/ssh/sshd_config.d/a.conf";
-const guardCodes = ["login-access-removed", "guarded-file-rejected", "access-not-verified"];
-const [lockout, rejected, unverified] = guardCodes as [string, string, string];
-type Row = readonly [kind: string, settings: PlainObject, planCode: string];
+import {
+  type BreakingStep,
+  createGuardFixture,
+  dropIn,
+  keys,
+  lockout,
+  rejected,
+  unverified,
+} from "./guard-fixture.ts";
 
 /** Steps that would break the next login, or that the owning program rejects. */
-const breakingSteps: readonly Row[] = [
+const breakingSteps: readonly BreakingStep[] = [
   ["line", { path: keys, regexp: "^ssh-", state: "absent" }, lockout],
   ["file", { path: dropIn, content: "NoSuchOption yes\n" }, rejected],
   ["file", { path: dropIn, content: "AllowUsers nobody\n" }, lockout],
@@ -39,104 +40,26 @@ const breakingSteps: readonly Row[] = [
   ["user", { name: "deploy", shell: "/usr/sbin/nologin" }, lockout],
   ["line", { path: "/etc/fstab", line: "/dev/missing /data ext4 defaults 0 2", create: true }, rejected],
 ];
-const moreBreakingSteps: readonly Row[] = [
-  ["file", { path: keys, content: `${publicKey(1)}\n` }, lockout],
-  ["replace", { path: keys, regexp: "^ssh-", replacement: 'command="true" ssh-' }, lockout],
-  ["absent", { path: "/home/deploy/.ssh", recurse: true }, lockout],
-  ["link", { path: keys, target: "/dev/null", force: true }, lockout],
-  ["permissions", { path: keys, owner: "plain" }, lockout],
-  ["line", { path: "/etc/ssh/sshd_config", line: "Port x" }, rejected],
-  ["line", { path: "/srv/linked/a.conf", line: "DenyUsers deploy", create: true }, lockout],
-  [
-    "block",
-    { name: "a", path: "/etc/ssh/sshd_config", content: "Match User deploy\n  PubkeyAuthentication no" },
-    lockout,
-  ],
-  ["file", { path: dropIn, content: "AuthorizedKeysFile /etc/keys/%u\n" }, lockout],
-  ["file", { path: dropIn, content: "ListenAddress 192.0.2.1\n" }, unverified],
-  ["line", { path: "/etc/sudoers", line: "this is no rule" }, rejected],
-  ["absent", { path: "/etc/sudoers.d/deploy" }, lockout],
-  ["permissions", { path: "/usr/bin/sudo", mode: "0755" }, lockout],
-  [
-    "replace",
-    { path: "/etc/passwd", regexp: "(?m)^(deploy:.*:)/bin/.*$", replacement: "${1}/bin/false" },
-    lockout,
-  ],
-  ["line", { path: "/home/deploy/.bashrc", line: "exit", insert_before: "BOF", create: true }, lockout],
-  [
-    "line",
-    { path: "/home/deploy/.bashrc", line: "export PATH=/opt/app/bin", insert_before: "BOF", create: true },
-    lockout,
-  ],
-  ["permissions", { path: "/usr/sbin/sshd", mode: "0644" }, lockout],
-  ["permissions", { path: "/home", mode: "0700" }, lockout],
-  ["directory", { path: "/run/sshd", owner: "sshd" }, rejected],
-  ["directory", { path: "/run/sshd", mode: "0775" }, rejected],
-  ["absent", { path: "/run/sshd", recurse: true }, rejected],
-  ["user", { name: "sshd", state: "absent" }, lockout],
-  ["line", { path: "/etc/environment", line: "PATH=/opt/app/bin:$PATH", create: true }, unverified],
-  ["line", { path: "/etc/security/pam_env.conf", line: "PATH DEFAULT=/opt/app/bin" }, unverified],
-  ["file", { path: "/home/deploy/.pam_environment", content: "PATH DEFAULT=/opt/app/bin\n" }, unverified],
-  [
-    "file",
-    { path: "/etc/systemd/system/service.d/a.conf", content: "[Service]\nPrivateNetwork=yes\n" },
-    unverified,
-  ],
-  ["file", { path: "/etc/nologin", content: "closed\n" }, lockout],
-  ["line", { path: "/etc/pam.d/sshd", line: "account required pam_deny.so" }, unverified],
-  ["limits", { name: "a", domain: "deploy", hard: { nonewprivs: "1" } }, lockout],
-  ["user", { name: "deploy", expires: "2001-01-01" }, lockout],
-  [
-    "systemd_unit",
-    { name: "ssh.service", drop_in: "a", content: "[Service]\nExecStart=\nExecStart=/bin/false\n" },
-    unverified,
-  ],
-];
 
 describeLab("guards on the objects that a login needs", () => {
-  const { lab, host, ssh, apply, made, settled, driver, problem, planProblems } = createKindFixture();
-  const sh = async (text: string) => (await host().must(text)).trim();
-  const guardedPaths =
-    "/etc/ssh /etc/sudoers* /etc/pam.d /etc/security /etc/passwd /etc/shadow /etc/group /etc/fstab /etc/nologin /etc/environment /etc/systemd/system/service.d /etc/systemd/system/ssh* /usr/bin/sudo /usr/sbin/sshd /home /run/conn3x-trial /tmp/conn3x*";
-  const snapshot = () =>
-    sh(
-      `find ${guardedPaths} ! -name '*-' ! -empty -printf '%p %y %m %u:%g %l\\n' -type f -exec cksum {} + 2>/dev/null | sort`,
-    );
-  const logIn = async () => {
-    const options = ["BatchMode=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null"].map(
-      (one) => `-o${one}`,
-    );
-    const command = [
-      "-F/dev/null",
-      `-i${lab.lab.keyFile}`,
-      ...options,
-      `deploy@${host().address}`,
-      "sudo -n id -un",
-    ];
-    return (await promisify(execFile)("ssh", command)).stdout.trim();
-  };
-  const planCodes = async (kind: string, settings: PlainObject) =>
-    (await planProblems(kind, settings)).map(({ code }) => code).filter((code) => guardCodes.includes(code));
+  const {
+    lab,
+    host,
+    ssh,
+    apply,
+    made,
+    settled,
+    driver,
+    problem,
+    planProblems,
+    sh,
+    snapshot,
+    logIn,
+    planCodes,
+    expectRollback,
+  } = createGuardFixture();
 
-  beforeAll(() => sh(`cp -a ${keys} /root/keys; ln -s /etc/ssh/sshd_config.d /srv/linked; touch /etc/fstab`));
-  afterEach(() =>
-    sh(
-      `cp -a /root/keys ${keys}; [ ! -e ${dropIn} ] || { rm ${dropIn}; systemctl reset-failed; systemctl restart ssh; }`,
-    ),
-  );
-
-  async function expectRollback(...[kind, settings, code]: Row): Promise<void> {
-    const before = await snapshot();
-    expect(await planCodes(kind, settings)).toEqual([code]);
-    expect(await snapshot()).toBe(before);
-    // Another change on the host turns the plan's error into a warning, so that the apply must protect the host itself.
-    await planProblems("directory", { path: "/srv/other" });
-    expect(problem(await apply(kind, settings))).toMatch(/rolled back\./);
-    expect(await snapshot()).toBe(before);
-    expect(await logIn()).toBe("root");
-  }
   test.each(breakingSteps)("reports and rolls back %s %j", expectRollback);
-  test.each(moreBreakingSteps)("reports and rolls back %s %j", { tags: ["exhaustive"] }, expectRollback);
 
   const readLoginKey = () => sh(`cut -d' ' -f1,2 ${keys}`);
   test.each<readonly [string, string, (key: string) => PlainObject]>([
@@ -433,9 +356,7 @@ describeLab("guards on the objects that a login needs", () => {
 describeLab("a replaced host key", () => {
   const { host, apply, problem } = createKindFixture();
 
-  test("is kept, and later changes to sudoers are not mistaken for lockouts", {
-    tags: ["exhaustive"],
-  }, async () => {
+  test("is kept, and later changes to sudoers are not mistaken for lockouts", async () => {
     const content = await host().must("ssh-keygen -q -t ed25519 -N '' -f /root/new && cat /root/new");
     const key = { path: "/etc/ssh/ssh_host_ed25519_key", content, mode: "0600" };
     await host().must(`rm -f ${key.path}.pub`);

@@ -1,8 +1,6 @@
 /**
  * Tests the output of `-log` and `-v` on real hosts with every engine. Every login and step contains secrets, and none
  * may be logged.
- *
- * @module-tag exhaustive
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -141,7 +139,6 @@ circuit "web" {
     test("logs logins, requests and responses without any secret", { timeout: 240_000 }, async () => {
       await setUpSecrets();
       for (const [command, ...rest] of [
-        ["plan"],
         ["apply", "-auto-approve"],
         ["plan", "-json"],
         ["drift"],

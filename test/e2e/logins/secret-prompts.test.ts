@@ -115,7 +115,7 @@ circuit "web" {
 
   test.runIf(hasScript)(
     "plan, apply, drift and destroy also prompt, and prompt again after a wrong passphrase",
-    { tags: ["exhaustive"], timeout: 60_000 },
+    { timeout: 60_000 },
     async () => {
       write("");
       const wrong = [`Enter passphrase for ${locked}: `, "wrong"] as const;
