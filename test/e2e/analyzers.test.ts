@@ -87,10 +87,7 @@ circuit "web" {
       await hosts()[0].must("test ! -e /srv/note");
     });
 
-    test("analyzes saved plans, partial runs, rollouts and destroy", {
-      tags: ["exhaustive"],
-      timeout: 600_000,
-    }, async () => {
+    test("analyzes saved plans, partial runs, rollouts and destroy", { timeout: 600_000 }, async () => {
       configure('allow_findings = { "rollout/database-restart" = "Not in use yet." }');
       expect(await run("plan -out=saved")).toEqual([1, "rollout/fleet-share"]);
       expect(existsSync(path("saved"))).toBe(false);

@@ -32,7 +32,7 @@ function copyRepository(): string {
 describeLab("examples/typescript/README.md", () => {
   const lab = labHosts(1);
 
-  test.runIf(tofu)("every command works", { tags: ["exhaustive"], timeout: 1_200_000 }, async () => {
+  test.runIf(tofu)("every command works", { timeout: 1_200_000 }, async () => {
     const [host] = lab.hosts;
     const copy = copyRepository();
     const login = `user = "deploy", private_key_file = "${lab.lab.keyFile}", known_hosts_file = "${lab.lab.knownHostsFile}", agent = false`;

@@ -19,7 +19,6 @@ const file = (path: string): Step => at("file", path, 'content = "a"');
 const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB";
 const checkout = (path: string): Step => at("git", path, 'url = "/srv/sources/repository"');
 const archive = (path: string): Step => at("archive", path, 'host_source = "/srv/sources/a.tar"');
-const exhaustive = { tags: ["exhaustive"] };
 
 /** One step for each way in which a kind creates a missing parent. */
 const creators: Readonly<Record<string, Step>> = {
@@ -104,25 +103,21 @@ git init -q repository; cd repository; echo a >a; git add a; git -c user.name=a 
   test("removes a created file with its last entry", () =>
     expectRestored(firstUsers, { ...firstUsers, ...laterUsers }, laterUsers));
 
-  test(
-    "keeps an existing private key that a certificate uses after a generated one",
-    exhaustive,
-    async () => {
-      const certificate = (key: string) => ({
-        c: at(
-          "certificate",
-          "a.crt",
-          `common_name = "a.test"; key_path = "${root}/${key}"; on_remove = "delete"`,
-        ),
-      });
-      const run = createRunner();
-      await run(certificate("generated"));
-      await must(`cp -p ${root}/generated ${root}/mine`);
-      await run(certificate("mine"));
-      await run(certificate("mine"), "destroy -auto-approve");
-      await must(`test -f ${root}/mine`);
-    },
-  );
+  test("keeps an existing private key that a certificate uses after a generated one", async () => {
+    const certificate = (key: string) => ({
+      c: at(
+        "certificate",
+        "a.crt",
+        `common_name = "a.test"; key_path = "${root}/${key}"; on_remove = "delete"`,
+      ),
+    });
+    const run = createRunner();
+    await run(certificate("generated"));
+    await must(`cp -p ${root}/generated ${root}/mine`);
+    await run(certificate("mine"));
+    await run(certificate("mine"), "destroy -auto-approve");
+    await must(`test -f ${root}/mine`);
+  });
 
   test.for<readonly [string, ...Readonly<Record<string, Step>>[]]>([
     ["a directory step comes after a file in it", { f: file("x/f"), d: at("directory", "x") }],
@@ -137,7 +132,7 @@ git init -q repository; cd repository; echo a >a; git add a; git -c user.name=a 
     ["a checkout is in a declared directory", { d: at("directory", "x"), g: checkout("x") }],
     ["a checkout fills an existing directory", { g: checkout("real") }, { renamed: checkout("real") }],
     ["permissions apply to a created parent", { f: file("x/f"), p: at("permissions", "x", 'mode = "0700"') }],
-  ])("restores the host if %s", exhaustive, ([, ...configurations]) => expectRestored(...configurations));
+  ])("restores the host if %s", ([, ...configurations]) => expectRestored(...configurations));
 
   test("keeps a directory that another step declares, also in a targeted run", async () => {
     const [d, run] = [at("directory", "x"), createRunner()];
@@ -160,7 +155,7 @@ mv swapped real/moved; ln -s real/moved swapped`);
     );
   });
 
-  test("removes the parent of a file that was deleted manually and created again", exhaustive, async () => {
+  test("removes the parent of a file that was deleted manually and created again", async () => {
     const [before, run, steps] = [await snapshot(), createRunner(), { f: file("x/f") }];
     await run(steps);
     await must(`rm ${root}/x/f`);

@@ -28,7 +28,7 @@ describeLab("host profiles", () => {
   const { lab, host, made } = createKindFixture();
 
   for (const name of profileNames) {
-    describe(name, { tags: name === defaultProfile ? [] : ["exhaustive"] }, () => {
+    describe(name, () => {
       if (name !== defaultProfile) lab.useProfile(name);
       const { programs } = hostProfiles[name];
 

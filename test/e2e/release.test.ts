@@ -7,7 +7,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 
@@ -22,93 +22,86 @@ const circuit = `circuit "self" {
   }
 }`;
 
-describe("a release", { tags: ["exhaustive"] }, () => {
-  describeLab("on a controller", () => {
-    const lab = labHosts(1);
-    let directory: string;
-    const here = (command: string) => promisify(execFile)("sh", ["-ec", command], { cwd: directory });
-    const there = (command: string, input?: string | Buffer) =>
-      lab.hosts[0]!.must(`export HOME=/root; cd /srv && ${command}`, input);
+describeLab("a release on a controller", () => {
+  const lab = labHosts(1);
+  let directory: string;
+  const here = (command: string) => promisify(execFile)("sh", ["-ec", command], { cwd: directory });
+  const there = (command: string, input?: string | Buffer) =>
+    lab.hosts[0]!.must(`export HOME=/root; cd /srv && ${command}`, input);
 
-    beforeAll(async () => {
-      directory = mkdtempSync(join(tmpdir(), "conn3x-release-"));
-      await promisify(execFile)(process.execPath, [
-        join(import.meta.dirname, "../../scripts/release/build.mjs"),
-        directory,
-      ]);
-      await there(
-        "! command -v node && cat > conn3x && chmod 755 conn3x",
-        readFileSync(join(directory, name)),
-      );
-    }, 600_000);
-    afterAll(() => rmSync(directory, { recursive: true, force: true }));
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), "conn3x-release-"));
+    await promisify(execFile)(process.execPath, [
+      join(import.meta.dirname, "../../scripts/release/build.mjs"),
+      directory,
+    ]);
+    await there("! command -v node && cat > conn3x && chmod 755 conn3x", readFileSync(join(directory, name)));
+  }, 600_000);
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-    test("every file has a checksum", async () => {
-      const { stdout } = await here("sha256sum -c SHA256SUMS");
-      // The provider's directory has its own checksum file, which does not cover the documentation.
-      const provider = `conn3x-${manifest.version}-provider`;
-      const listChecked = (output: string) => output.match(/^.*(?=: OK$)/gm) ?? [];
-      expect([...listChecked(stdout), "SHA256SUMS", provider].sort()).toEqual(readdirSync(directory).sort());
-      const sums = `terraform-provider-conn3x_${manifest.version}_SHA256SUMS`;
-      const checked = listChecked((await here(`cd ${provider} && sha256sum -c ${sums}`)).stdout);
-      expect([...checked, sums, "docs"].sort()).toEqual(readdirSync(join(directory, provider)).sort());
+  test("every file has a checksum", async () => {
+    const { stdout } = await here("sha256sum -c SHA256SUMS");
+    // The provider's directory has its own checksum file, which does not cover the documentation.
+    const provider = `conn3x-${manifest.version}-provider`;
+    const listChecked = (output: string) => output.match(/^.*(?=: OK$)/gm) ?? [];
+    expect([...listChecked(stdout), "SHA256SUMS", provider].sort()).toEqual(readdirSync(directory).sort());
+    const sums = `terraform-provider-conn3x_${manifest.version}_SHA256SUMS`;
+    const checked = listChecked((await here(`cd ${provider} && sha256sum -c ${sums}`)).stdout);
+    expect([...checked, sums, "docs"].sort()).toEqual(readdirSync(join(directory, provider)).sort());
+  });
+
+  test("the single-file executable detects corruption, survives concurrent first starts, and applies a circuit", async () => {
+    expect(await there("head -c 99999 conn3x > cut; ! sh cut version 2>&1")).toContain("Verify its checksum");
+    expect(await there("ls -A ~/.cache/conn3x")).toBe("");
+    expect((await there("{ ./conn3x version & ./conn3x version; wait; }")).match(/^Conn3x v/gm)).toHaveLength(
+      2,
+    );
+    expect(await there("ls -A ~/.cache/conn3x")).toMatch(/^release-\w+\n$/);
+    await there("cat > main.circuit.hcl && ./conn3x apply -auto-approve", circuit);
+    expect(await there("cat note")).toBe("from one file");
+    expect(await there("chown deploy ~/.cache/conn3x; ! ./conn3x version 2>&1")).toContain(
+      "belongs to another user",
+    );
+  });
+
+  test("the archive installs the CLI and its shell completion", async () => {
+    await there(
+      "tar -xz -C /usr/local --strip-components=1 --keep-directory-symlink",
+      readFileSync(join(directory, `${name}.tar.gz`)),
+    );
+    expect(await there("ln -s /usr/local/bin/conn3x linked && ./linked version")).toMatch(/^Conn3x v/);
+    expect(
+      await there("bash -c '. /usr/local/share/bash-completion/completions/conn3x; complete -p conn3x'"),
+    ).toContain("-F");
+  });
+
+  test("the worker's archive adds the package that conn3x worker needs", async () => {
+    const start = "! TEMPORAL_ADDRESS=127.0.0.1:1 conn3x worker -allowed-signers=/etc/hostname 2>&1";
+    await there(
+      "mkdir worker && cat > worker/main.circuit.hcl",
+      'fleet {}\nterraform {\n  backend "pg" {}\n}\n',
+    );
+    expect(await there(`cd worker && ${start}`)).toContain("missing-worker-package");
+    await there(
+      "tar -xz -C /usr/local --strip-components=1 --keep-directory-symlink",
+      readFileSync(join(directory, `${name.replace("conn3x", "conn3x-worker")}.tar.gz`)),
+    );
+    // The worker loads its package, including the native library, before it checks the backend.
+    expect(await there(`cd worker && ${start}`)).toContain("conn3x init");
+  });
+
+  test("the npm package includes the manual page and the third-party licences", async () => {
+    await here(
+      `npm install --global --offline --cache cache --prefix prefix ./conn3x-${manifest.version}.tgz; prefix/bin/conn3x kinds`,
+    );
+    expect(await here("groff -man -ww -Tutf8 -P-cbu prefix/share/man/man1/conn3x.1")).toEqual({
+      stdout: expect.stringMatching(/conn3x apply \[options\].* -auto-approve\n/s),
+      stderr: "",
     });
-
-    test("the single-file executable detects corruption, survives concurrent first starts, and applies a circuit", async () => {
-      expect(await there("head -c 99999 conn3x > cut; ! sh cut version 2>&1")).toContain(
-        "Verify its checksum",
-      );
-      expect(await there("ls -A ~/.cache/conn3x")).toBe("");
-      expect(
-        (await there("{ ./conn3x version & ./conn3x version; wait; }")).match(/^Conn3x v/gm),
-      ).toHaveLength(2);
-      expect(await there("ls -A ~/.cache/conn3x")).toMatch(/^release-\w+\n$/);
-      await there("cat > main.circuit.hcl && ./conn3x apply -auto-approve", circuit);
-      expect(await there("cat note")).toBe("from one file");
-      expect(await there("chown deploy ~/.cache/conn3x; ! ./conn3x version 2>&1")).toContain(
-        "belongs to another user",
-      );
-    });
-
-    test("the archive installs the CLI and its shell completion", async () => {
-      await there(
-        "tar -xz -C /usr/local --strip-components=1 --keep-directory-symlink",
-        readFileSync(join(directory, `${name}.tar.gz`)),
-      );
-      expect(await there("ln -s /usr/local/bin/conn3x linked && ./linked version")).toMatch(/^Conn3x v/);
-      expect(
-        await there("bash -c '. /usr/local/share/bash-completion/completions/conn3x; complete -p conn3x'"),
-      ).toContain("-F");
-    });
-
-    test("the worker's archive adds the package that conn3x worker needs", async () => {
-      const start = "! TEMPORAL_ADDRESS=127.0.0.1:1 conn3x worker -allowed-signers=/etc/hostname 2>&1";
-      await there(
-        "mkdir worker && cat > worker/main.circuit.hcl",
-        'fleet {}\nterraform {\n  backend "pg" {}\n}\n',
-      );
-      expect(await there(`cd worker && ${start}`)).toContain("missing-worker-package");
-      await there(
-        "tar -xz -C /usr/local --strip-components=1 --keep-directory-symlink",
-        readFileSync(join(directory, `${name.replace("conn3x", "conn3x-worker")}.tar.gz`)),
-      );
-      // The worker loads its package, including the native library, before it checks the backend.
-      expect(await there(`cd worker && ${start}`)).toContain("conn3x init");
-    });
-
-    test("the npm package includes the manual page and the third-party licences", async () => {
-      await here(
-        `npm install --global --offline --cache cache --prefix prefix ./conn3x-${manifest.version}.tgz; prefix/bin/conn3x kinds`,
-      );
-      expect(await here("groff -man -ww -Tutf8 -P-cbu prefix/share/man/man1/conn3x.1")).toEqual({
-        stdout: expect.stringMatching(/conn3x apply \[options\].* -auto-approve\n/s),
-        stderr: "",
-      });
-      const licences = readFileSync(
-        join(directory, "prefix/lib/node_modules/conn3x/dist/THIRD-PARTY-LICENSES"),
-        "utf8",
-      );
-      expect(licences).toMatch(/==== @grpc\/grpc-js .*==== ssh2 .*Brian White/s);
-    });
+    const licences = readFileSync(
+      join(directory, "prefix/lib/node_modules/conn3x/dist/THIRD-PARTY-LICENSES"),
+      "utf8",
+    );
+    expect(licences).toMatch(/==== @grpc\/grpc-js .*==== ssh2 .*Brian White/s);
   });
 });

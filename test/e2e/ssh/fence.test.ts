@@ -13,7 +13,6 @@ import { checkSession } from "./check-session.ts";
 
 const lab = labHosts(1);
 const host = () => lab.hosts[0];
-const exhaustive = { tags: ["exhaustive"] };
 
 const pools: SessionPool[] = [];
 let scope: string;
@@ -158,7 +157,7 @@ describeLab("the fence on a host", () => {
     }
   });
 
-  describe("in other environments", exhaustive, () => {
+  describe("in other environments", () => {
     test("waits for a built-in script of a disconnected holder", () =>
       expectWaiting((session) => session.mutate(raw(blocked))));
 

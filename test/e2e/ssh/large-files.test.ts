@@ -1,7 +1,5 @@
 /**
  * @module Tests uploads of files that are too large to buffer in memory.
- *
- * @module-tag exhaustive
  */
 import { createHash } from "node:crypto";
 import { afterEach, expect, test } from "vitest";

@@ -66,7 +66,7 @@ describeLab("login shells", () => {
 describeLab("/bin/sh", () => {
   afterAll(() => host().must("ln -sf dash /bin/sh"));
 
-  test.each(["dash", "bash", "/usr/bin/busybox"])("can be %s", async (sh) => {
+  test.each(["bash", "/usr/bin/busybox"])("can be %s", async (sh) => {
     await host().must(`ln -sf ${sh} /bin/sh`);
     await checkSession(connect({ become: true }), host());
   });
