@@ -1,0 +1,163 @@
+/** Tests the warnings about `maintenance` blocks, and the commands that take their names. */
+import { rmSync, writeFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import {
+  actions,
+  change,
+  circuit,
+  command,
+  fleet,
+  hosts,
+  inRoot,
+  listExtraRestarts,
+  migration,
+  on,
+  rollout,
+  selectRunners,
+  shop,
+  stopHost,
+  takeLog,
+  twoMaintenances,
+  useProjects,
+  web1,
+} from "./shop.ts";
+
+const createProject = useProjects();
+
+describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 }, (runner) => {
+  test("warns if the block is removed while a host is drained", async () => {
+    const { logOf, apply } = createProject(runner);
+    await logOf(shop());
+    await logOf(shop({ release: 2 }), "build");
+    expect((await apply(shop({ maintenance: null }))).output).toContain("without running them");
+  });
+
+  test("ignores -replace for a skipped step, but not for other steps", async () => {
+    const { logOf, run } = createProject(runner);
+    await logOf(
+      shop({ more: `step "off" {\nwhen = false\n${command("off")}\nnotify = [handler.restart]\n}` }),
+    );
+    for (const name of ["shop/off", 'conn3x_command.shop__off["web1"]'])
+      expect(await run(0, "plan", "-detailed-exitcode", `-replace=${name}`)).toContain(
+        "shop / off on web1 will not run",
+      );
+    await run(0, "apply", "-auto-approve", "-replace=shop/off", "-replace=shop/build");
+    expect(takeLog()).toEqual(web1("mute", "drain", "build", "healthy", "ready"));
+  });
+
+  test.each([
+    ['on_remove = "keep"', "", 'on_remove = "keep"'],
+    ["keep_on_removal", "keep_on_removal = true", ""],
+  ])("removes an unreachable host without predicting a failure, given %s", async (_, inCircuit, inStep) => {
+    const { apply, run } = createProject(runner);
+    const body = `${inCircuit}
+      step "build" {\n${command("build")}\n}
+      step "data" {\n${inStep}\nfile {\npath = "${inRoot("data")}"\ncontent = host.facts.hostname\n}\n}`;
+    await apply(circuit("shop", ["web1"], body));
+    await stopHost();
+    const { output } = await apply(circuit("shop", [], body));
+    expect(output).not.toContain("Removed host is unreachable");
+    expect(await run(0, "state", "list")).toBe("");
+  });
+
+  test("gets past a stored command that no longer works by following the error", async () => {
+    const { logOf, configure, run } = createProject(runner);
+    await logOf(shop({ maintenance: actions('command { run = "false" }') }));
+    await configure(shop({ release: 2 }));
+    const [, advice] = /run "conn3x (state rm [^"]+)"/.exec(await run(1, "apply", "-auto-approve"))!;
+    await run(0, ...advice!.split(" "));
+    takeLog();
+    expect(await logOf(shop({ release: 2 }))).toEqual(web1(...change.slice(2)));
+  });
+
+  test("does not name a step as a handler's reason if only its state changes", async () => {
+    const { logOf, configure, run } = createProject(runner);
+    await logOf(shop());
+    await logOf(shop({ release: 2 }), "restart");
+    await configure(shop({ release: 2 }).replace("notify =", 'on_remove = "keep"\nnotify ='));
+    expect(await run(0, "plan")).not.toContain("unit will change");
+  });
+});
+
+describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner) => {
+  test("warns if a run_once step postpones a drained host, and resumes that host next", async () => {
+    const { logOf, configure, run, conn3x } = createProject(runner);
+    const text = (release: number) => shop({ hosts, release, more: `${rollout}\n${migration(release)}` });
+    const warning = "More hosts than one batch will be out of service";
+    await logOf(text(1));
+    await logOf(text(2), "build-web3");
+    expect(await run(0, "plan")).not.toContain(warning);
+    await configure(text(1));
+    const plan = await run(0, "plan");
+    expect(plan).toContain(warning);
+    expect(plan).toContain("web1, then web3, then web2");
+    await conn3x("apply", "-auto-approve", "-limit", "web3");
+    expect(takeLog().at(-1)).toBe("web3 ready");
+    expect(await run(0, "plan")).not.toContain(warning);
+  });
+
+  test("warns if a dependency would end the maintenance of a drained host", async () => {
+    const { logOf, configure, run, conn3x } = createProject(runner);
+    const text = twoMaintenances(["web1", "web2"]);
+    await logOf(text(1));
+    await logOf(text(2), "build-web2");
+    await configure(text(1));
+    const plan = await run(0, "plan");
+    expect(plan).toContain("may return a host to service too early");
+    expect(plan).toContain("Rollout order for base: web2, then web1");
+    const { output } = await conn3x("apply", "-auto-approve", "-step=shop/*");
+    expect(takeLog(), output).toEqual([
+      ...on("web2", ["build", ...listExtraRestarts(runner.mode), "healthy", "ready"]),
+      ...web1(...change),
+    ]);
+  });
+
+  test("warns if a plan replaces every host, and not if one stays", async () => {
+    const { apply } = createProject(runner);
+    const warning = "No host will stay in service";
+    await apply(fleet(["web1", "web2"], 1));
+    expect((await apply(fleet(["web2", "web3"], 1))).output).not.toContain(warning);
+    expect((await apply(fleet(["web1"], 1))).output).toContain(warning);
+  });
+
+  test("runs, renames and forgets a block by its name", async () => {
+    const { logOf, run, configure } = createProject(runner);
+    await logOf(shop());
+    writeFileSync(inRoot("fail-ready"), "");
+    await run(1, "apply", "-auto-approve", "-replace=shop/balancer");
+    rmSync(inRoot("fail-ready"));
+    expect(takeLog()).toEqual(web1("mute", "drain", "healthy", "ready"));
+    expect(await run(0, "apply", "-auto-approve")).toContain("the host is still in maintenance");
+    expect(takeLog()).toEqual(web1("ready"));
+    // The first destination is not configured, and the second one is also the name of a step.
+    await run(0, "state", "mv", "shop/balancer", "shop/proxy");
+    const renamed = shop().replace('"balancer"', '"unit"');
+    await configure(renamed);
+    expect(await run(1, "state", "mv", "shop/proxy", 'shop/other["a"]')).toContain("Remove the key");
+    await run(0, "state", "mv", "shop/proxy", "shop/unit");
+    expect(await logOf(renamed)).toEqual([]);
+    expect(await run(1, "state", "rm", "shop/unit")).toContain(
+      "instead: shop/maintenance.unit, shop/step.unit.",
+    );
+    await run(0, "state", "rm", "shop/maintenance.unit");
+    expect(await logOf(renamed)).toEqual(web1("healthy", "ready"));
+  });
+
+  test("names a failed action by its new name after state mv", async () => {
+    const { apply, run } = createProject(runner);
+    await apply(shop());
+    await run(0, "state", "mv", "shop/balancer/drain", "shop/balancer/leave");
+    const { output } = await apply(shop({ release: 2 }).replace('"drain"', '"leave"'), "drain");
+    expect(output).toContain("conn3x state rm shop/balancer/leave -limit web1");
+  });
+
+  test("warns that a new block cannot drain ahead of the changes in the same plan", async () => {
+    const { apply } = createProject(runner);
+    const warning = "Hosts will change without being taken out of service";
+    await apply(shop({ maintenance: null }));
+    const { output } = await apply(shop({ release: 2 }));
+    expect(output).toContain(warning);
+    expect(output).not.toContain("in maintenance");
+    expect((await apply(shop({ release: 3 }))).output).not.toContain(warning);
+  });
+});
