@@ -89,33 +89,6 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("build-done drain-done enable-done reload-done restart-done");
   });
 
-  test("needs a step that a bare host would lack, and runs a command whose output is used", async () => {
-    const { run, apply } = setUp(
-      circuit("a", block("step", "home", "directory", `path = ${path("")}`) + command("trivial"), "one") +
-        circuit("b", command("alone"), "two") +
-        circuit(
-          "c",
-          `${file("config") + command("token")}locals {\ntoken = step.token\n}\n` +
-            file("copy", "", "local.token.stdout"),
-          "three",
-        ),
-      "a/other c/config",
-    );
-    const plan = await run("plan -adopt");
-    expect(plan).toMatch(/trivial .{0,120} no step shows that the host is already configured/);
-    expect(plan).toMatch(/token .{0,120} not adopted because the configuration uses its output/);
-    expect(await apply()).toBe("alone-b token-c trivial-a");
-  });
-
-  test("does not take a file with ignored content as evidence, and never overwrites or deletes it", async () => {
-    const ignoring = file("config", 'drift {\nignore = ["content"]\n}', '"initial"');
-    const { directory, write, apply } = setUp(circuit("a", ignoring + command("init")), "a/config");
-    expect(await apply()).toBe("init-a");
-    write("main.circuit.hcl", circuit("a", command("init")));
-    await apply();
-    expect(readFileSync(join(directory, "a/config"), "utf8")).toBe("x");
-  });
-
   test("stores and prints no secret, and restarts after a later rotation", async () => {
     const render = (secret: string) =>
       circuit(
@@ -190,24 +163,6 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("restart-a");
   });
 
-  test("marks the creations that a plan without it cannot confirm", async () => {
-    const { run } = setUp(
-      circuit(
-        "a",
-        file("config") +
-          command("init", `creates = ${path("config")}`) +
-          block("step", "gone", "absent", `path = ${path("gone")}`) +
-          block("step", "seen", "stat", `path = ${path("seed")}`) +
-          file("seed", "when = !step.seen.exists"),
-      ),
-      "a/config a/seed",
-    );
-    const plan = await run("plan");
-    expect(plan).toMatch(/gone .{0,80} will be created only if an earlier step makes that necessary/);
-    expect(plan).toMatch(/seed .{0,80} will be created if its "when" condition turns out to be true/);
-    expect(plan).toContain("No object is known to differ.");
-  });
-
   test("lets the apply decide if a step depends on a read", async () => {
     const { run, apply } = setUp(
       circuit(
@@ -230,36 +185,6 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
 
   const edit = (name: string, kind: string, settings: string, target = "config"): string =>
     block("step", name, kind, `path = ${path(target)}\n${settings}`, notify());
-
-  test("adopts a file that already has the edits of later steps", async () => {
-    const { directory, write, run, apply } = setUp(
-      circuit(
-        "done unedited",
-        file("config", notify(), '"port 1\\nold\\n"') +
-          edit("port", "line", 'regexp = "^port"\nline = "port 2"') +
-          edit("word", "replace", 'regexp = "old"\nreplacement = "new"') +
-          edit("mode", "permissions", 'mode = "0644"') +
-          block("step", "copy", "file", `path = ${path("copy")}\nsource = "source"`, notify()) +
-          edit("key", "line", 'line = "y"', "copy") +
-          command("init") +
-          handler(),
-      ),
-      "done/config",
-    );
-    write("source", "x\n");
-    write("done/config", "port 2\nnew\n");
-    write("unedited/config", "port 1\nold\n");
-    for (const host of ["done", "unedited"]) write(`${host}/copy`, "x\ny\n");
-    const identify = () => ["config", "copy"].map((one) => statSync(join(directory, "done", one)).ctimeMs);
-    const before = identify();
-    const plan = await run("plan -limit=done");
-    expect(plan).toContain("To record them without running them, add -adopt.");
-    expect(plan).not.toMatch(/and updated|receives the edits/);
-    expect(await apply()).toBe("init-unedited restart-unedited");
-    expect(identify()).toEqual(before);
-    expect(readFileSync(join(directory, "unedited/config"), "utf8")).toBe("port 2\nnew\n");
-    await run("plan -detailed-exitcode");
-  });
 
   test("notices that a step has changed since a saved plan", async () => {
     const steps = file("config", "", '"x\\n"') + edit("line", "line", 'line = "y"') + handler();
@@ -339,13 +264,6 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     await run("plan -detailed-exitcode");
   });
 
-  test("runs a shared handler for a bare host, and every command after a run_once step", async () => {
-    expect(await setUp(shared(""), "a/config b/config").apply()).toBe("reload warm-c");
-    expect(await setUp(shared(""), "b/config c/config").apply()).toBe(
-      "migrate-a reload warm-a warm-b warm-c",
-    );
-  });
-
   test("decides separately for each target of a shared handler", async () => {
     const target = 'run_on = "lb-${host.name}"';
     const { apply } = setUp(
@@ -392,5 +310,90 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     ).toMatchObject({ effect: "recorded", adoption: { outcome: "recorded" } });
     expect(await apply()).toBe("init-b init-b restart-b two-b");
     await run("plan -detailed-exitcode");
+  });
+
+  // All engines share the rules that the remaining tests check.
+  if (name !== "embedded") return;
+
+  test("needs a step that a bare host would lack, and runs a command whose output is used", async () => {
+    const { run, apply } = setUp(
+      circuit("a", block("step", "home", "directory", `path = ${path("")}`) + command("trivial"), "one") +
+        circuit("b", command("alone"), "two") +
+        circuit(
+          "c",
+          `${file("config") + command("token")}locals {\ntoken = step.token\n}\n` +
+            file("copy", "", "local.token.stdout"),
+          "three",
+        ),
+      "a/other c/config",
+    );
+    const plan = await run("plan -adopt");
+    expect(plan).toMatch(/trivial .{0,120} no step shows that the host is already configured/);
+    expect(plan).toMatch(/token .{0,120} not adopted because the configuration uses its output/);
+    expect(await apply()).toBe("alone-b token-c trivial-a");
+  });
+
+  test("does not take a file with ignored content as evidence, and never overwrites or deletes it", async () => {
+    const ignoring = file("config", 'drift {\nignore = ["content"]\n}', '"initial"');
+    const { directory, write, apply } = setUp(circuit("a", ignoring + command("init")), "a/config");
+    expect(await apply()).toBe("init-a");
+    write("main.circuit.hcl", circuit("a", command("init")));
+    await apply();
+    expect(readFileSync(join(directory, "a/config"), "utf8")).toBe("x");
+  });
+
+  test("marks the creations that a plan without it cannot confirm", async () => {
+    const { run } = setUp(
+      circuit(
+        "a",
+        file("config") +
+          command("init", `creates = ${path("config")}`) +
+          block("step", "gone", "absent", `path = ${path("gone")}`) +
+          block("step", "seen", "stat", `path = ${path("seed")}`) +
+          file("seed", "when = !step.seen.exists"),
+      ),
+      "a/config a/seed",
+    );
+    const plan = await run("plan");
+    expect(plan).toMatch(/gone .{0,80} will be created only if an earlier step makes that necessary/);
+    expect(plan).toMatch(/seed .{0,80} will be created if its "when" condition turns out to be true/);
+    expect(plan).toContain("No object is known to differ.");
+  });
+
+  test("adopts a file that already has the edits of later steps", async () => {
+    const { directory, write, run, apply } = setUp(
+      circuit(
+        "done unedited",
+        file("config", notify(), '"port 1\\nold\\n"') +
+          edit("port", "line", 'regexp = "^port"\nline = "port 2"') +
+          edit("word", "replace", 'regexp = "old"\nreplacement = "new"') +
+          edit("mode", "permissions", 'mode = "0644"') +
+          block("step", "copy", "file", `path = ${path("copy")}\nsource = "source"`, notify()) +
+          edit("key", "line", 'line = "y"', "copy") +
+          command("init") +
+          handler(),
+      ),
+      "done/config",
+    );
+    write("source", "x\n");
+    write("done/config", "port 2\nnew\n");
+    write("unedited/config", "port 1\nold\n");
+    for (const host of ["done", "unedited"]) write(`${host}/copy`, "x\ny\n");
+    const identify = () => ["config", "copy"].map((one) => statSync(join(directory, "done", one)).ctimeMs);
+    const before = identify();
+    const plan = await run("plan -limit=done");
+    expect(plan).toContain("To record them without running them, add -adopt.");
+    expect(plan).not.toMatch(/and updated|receives the edits/);
+    expect(await apply()).toBe("init-unedited restart-unedited");
+    expect(identify()).toEqual(before);
+    expect(readFileSync(join(directory, "unedited/config"), "utf8")).toBe("port 2\nnew\n");
+    await run("plan -detailed-exitcode");
+  });
+
+  test("runs a shared handler for a bare host, and every command after a run_once step", async () => {
+    expect(await setUp(shared(""), "a/config b/config").apply()).toBe("reload warm-c");
+    expect(await setUp(shared(""), "b/config c/config").apply()).toBe(
+      "migrate-a reload warm-a warm-b warm-c",
+    );
   });
 });

@@ -223,25 +223,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
       expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 2 });
     });
 
-    test("force-unlock releases a stale lock through the engine and prints its message", async () => {
-      await init();
-      await runWithEngine("init", `-backend-config=${stateServer.secret}`);
-      const ours = stateServer.backend();
-      const { lock } = await ours.lock({ operation: "OperationTypeApply", timeout: 0 });
-      try {
-        const ended = await runWithEngine("force-unlock", "-force", lock!.info.ID);
-        expect(ended, ended.stderr).toMatchObject({ status: 0, stdout: expect.stringContaining("unlocked") });
-        // A PostgreSQL lock belongs to a connection and is released only when that connection closes.
-        if (type === "pg") return;
-        expect((await runEngineDirectly("state", "pull")).status).toBe(0);
-        expect((await runWithEngine("plan")).status).toBe(0);
-      } finally {
-        await lock!.release();
-        await ours.close();
-      }
-    });
-
-    test("the engine respects a lock held by Conn3x", async () => {
+    test("the engine respects a lock held by Conn3x, and releases it with force-unlock", async () => {
       await init();
       await conn3x("apply", "-auto-approve");
       await runWithEngine("init", `-backend-config=${stateServer.secret}`);
@@ -250,6 +232,10 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
       try {
         const refused = await runEngineDirectly("state", "rm", "conn3x_file.web__page");
         expect(refused.stderr).toContain("Error acquiring the state lock");
+        const ended = await runWithEngine("force-unlock", "-force", lock!.info.ID);
+        expect(ended, ended.stderr).toMatchObject({ status: 0, stdout: expect.stringContaining("unlocked") });
+        // A PostgreSQL lock belongs to a connection and is released only when that connection closes.
+        if (type !== "pg") expect((await runWithEngine("plan")).status).toBe(0);
       } finally {
         await lock!.release();
         await ours.close();

@@ -78,42 +78,44 @@ test("the table covers every kind that reads local files", () => {
 });
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  for (const way of ["directly", "with -engine"])
-    for (const before of [undefined, "applied\n"]) {
-      test(`${way}: rejects a saved ${before ? "update" : "creation"} whose sources were edited`, async () => {
-        const { directory } = site;
-        writeCircuits("1");
+  for (const [way, before] of [
+    ["directly", undefined],
+    ["with -engine", "applied\n"],
+  ] as const) {
+    test(`${way}: rejects a saved ${before ? "update" : "creation"} whose sources were edited`, async () => {
+      const { directory } = site;
+      writeCircuits("1");
+      await compileDirectory(directory);
+      const workspace = openWorkspace({ engine, directory, files: {}, provider });
+      const run = async (status: number, command: string, ...args: string[]) => {
+        const result = await (way === "directly"
+          ? workspace.run([command, "-no-color", ...args])
+          : program.run([command, `-engine=${engine.program}`, ...args], {
+              cwd: directory,
+              env: { TF_CLI_CONFIG_FILE: "/dev/null" },
+            }));
+        const output = (result.stdout + result.stderr).replace(/\s+/g, " ");
+        expect(result.status, output).toBe(status);
+        return output;
+      };
+      if (before !== undefined) {
+        writeSources(before);
+        await run(0, "apply", "-auto-approve");
+        // A complete release is never overwritten, so an update needs a new version.
+        writeCircuits("2");
         await compileDirectory(directory);
-        const workspace = openWorkspace({ engine, directory, files: {}, provider });
-        const run = async (status: number, command: string, ...args: string[]) => {
-          const result = await (way === "directly"
-            ? workspace.run([command, "-no-color", ...args])
-            : program.run([command, `-engine=${engine.program}`, ...args], {
-                cwd: directory,
-                env: { TF_CLI_CONFIG_FILE: "/dev/null" },
-              }));
-          const output = (result.stdout + result.stderr).replace(/\s+/g, " ");
-          expect(result.status, output).toBe(status);
-          return output;
-        };
-        if (before !== undefined) {
-          writeSources(before);
-          await run(0, "apply", "-auto-approve");
-          // A complete release is never overwritten, so an update needs a new version.
-          writeCircuits("2");
-          await compileDirectory(directory);
-        }
-        writeSources("reviewed\n");
-        await run(0, "plan", "-out=tfplan");
-        writeSources("edited\n");
-        const output = await run(1, "apply", "tfplan");
-        expect(output).not.toMatch(/inconsistent final plan|bug in the provider/i);
-        for (const { error } of sources) expect(output).toContain(error);
-        expect(readCopies()).toEqual(sources.map(() => before));
+      }
+      writeSources("reviewed\n");
+      await run(0, "plan", "-out=tfplan");
+      writeSources("edited\n");
+      const output = await run(1, "apply", "tfplan");
+      expect(output).not.toMatch(/inconsistent final plan|bug in the provider/i);
+      for (const { error } of sources) expect(output).toContain(error);
+      expect(readCopies()).toEqual(sources.map(() => before));
 
-        await run(0, "plan", "-out=tfplan");
-        await run(0, "apply", "tfplan");
-        expect(readCopies()).toEqual(sources.map(() => "edited\n"));
-      });
-    }
+      await run(0, "plan", "-out=tfplan");
+      await run(0, "apply", "tfplan");
+      expect(readCopies()).toEqual(sources.map(() => "edited\n"));
+    });
+  }
 });

@@ -115,22 +115,19 @@ function listDriftedAttributes(plan: PlanJson | undefined, address: string): rea
 const attributes = (value: Json<number> | undefined): Readonly<Record<string, Json<number>>> =>
   Object.fromEntries(typeof value === "object" && value !== null ? Object.entries(value) : []);
 
-it.skipIf(engines.length === 0)("the contract table contains basic kinds", () => {
-  expect(contractCases.length).toBeGreaterThan(1);
-});
-
 describe.each(withTitles(engines))("%s", (_, engine) => {
   const apply = async (): Promise<void> => {
     const { status, stdout, stderr } = await workspace!.apply();
     expect(status, stdout + stderr).toBe(0);
   };
   const nothingToDo = async (): Promise<void> => {
-    const { status, stdout, stderr } = await workspace!.plan();
+    const { status, stdout, stderr } = await workspace!.run(["plan", "-detailed-exitcode", "-no-color"]);
     expect(status, stdout + stderr).toBe(0);
   };
 
   it("creates, reverts drift, updates, recreates deleted objects and destroys", async () => {
     const all = instances();
+    expect(all.length).toBeGreaterThan(1);
     const { plan, write, destroy } = open(engine, all);
     expect(actions(all, (await plan()).plan)).toEqual(each(all, "create"));
     await apply();
@@ -172,7 +169,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
   it("creates, updates, replaces and destroys the remaining kinds, with an empty plan after each apply", async () => {
     const all = createInstances(lifecycleCases.filter((row) => !isBasic(row)));
     for (const { row, root } of all) expect(shell(row.prepare?.(root) ?? "true")).toBe(0);
-    const { plan, apply, write, destroy } = open(engine, all);
+    const { plan, run, apply, write, destroy } = open(engine, all);
     for (const which of ["settings", "edited", "another"] as const) {
       if (which !== "settings") write("main.tf.json", configuration(all, which));
       if (which === "another") {
@@ -181,7 +178,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
       }
       const applied = await apply();
       expect(applied.status, applied.stdout + applied.stderr).toBe(0);
-      const again = await plan();
+      const again = await run(["plan", "-detailed-exitcode", "-no-color"]);
       expect(again.status, again.stdout + again.stderr).toBe(0);
     }
     const destroyed = await destroy();

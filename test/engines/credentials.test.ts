@@ -151,6 +151,9 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(exists("object-a")).toBe(false);
     });
 
+    // The remaining tests concern the compiled files and the provider, which the plain engine covers.
+    if (runner === "driven") return;
+
     test("supplies values that differ by key and by host to the steps of a module", async () => {
       const { apply, workspace, exists } = setUp(runner);
       const name = "${var.label}${each.key}";

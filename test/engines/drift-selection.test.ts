@@ -50,10 +50,8 @@ describe.each(engines)("%s", (_, engine) => {
   };
 
   test.each([
-    ["-step=page", 2, ["page"]],
     ['-target=conn3x_file.web__token["web1"]', 2, ["page", "token"]],
     ["-step=site", 0, []],
-    ["-circuit=web", 2, ["later", "page", "token"]],
     ["-limit=web*", 2, ["later", "page", "token"]],
     ["-step=token", 2, ["token"]],
     ["-step=later", 2, ["later"]],

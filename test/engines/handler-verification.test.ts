@@ -1,4 +1,4 @@
-/** Tests `verify` and `when` in handlers under every engine. A local directory acts as the host. */
+/** Tests `verify` in handlers under every engine. A local directory acts as the host. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -62,7 +62,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     return { workspace, takeLog, apply: applyWith(program, engine, workspace, runner) };
   }
 
-  describe.each(["embedded", "driven", "plain"] as const)("%s", (runner) => {
+  describe.each(["embedded", "plain"] as const)("%s", (runner) => {
     test("repeats the action until every check succeeds, but not when only a check changes", async () => {
       const { workspace, takeLog, apply } = setUp(runner);
       const text = circuit(verification(["config-1", "second"]));

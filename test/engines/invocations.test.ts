@@ -30,20 +30,15 @@ function openSite(engine: Engine) {
 }
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  test("runs init for local modules only after a source has changed", async () => {
-    const { write, listCommands } = openSite(engine);
+  test("runs init for local modules only if a directory is missing or a source has changed", async () => {
+    const { cwd, write, listCommands } = openSite(engine);
     expect(await listCommands("plan")).toEqual(["version", "init", "plan", "show"]);
     expect(await listCommands("plan")).toEqual(["version", "plan", "show"]);
+    const manifest = ".terraform/modules/modules.json";
+    write(manifest, readFileSync(join(cwd, manifest), "utf8").replace(/"Dir":"[^"]*inner"/, '"Dir":"gone"'));
+    expect(await listCommands("plan")).toEqual(["version", "init", "plan", "show"]);
     write("other/main.circuit.hcl", module);
     write("main.circuit.hcl", caller("./other"));
-    expect(await listCommands("plan")).toEqual(["version", "init", "plan", "show"]);
-  });
-
-  test("runs init if a recorded module directory is missing", async () => {
-    const { cwd, write, listCommands } = openSite(engine);
-    const manifest = ".terraform/modules/modules.json";
-    await listCommands("plan");
-    write(manifest, readFileSync(join(cwd, manifest), "utf8").replace(/"Dir":"[^"]*inner"/, '"Dir":"gone"'));
     expect(await listCommands("plan")).toEqual(["version", "init", "plan", "show"]);
   });
 

@@ -84,6 +84,53 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       await expectEmptyPlan();
     });
 
+    test(`${runner} reports neither a new result nor a secret one`, async () => {
+      const { apply, write, read, conn3x, option, expectEmptyPlan } = openProject(engine, runner);
+      write("secret", "hunter2-hunter2");
+      const output = await apply(
+        circuit(
+          step("clock", "query", 'run = "date +%N"') +
+            step("file", "read_file", `path = ${at("secret")}\nsensitive = true`) +
+            step("cat", "query", 'run = "cat ${local.root}/secret"\nsensitive = true') +
+            step(
+              "copy",
+              "file",
+              `path = ${at("copy")}\nsecret_content = "\${step.file.sensitive_content} \${step.cat.sensitive_stdout}"`,
+            ),
+        ),
+      );
+      expect(output).not.toContain("hunter2");
+      expect(read("copy")).toBe("hunter2-hunter2 hunter2-hunter2");
+      await expectEmptyPlan();
+      if (runner !== "plain") expect(await conn3x("drift", ...option)).toMatchObject({ status: 0 });
+    });
+
+    test(`${runner} skips a step whose for_each is an unevaluated inventory value`, async () => {
+      const { workspace, apply, expectEmptyPlan } = openProject(engine, runner);
+      workspace.write("hosts.yml", 'all: { hosts: { a: { later: "{{ from_a_role }}" } } }');
+      const text = (when: boolean) =>
+        circuit(
+          step("tidy", "directory", "path = local.root\npurge = true") +
+            ["local.later", "toset(local.later)", "{ for one in local.later : one.name => one }"]
+              .map((loop, i) =>
+                step(
+                  `s${i}`,
+                  "directory",
+                  `path = ${at("${each.key}")}`,
+                  `for_each = ${loop}\nwhen = ${when}`,
+                ),
+              )
+              .join(""),
+          'locals { later = provider::conn3x::ansible_inventory("hosts.yml").a.vars.later }',
+        );
+      await apply(text(false));
+      await expectEmptyPlan();
+      if (runner !== "plain") expect(await apply(text(true), 1)).toContain("from_a_role");
+    });
+
+    // The remaining tests concern the compiled files and the provider, which the plain engine covers.
+    if (runner === "driven") continue;
+
     test(`${runner} runs a command whenever a read finds its path missing`, async () => {
       const { apply, read, path, expectEmptyPlan } = openProject(engine, runner);
       const text = circuit(
@@ -116,27 +163,6 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
         ),
       );
       expect(["a.old", "b c.old", "d.conf"].filter((name) => existsSync(path(name)))).toEqual(["d.conf"]);
-    });
-
-    test(`${runner} reports neither a new result nor a secret one`, async () => {
-      const { apply, write, read, conn3x, option, expectEmptyPlan } = openProject(engine, runner);
-      write("secret", "hunter2-hunter2");
-      const output = await apply(
-        circuit(
-          step("clock", "query", 'run = "date +%N"') +
-            step("file", "read_file", `path = ${at("secret")}\nsensitive = true`) +
-            step("cat", "query", 'run = "cat ${local.root}/secret"\nsensitive = true') +
-            step(
-              "copy",
-              "file",
-              `path = ${at("copy")}\nsecret_content = "\${step.file.sensitive_content} \${step.cat.sensitive_stdout}"`,
-            ),
-        ),
-      );
-      expect(output).not.toContain("hunter2");
-      expect(read("copy")).toBe("hunter2-hunter2 hunter2-hunter2");
-      await expectEmptyPlan();
-      if (runner !== "plain") expect(await conn3x("drift", ...option)).toMatchObject({ status: 0 });
     });
 
     test(`${runner} skips a step of any kind whose settings are null or invalid`, async () => {
@@ -202,29 +228,6 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(await apply(text("{ pages = {} }", "local.site != 1"), 1)).toMatch(
         /attribute[\s│]+named[\s│]+"path"/,
       );
-    });
-
-    test(`${runner} skips a step whose for_each is an unevaluated inventory value`, async () => {
-      const { workspace, apply, expectEmptyPlan } = openProject(engine, runner);
-      workspace.write("hosts.yml", 'all: { hosts: { a: { later: "{{ from_a_role }}" } } }');
-      const text = (when: boolean) =>
-        circuit(
-          step("tidy", "directory", "path = local.root\npurge = true") +
-            ["local.later", "toset(local.later)", "{ for one in local.later : one.name => one }"]
-              .map((loop, i) =>
-                step(
-                  `s${i}`,
-                  "directory",
-                  `path = ${at("${each.key}")}`,
-                  `for_each = ${loop}\nwhen = ${when}`,
-                ),
-              )
-              .join(""),
-          'locals { later = provider::conn3x::ansible_inventory("hosts.yml").a.vars.later }',
-        );
-      await apply(text(false));
-      await expectEmptyPlan();
-      if (runner !== "plain") expect(await apply(text(true), 1)).toContain("from_a_role");
     });
   }
 

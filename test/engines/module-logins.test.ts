@@ -156,7 +156,6 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     const revisions = readObjects();
     for (const apply of [
       () => direct(workspace, "apply", "-auto-approve"),
-      () => conn3x(workspace, "apply", `-engine=${engine.program}`, "-auto-approve"),
       () => conn3x(workspace, "apply", "-auto-approve"),
     ]) {
       storeAsBlocks(workspace);

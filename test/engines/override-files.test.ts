@@ -139,7 +139,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(summarise(JSON.parse(read("embedded.json")))).toEqual(expected);
   });
 
-  test.each([
+  const invalidOverrides = [
     ["a missing variable", 'variable "other" {}', "missing-override-base"],
     ["a missing local value", "locals { other = 1 }", "missing-override-base"],
     ["a missing output", 'output "other" { value = 1 }', "missing-override-base"],
@@ -161,14 +161,18 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       "unsupported-override",
     ],
     ["an import", 'import {\nto = conn3x_file.plain[0]\nid = "/a"\n}', "unsupported-override"],
-  ])("rejects %s like the embedded engine", async (_, text, code) => {
+  ] as const;
+
+  test("rejects the same overrides as the embedded engine", { timeout: 180_000 }, async () => {
     const workspace = open(engine, { ...original, ...overrides });
     await conn3x(workspace, "compile");
     await workspace.run(["get"]);
-    workspace.write("z_override.tf", `${text}\n`);
-    const { status, stderr } = await workspace.run(["validate", "-no-color"]);
-    expect([status, stderr]).toEqual([1, expect.stringContaining("on z_override.tf line")]);
-    const { diagnostics } = JSON.parse((await conn3x(workspace, "validate", "-json")).stdout);
-    expect(diagnostics).toMatchObject([{ code, range: { filename: "z_override.tf" } }]);
+    for (const [title, text, code] of invalidOverrides) {
+      workspace.write("z_override.tf", `${text}\n`);
+      const { status, stderr } = await workspace.run(["validate", "-no-color"]);
+      expect([status, stderr], title).toEqual([1, expect.stringContaining("on z_override.tf line")]);
+      const { diagnostics } = JSON.parse((await conn3x(workspace, "validate", "-json")).stdout);
+      expect(diagnostics, title).toMatchObject([{ code, range: { filename: "z_override.tf" } }]);
+    }
   });
 });

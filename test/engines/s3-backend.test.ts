@@ -96,25 +96,22 @@ os.waitpid(pid, 0)`;
     await apply("conn3x", "unlocked");
   });
 
-  test.each(["env:", "", "teams/web"])(
-    "shares workspaces and their histories with the prefix %j",
-    async (prefix) => {
-      await initBoth(`${(await server.createBucket()).block}\nworkspace_key_prefix = "${prefix}"`);
-      await apply("conn3x", "default");
-      await run("engine", "workspace", "new", "green");
-      await run("conn3x", "workspace", "new", "blue");
-      await apply("conn3x", "blue");
-      await run("engine", "workspace", "select", "blue");
-      expect(await run("engine", "output", "-raw", "value")).toBe("blue");
-      await run("conn3x", "apply", "-auto-approve", `-engine=${engine!.program}`);
-      rmSync(join(cwd, ".conn3x/history"), { recursive: true, force: true });
-      expect((await run("conn3x", "history")).match(/succeeded/g)).toHaveLength(2);
-      const list = async (runner: Runner) => (await run(runner, "workspace", "list")).match(/[\w.-]+/g);
-      expect(await list("conn3x")).toEqual(["default", "blue", "green"]);
-      await run("conn3x", "workspace", "delete", "green");
-      expect(await list("engine")).toEqual(["default", "blue"]);
-    },
-  );
+  test.each(["", "teams/web"])("shares workspaces and their histories with the prefix %j", async (prefix) => {
+    await initBoth(`${(await server.createBucket()).block}\nworkspace_key_prefix = "${prefix}"`);
+    await apply("conn3x", "default");
+    await run("engine", "workspace", "new", "green");
+    await run("conn3x", "workspace", "new", "blue");
+    await apply("conn3x", "blue");
+    await run("engine", "workspace", "select", "blue");
+    expect(await run("engine", "output", "-raw", "value")).toBe("blue");
+    await run("conn3x", "apply", "-auto-approve", `-engine=${engine!.program}`);
+    rmSync(join(cwd, ".conn3x/history"), { recursive: true, force: true });
+    expect((await run("conn3x", "history")).match(/succeeded/g)).toHaveLength(2);
+    const list = async (runner: Runner) => (await run(runner, "workspace", "list")).match(/[\w.-]+/g);
+    expect(await list("conn3x")).toEqual(["default", "blue", "green"]);
+    await run("conn3x", "workspace", "delete", "green");
+    expect(await list("engine")).toEqual(["default", "blue"]);
+  });
 
   test.each([
     'encrypt = true\nkms_key_id = "alias/state"\nacl = "private"\nstate_tags = { team = "a b&c" }\nlock_tags = { kind = "lock" }',

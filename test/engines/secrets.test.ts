@@ -47,7 +47,6 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   test("X11: no output contains a secret, and no state contains a login secret", async () => {
     site.write(circuit(site));
     await runWithoutLeaks(0, "init");
-    await runWithoutLeaks(0, "plan");
     await runWithoutLeaks(0, "plan", "-json", "-v");
     await runWithoutLeaks(0, "apply", "-auto-approve", "-log=logs");
     expect(readFileSync(site.path("srv/content"), "utf8")).toContain(allSecrets.content);

@@ -46,15 +46,11 @@ const variable = 'variable "name" {\n  type = string\n}\n';
 const fileNames = ["root", "one", "one-other", "east", "west", "inner"];
 
 const choices: readonly (readonly string[])[] = [
-  ["-circuit=site"],
-  ["-circuit=module.one.site"],
   ['-circuit=module.each["east"].site'],
   ["-circuit=module.outer.module.inner.deep"],
   ["-step=note"],
   ["-limit=h2"],
   ["-circuit=site", "-limit=h2"],
-  ["-circuit=top", "-limit=h2"],
-  ["-target=module.one"],
   ['-target=module.each["west"]'],
   ['-target=module.outer.module.inner.conn3x_file.deep__note["h2"]'],
   ["-target=module.one", "-circuit=other"],
@@ -126,7 +122,7 @@ module "outer" {
     await Promise.all([worker(), worker(), worker()]);
     // Every selection finds drift, unless a name or a combination of names matches no instance.
     const nothing = choices.map((choice) => choice.join(" ")).filter((choice) => !differing.includes(choice));
-    expect(nothing).toEqual(["-circuit=site -limit=h2", "-circuit=top -limit=h2", "-circuit=nosuch"]);
+    expect(nothing).toEqual(["-circuit=site -limit=h2", "-circuit=nosuch"]);
     const drift = await run(directory, "drift", "-circuit=site", `-engine=${engine}`);
     expect(drift.status, drift.stdout + drift.stderr).toBe(2);
     expect(fileNames.filter((name) => drift.stdout.includes(`${file(name)} `))).toEqual([

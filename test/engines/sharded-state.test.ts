@@ -131,6 +131,26 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     await tofu("plan -detailed-exitcode");
   });
 
+  it("releases all shards of a run with force-unlock", async () => {
+    addFleetBlock();
+    await conn3x("shards split");
+    const [previous, elsewhere] = [process.cwd(), mkdtempSync(join(directory, "run-"))];
+    process.chdir(elsewhere);
+    const storage = await initializeBackend(type, settings)
+      .then((project) => openFleetStorage(project, "default"))
+      .finally(() => process.chdir(previous));
+    const request = { run: "3f9a1c2b7d10", operation: "OperationTypeApply", resume: false, lockTimeout: 0 };
+    for (const shard of ["default-1", "dmz-1"])
+      await (await storage.acquireLease(shard, request)).release("keep");
+    await storage.close();
+    await expectFailure(attempt("shards merge"), "3f9a1c2b7d10");
+    expect(await conn3x("force-unlock -force 3f9a1c2b7d10")).toContain("(2 shards)");
+    await conn3x("shards merge");
+  });
+
+  // The remaining commands use only the storage interface, which `fleet-storage.test.ts` checks in each backend.
+  if (type !== "pg") return;
+
   it("moves a host to another zone, and edits the state across shards", async () => {
     await conn3x("compile");
     await tofu("init");
@@ -224,22 +244,5 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     edit("web3 = {", "web4 = {");
     await conn3x("apply -local -auto-approve");
     expect(await conn3x("state list")).toBe(["web1", "web2", "web4"].map(address).join("\n"));
-  });
-
-  it("releases all shards of a run with force-unlock", async () => {
-    addFleetBlock();
-    await conn3x("shards split");
-    const [previous, elsewhere] = [process.cwd(), mkdtempSync(join(directory, "run-"))];
-    process.chdir(elsewhere);
-    const storage = await initializeBackend(type, settings)
-      .then((project) => openFleetStorage(project, "default"))
-      .finally(() => process.chdir(previous));
-    const request = { run: "3f9a1c2b7d10", operation: "OperationTypeApply", resume: false, lockTimeout: 0 };
-    for (const shard of ["default-1", "dmz-1"])
-      await (await storage.acquireLease(shard, request)).release("keep");
-    await storage.close();
-    await expectFailure(attempt("shards merge"), "3f9a1c2b7d10");
-    expect(await conn3x("force-unlock -force 3f9a1c2b7d10")).toContain("(2 shards)");
-    await conn3x("shards merge");
   });
 });

@@ -49,10 +49,6 @@ const withoutMessages = ({ diagnostics, ...rest }: ValidateJson) => ({
 
 const engines = findEngines();
 
-it.skipIf(engines.length > 0)("no engine is installed to compare with", () => {
-  expect(engines).toEqual([]);
-});
-
 describe.each(withTitles(engines))("%s", (_, engine) => {
   const open = providerWorkspaces();
 

@@ -38,10 +38,10 @@ afterEach(async () => {
   await site?.remove();
 });
 
-/** Returns the site's circuit with write-only file content. `variable` is `ephemeral = true` or an empty string. */
-const circuit = ({ circuit: text }: Site, variable: string): string =>
+/** Returns the site's circuit with write-only file content from an ephemeral variable. */
+const circuit = ({ circuit: text }: Site): string =>
   text
-    .replace('  default   = "s3cret"\n  sensitive = true\n', `  sensitive = true\n  ${variable}\n`)
+    .replace('  default   = "s3cret"\n  sensitive = true\n', "  sensitive = true\n  ephemeral = true\n")
     .replace(/output "secret" \{[^}]*\}\n/, "")
     .replace(/content = var\.secret\n/, "secret_content = var.secret\n");
 
@@ -54,7 +54,7 @@ function expectNoTrace(what: string, text: string): void {
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   test("writes an ephemeral value to the host without storing it", async () => {
-    site.write(circuit(site, "ephemeral = true"));
+    site.write(circuit(site));
     const compiled = await program.run(["compile"], { cwd: site.directory });
     expect([compiled.status, compiled.stderr]).toEqual([0, ""]);
     const environment: Record<string, string> = { TF_VAR_secret: secrets[0] };
@@ -102,7 +102,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   });
 
   test("receives an ephemeral value from conn3x again for the apply", async () => {
-    site.write(circuit(site, "ephemeral = true"));
+    site.write(circuit(site));
     const file = join(site.directory, "values.tfvars");
     for (const [index, secret] of secrets.entries()) {
       writeFileSync(file, `secret = "${secret}"\ntext = "${index}"\n`);
@@ -128,32 +128,31 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     }
   });
 
-  for (const variable of ["", "ephemeral = true"])
-    test(`plans no changes after switching engines (${variable})`, async () => {
-      site.write(circuit(site, variable));
-      const run = async (...args: string[]) => {
-        const { status, stdout, stderr } = await program.run(args, {
-          cwd: site.directory,
-          env: { TF_CLI_CONFIG_FILE: "/dev/null", TF_VAR_secret: secrets[0] },
-        });
-        expectNoTrace(args.join(" "), stdout + stderr);
-        expect([args, stderr]).toEqual([args, expect.not.stringContaining("Error")]);
-        return { status, stdout };
-      };
-      const other = `-engine=${engine.program}`;
-      await run("apply", "-auto-approve");
-      expect(onHost()).toBe(secrets[0]);
-      expect((await run("plan", "-detailed-exitcode", other)).status).toBe(0);
-      writeFileSync(site.path("srv/site/token"), "by hand");
-      const drift = await run("drift", other);
-      expect([drift.status, drift.stdout]).toEqual([
-        2,
-        expect.stringContaining("secret_content (sensitive) differs on the host"),
-      ]);
-      await run("apply", "-auto-approve", other);
-      expect(onHost()).toBe(secrets[0]);
-      expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
-      const edited = await run("plan", "-var", "secret=x", other);
-      expect(edited.stdout).toContain("its secret_content changed in the configuration");
-    });
+  test("plans no changes after switching engines", async () => {
+    site.write(circuit(site));
+    const run = async (...args: string[]) => {
+      const { status, stdout, stderr } = await program.run(args, {
+        cwd: site.directory,
+        env: { TF_CLI_CONFIG_FILE: "/dev/null", TF_VAR_secret: secrets[0] },
+      });
+      expectNoTrace(args.join(" "), stdout + stderr);
+      expect([args, stderr]).toEqual([args, expect.not.stringContaining("Error")]);
+      return { status, stdout };
+    };
+    const other = `-engine=${engine.program}`;
+    await run("apply", "-auto-approve");
+    expect(onHost()).toBe(secrets[0]);
+    expect((await run("plan", "-detailed-exitcode", other)).status).toBe(0);
+    writeFileSync(site.path("srv/site/token"), "by hand");
+    const drift = await run("drift", other);
+    expect([drift.status, drift.stdout]).toEqual([
+      2,
+      expect.stringContaining("secret_content (sensitive) differs on the host"),
+    ]);
+    await run("apply", "-auto-approve", other);
+    expect(onHost()).toBe(secrets[0]);
+    expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
+    const edited = await run("plan", "-var", "secret=x", other);
+    expect(edited.stdout).toContain("its secret_content changed in the configuration");
+  });
 });

@@ -35,7 +35,7 @@ interface Settings {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-const common: Readonly<Record<string, Settings>> = {
+const keyProviders: Readonly<Record<string, Settings>> = {
   "pbkdf2 with every argument, merged with TF_ENCRYPTION": {
     block: `key_provider "pbkdf2" "k" {
       passphrase               = "replaced by the environment"
@@ -52,9 +52,6 @@ const common: Readonly<Record<string, Settings>> = {
   "external, chained to pbkdf2": {
     block: `${external}key_provider "pbkdf2" "k" {\nchain = key_provider.external.e\niterations = 200000\n}\n${method("pbkdf2.k")}`,
   },
-};
-
-const rare: Readonly<Record<string, Settings>> = {
   external: { block: external + method("external.e") },
   "pbkdf2 with its defaults, in JSON": {
     env: {
@@ -140,16 +137,10 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
     expect((await conn3x("history")).match(/succeeded/g)).toHaveLength(2);
   });
 
-  test.each(Object.keys(common))(
+  test.each(Object.keys(keyProviders))(
     "each engine reads the other's state: %s",
     { timeout },
-    async (name) => void (await expectExchange(common[name]!)),
-  );
-
-  test.each(Object.keys(rare))(
-    "each engine reads the other's state: %s",
-    { timeout },
-    async (name) => void (await expectExchange(rare[name]!)),
+    async (name) => void (await expectExchange(keyProviders[name]!)),
   );
 
   test("-engine pushes an encrypted file", { timeout }, async () => {

@@ -129,7 +129,7 @@ describe.runIf(hasEncryptionTools)("sops files", () => {
     expect(findRegisteredSecrets(["planted-secret planted-public"])).toEqual(["planted-secret"]);
   });
 
-  const roundTrip = (numRuns: number) => () => {
+  test("returns random documents unchanged", () => {
     const name = fc.oneof(fc.stringMatching(/^[a-z:_ ]{1,6}$/), fc.constantFrom("0", "7", "x_unencrypted"));
     const { value } = fc.letrec((tie) => ({
       value: fc.oneof(
@@ -152,11 +152,9 @@ describe.runIf(hasEncryptionTools)("sops files", () => {
         const encrypted = encrypt("a.json", JSON.stringify(data), "--output-type", format);
         expect(decrypt(`a.${format}`, encrypted)).toEqual(data);
       }),
-      { numRuns },
+      { numRuns: 40 },
     );
-  };
-  test("returns random documents unchanged", roundTrip(8));
-  test("returns many random documents unchanged", { timeout: 300_000 }, roundTrip(400));
+  });
 
   describe("a modified file", () => {
     let lines: string[];

@@ -99,10 +99,6 @@ module "inner" {
 
 const open = providerWorkspaces("test/engines/uncompared-process.ts");
 
-it.skipIf(engines.length > 0)("no engine is installed to check the compiled circuits", () => {
-  expect(engines).toEqual([]);
-});
-
 describe.each(withTitles(engines))("%s", (_, engine) => {
   const workspaceWith = (files: Readonly<Record<string, string>>): Workspace => open(engine, files);
   const expectSuccess = async (run: ReturnType<Workspace["run"]>): Promise<void> => {
@@ -113,15 +109,6 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
   it("accepts the formatting of the compiled files", async () => {
     const { "main.tf": _, ...files } = compileAsModules(emitHcl);
     await expectSuccess(workspaceWith(files).run(["fmt", "-check", "-diff", "-recursive", "-no-color"]));
-  });
-
-  it.each([
-    ["HCL", emitHcl],
-    ["JSON", emitJson],
-  ] as const)("validates the compiled %s files", async (_, emit) => {
-    const workspace = workspaceWith(compileAsModules(emit));
-    await expectSuccess(workspace.run(["get"]));
-    await expectSuccess(workspace.run(["validate", "-no-color"]));
   });
 
   it("validates and plans circuits that are compiled inside modules", async () => {

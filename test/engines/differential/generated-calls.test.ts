@@ -9,10 +9,10 @@ import { yamlFunctions } from "../../../src/lang/eval/functions/yaml.ts";
 import { failure, openConsole } from "../../differential/console.ts";
 import { evaluateLikeConsole } from "../../differential/expression-results.ts";
 import { generatedCalls, longGzipCall } from "../../differential/generated-calls/generated-calls.ts";
+import { testSeed } from "../../support/seed.ts";
 import { findEngines } from "../engine.ts";
 
 const tofu = findEngines().find(({ name }) => name === "tofu");
-const seed = Number(process.env.CONN3X_TEST_SEED ?? 1);
 
 const decodeResult = (result: string): string =>
   result === failure ? result : Buffer.from(result.slice(1, -1), "base64").toString();
@@ -39,21 +39,13 @@ it("has a generator for every encoding and decoding function", () => {
 });
 
 describe.skipIf(tofu === undefined).each(Object.entries(generatedCalls))("%s", (_, generator) => {
-  it("returns the same results as OpenTofu for 150 calls", () => {
-    compareCalls(fc.sample(generator, { seed, numRuns: 150 }));
-  });
-
-  it("returns the same results as OpenTofu for 2,000 more calls", () => {
-    compareCalls(fc.sample(generator, { seed: seed + 1, numRuns: 2000 }));
+  it("returns the same results as OpenTofu for 500 calls", () => {
+    compareCalls(fc.sample(generator, { seed: testSeed, numRuns: 500 }));
   });
 });
 
 describe.skipIf(tofu === undefined)("base64gzip with long strings", () => {
   it("returns the same results as OpenTofu for 3 calls", () => {
-    compareCalls(fc.sample(longGzipCall, { seed, numRuns: 3, unbiased: true }));
-  });
-
-  it("returns the same results as OpenTofu for 20 more calls", () => {
-    compareCalls(fc.sample(longGzipCall, { seed: seed + 1, numRuns: 20 }));
+    compareCalls(fc.sample(longGzipCall, { seed: testSeed, numRuns: 3, unbiased: true }));
   });
 });

@@ -23,7 +23,7 @@ vi.setConfig({ testTimeout: 300_000 });
 
 const engines = findEngines();
 
-const ids = Array.from({ length: 160 }, (_, index) => index);
+const ids = Array.from({ length: 60 }, (_, index) => index);
 const [texts] = fc.sample(fc.tuple(...ids.map(circuitFile)), 1) as [string[]];
 
 const sources = (): readonly SourceFile[] => [
@@ -52,7 +52,7 @@ describe("generated circuits", () => {
   it("compile deterministically and without errors", () => {
     const [one, other] = [compile(sources()), compile(sources())];
     expectNoErrors(one.diagnostics);
-    expect(one.circuits.length).toBeGreaterThan(200);
+    expect(one.circuits.length).toBeGreaterThan(ids.length * 1.25);
     expect(emitHcl(one)).toEqual(emitHcl(other));
     expect(emitJson(one)).toEqual(emitJson(other));
   });

@@ -147,6 +147,9 @@ describe.skipIf(lacksPrograms)("ephemeral resources", () => {
       expect((await vault.call("LIST", "auth/token/accessors")).data.keys).toHaveLength(1);
     });
 
+    // The remaining tests concern the compiled files and the provider, which the plain engine covers.
+    if (runner === "driven") continue;
+
     test(`${title}: refreshes and destroys with a password from a direct call of sops`, async () => {
       const { workspace, apply } = start();
       const text = circuit(

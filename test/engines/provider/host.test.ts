@@ -1,8 +1,8 @@
 /**
- * Tests revisions, drift, handlers and failures with the real provider and real engines on a temporary host. Engines
+ * Tests unknown values, secrets and failures with the real provider and real engines on a temporary host. Engines
  * that are not installed are skipped.
  */
-import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { reattachVariable } from "../../../provider/handshake.ts";
@@ -14,15 +14,12 @@ import { createProvider } from "../../../src/core/create-provider.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { createSocketDirectory } from "../../../src/platform/grpc/socket.ts";
 import { findEngines, withTitles } from "../engine.ts";
-import { findPlannedAction, findStateInstance } from "../json.ts";
 import { openWorkspace, type RunResult, type Workspace } from "../workspace.ts";
 
 // An engine starts several processes for each of its commands.
 vi.setConfig({ testTimeout: 180_000 });
 
 const engines = findEngines();
-const reload = 'conn3x_service_action.web__reload["one"]';
-const config = 'conn3x_file.web__config["one"]';
 
 let provider: { directory: string; program: string };
 let host: DemoHost;
@@ -83,10 +80,6 @@ resource "conn3x_service_action" "web__reload" {
 `;
 }
 
-it.skipIf(engines.length === 0)("bundles the provider executable", () => {
-  expect(existsSync(provider.program)).toBe(true);
-});
-
 describe.each(withTitles(engines))("%s", (_, engine) => {
   const open = (text: string): Workspace => {
     workspace = openWorkspace({ engine, files: { "main.tf": text, key: host.privateKey }, provider });
@@ -98,76 +91,6 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     expect(status, stdout + stderr).toBe(0);
   };
   const file = () => join(host.root, "site/config");
-  const invocation = (): string =>
-    readFileSync(join(host.root, "run/units/web.service/active"), "utf8").trim();
-
-  // `contract.test.ts` covers this life cycle, and `test/e2e/engines/tofu.test.ts` covers it with handlers.
-  it("plans, applies, plans no changes, reverts drift, updates and destroys", async () => {
-    const { write, plan, apply, destroy, state } = open(main('"hello\\n"'));
-    const first = await plan();
-    expect(first.status, first.stdout + first.stderr).toBe(2);
-    expect(existsSync(file())).toBe(false);
-    await expectSuccess(apply("tfplan"));
-    expect(readFileSync(file(), "utf8")).toBe("hello\n");
-    const before = invocation();
-    const revision = findStateInstance(await state(), config)?.values.revision;
-    expect(revision).toMatch(/^[0-9a-f]{16}$/);
-    expect(findStateInstance(await state(), reload)?.values.triggers).toEqual([revision]);
-
-    const second = await plan();
-    expect(second.status, second.stdout + second.stderr).toBe(0);
-    expect(invocation()).toBe(before);
-
-    writeFileSync(file(), "by hand\n");
-    const unseen = await plan("-refresh=false");
-    expect(unseen.status, unseen.stdout).toBe(0);
-    const drifted = await plan();
-    expect(drifted.plan?.resource_drift?.map(({ address }) => address)).toEqual([config]);
-    expect(findPlannedAction(drifted.plan, config)).toBe("update");
-    expect(findPlannedAction(drifted.plan, reload)).toBe("delete,create");
-    await expectSuccess(apply("tfplan"));
-    expect(readFileSync(file(), "utf8")).toBe("hello\n");
-    const afterDrift = invocation();
-    expect(afterDrift).not.toBe(before);
-    expect((await plan()).status).toBe(0);
-
-    write("main.tf", main('"hello again\\n"'));
-    await expectSuccess(apply());
-    expect(readFileSync(file(), "utf8")).toBe("hello again\n");
-    expect(invocation()).not.toBe(afterDrift);
-    const revisions = await state();
-    expect(findStateInstance(revisions, config)?.values.revision).not.toBe(revision);
-    expect((await plan()).status).toBe(0);
-
-    await expectSuccess(destroy());
-    expect(existsSync(join(host.root, "site"))).toBe(false);
-  });
-
-  it("recreates a deleted file and runs the handler", async () => {
-    const { plan, apply } = open(main('"hello\\n"'));
-    await expectSuccess(apply());
-    const before = invocation();
-    rmSync(file());
-    expect(findPlannedAction((await plan()).plan, config)).toBe("create");
-    await expectSuccess(apply("tfplan"));
-    expect(readFileSync(file(), "utf8")).toBe("hello\n");
-    expect(invocation()).not.toBe(before);
-    expect((await plan()).status).toBe(0);
-  });
-
-  it("replaces a file when its path changes, and updates it in place when its mode changes", async () => {
-    const { write, plan, apply } = open(main('"hello\\n"'));
-    await expectSuccess(apply());
-    write("main.tf", main('"hello\\n"', 'mode = "0600"'));
-    expect(findPlannedAction((await plan()).plan, config)).toBe("update");
-    write("main.tf", main('"hello\\n"').replace("/site/config", "/site/other"));
-    const moved = await plan();
-    expect(findPlannedAction(moved.plan, config)).toBe("delete,create");
-    await expectSuccess(apply("tfplan"));
-    expect(existsSync(file())).toBe(false);
-    expect(readFileSync(join(host.root, "site/other"), "utf8")).toBe("hello\n");
-    expect((await plan()).status).toBe(0);
-  });
 
   it("plans content that is unknown until apply, and applies consistently with the plan", async () => {
     const later = 'resource "terraform_data" "later" { input = "v1" }\n';
@@ -176,12 +99,12 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(2);
     await expectSuccess(apply("tfplan"));
     expect(readFileSync(file(), "utf8")).toBe("is v1\n");
-    expect((await plan()).status).toBe(0);
+    expect((await workspace.run(["plan", "-detailed-exitcode"])).status).toBe(0);
     write("main.tf", text.replace('"v1"', '"v2"'));
     expect((await plan()).status).toBe(2);
     await expectSuccess(apply("tfplan"));
     expect(readFileSync(file(), "utf8")).toBe("is v2\n");
-    expect((await plan()).status).toBe(0);
+    expect((await workspace.run(["plan", "-detailed-exitcode"])).status).toBe(0);
   });
 
   it("plans for a host whose address is unknown until apply", async () => {
@@ -192,7 +115,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     expect(planned.status, planned.stdout + planned.stderr).toBe(2);
     await expectSuccess(apply("tfplan"));
     expect(readFileSync(file(), "utf8")).toBe("hello\n");
-    expect((await plan()).status).toBe(0);
+    expect((await workspace.run(["plan", "-detailed-exitcode"])).status).toBe(0);
   });
 
   it("never shows a sensitive value, even when an apply fails", async () => {
@@ -269,7 +192,7 @@ resource "conn3x_file" "note" {
     expect(replaced.status, replaced.stderr).toBe(2);
     expect(replaced.stdout).toContain("Host is not known yet");
     await expectSuccess(apply("tfplan"));
-    expect((await plan()).status).toBe(0);
+    expect((await workspace.run(["plan", "-detailed-exitcode"])).status).toBe(0);
   });
 
   it("keeps the prior state and warns if the host is unreachable", async () => {
@@ -282,7 +205,7 @@ resource "conn3x_file" "note" {
   });
 
   it("reports the path that blocks an apply, and succeeds once it is removed", async () => {
-    const { plan, apply } = open(main('"hello\\n"'));
+    const { apply } = open(main('"hello\\n"'));
     writeFileSync(join(host.root, "site"), "in the way");
     const applied = await apply();
     expect(applied.status).toBe(1);
@@ -290,6 +213,6 @@ resource "conn3x_file" "note" {
     expect(applied.stderr).not.toContain("Internal error");
     rmSync(join(host.root, "site"));
     await expectSuccess(apply());
-    expect((await plan()).status).toBe(0);
+    expect((await workspace.run(["plan", "-detailed-exitcode"])).status).toBe(0);
   });
 });
