@@ -108,7 +108,7 @@ describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 
     await logOf(text(1, true));
     expect(await logOf(text(2, false))).toEqual(web1("build", "restart", "healthy"));
     const { output } = await apply(text(3, true));
-    expect(output.includes("without being taken out of service")).toBe(runner.mode !== "plain");
+    expect(output).toContain("without being taken out of service");
     expect(await logOf(text(4, true))).toEqual(web1("drain", "build", "restart", "ready", "healthy"));
   });
 });

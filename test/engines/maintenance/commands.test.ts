@@ -9,7 +9,6 @@ import {
   fleet,
   hosts,
   inRoot,
-  listExtraRestarts,
   migration,
   on,
   rollout,
@@ -106,10 +105,7 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
     expect(plan).toContain("may return a host to service too early");
     expect(plan).toContain("Rollout order for base: web2, then web1");
     const { output } = await conn3x("apply", "-auto-approve", "-step=shop/*");
-    expect(takeLog(), output).toEqual([
-      ...on("web2", ["build", ...listExtraRestarts(runner.mode), "healthy", "ready"]),
-      ...web1(...change),
-    ]);
+    expect(takeLog(), output).toEqual([...on("web2", ["build", "healthy", "ready"]), ...web1(...change)]);
   });
 
   test("warns if a plan replaces every host, and not if one stays", async () => {

@@ -1,15 +1,17 @@
 import { describe, expect, test } from "vitest";
-import { change, listExtraRestarts, logged, selectRunners, shop, useProjects, web1 } from "./shop.ts";
+import { change, logged, selectRunners, shop, useProjects, web1 } from "./shop.ts";
 
 const createProject = useProjects();
 
 describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout: 600_000 }, (runner) => {
+  // The embedded engine keeps a handler whose notifying step never started (rule C17).
+  const lostRestart = runner.mode === "embedded" ? [] : ["restart"];
   const recoveries = [
     { failing: "mute", old: ["healthy", "ready"], repeated: change },
     { failing: "drain", old: ["healthy", "ready"], repeated: change.slice(1) },
     {
       failing: "build",
-      old: ["build", ...listExtraRestarts(runner.mode), "healthy", "ready"],
+      old: ["build", ...lostRestart, "healthy", "ready"],
       repeated: change.slice(2),
     },
     { failing: "restart", old: change.slice(2), repeated: change.slice(3) },

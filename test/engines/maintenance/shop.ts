@@ -106,9 +106,6 @@ export const twoMaintenances = (some: readonly string[]) => (release: number) =>
   circuit("base", some, `${rollout}\n${perRelease("base", release)}\nmaintenance "m" {\n${actions()}\n}`) +
   shop({ hosts: some, release, more: `${rollout}\ndepends_on = [circuit.base]` });
 
-/** Returns the extra restart of an external engine. The embedded one keeps a handler whose step never started (C17). */
-export const listExtraRestarts = (mode: Runner) => (mode === "embedded" ? [] : ["restart"]);
-
 const engines = withTitles(findEngines());
 const runners = [
   { title: "embedded engine", mode: "embedded", engine: engines[0]![1] } as const,
