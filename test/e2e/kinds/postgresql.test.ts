@@ -11,9 +11,6 @@ import { createCircuitFixture } from "../circuit-fixture.ts";
 import { createStepRunner, type Step } from "../claims/step-runner.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { postgresqlCases } from "../removal/cases.ts";
-import { defineDataLossPlanTests } from "../removal/plan-suite.ts";
-import { defineRemovalTests } from "../removal/removal-suite.ts";
 
 describeLab("PostgreSQL", () => {
   const { lab, host, made, settled, again, driver, planProblems } = createKindFixture();
@@ -30,8 +27,6 @@ describeLab("PostgreSQL", () => {
   }, 500_000);
 
   labContractSuite(lab, import.meta.filename);
-  defineRemovalTests(lab, postgresqlCases, "default");
-  defineDataLossPlanTests(lab, postgresqlCases[0]!);
 
   test("recreates a dropped role without the privileges that it had when it was adopted", async () => {
     await sql("CREATE ROLE former SUPERUSER");

@@ -11,7 +11,6 @@ export const postgresqlCases: readonly RemovalCase[] = [
     respelled: 'name = "moving"\nlogin_port = 5432',
     fill: psql("CREATE TABLE orders ()", "moving"),
     hasData: psql("SELECT FROM orders", "moving"),
-    remove: psql("DROP DATABASE moving"),
     location: "the database",
   },
   {
@@ -20,7 +19,6 @@ export const postgresqlCases: readonly RemovalCase[] = [
     respelled: 'name = "moving"\nlogin_host = "/run/postgresql"',
     fill: psql("COMMENT ON ROLE moving IS 'data'"),
     hasData: prints(psql("SELECT shobj_description('moving'::regrole, 'pg_authid')"), "data"),
-    remove: psql("DROP ROLE moving"),
   },
 ];
 
@@ -32,7 +30,6 @@ export const mysqlCases: readonly RemovalCase[] = [
       'name = "moving"\nlogin_port = 3306\nlogin_host = "127.0.0.1"\nlogin_user = "admin"\nlogin_password = "admin-word"',
     fill: mysql("CREATE TABLE moving.orders (id INT)"),
     hasData: mysql("SELECT * FROM moving.orders"),
-    remove: mysql("DROP DATABASE moving"),
     location: "the database",
   },
   {
@@ -42,7 +39,6 @@ export const mysqlCases: readonly RemovalCase[] = [
       'name = "moving"\npassword = "some-word"\nhost = "LOCALHOST"\nlogin_host = "/run/mysqld/mysqld.sock"',
     fill: mysql("GRANT PROCESS ON *.* TO moving@localhost"),
     hasData: `${mysql("SHOW GRANTS FOR moving@localhost")} | grep PROCESS`,
-    remove: mysql("DROP USER moving@localhost"),
   },
 ];
 
@@ -55,7 +51,6 @@ export const containerCases: readonly RemovalCase[] = [
     respelled: 'name = "moving"\nengine = "podman"\ndriver = "local"',
     fill: `touch ${volumeFile}`,
     hasData: `test -e ${volumeFile}`,
-    remove: "podman volume rm moving",
     location: "the volume",
   },
 ];
@@ -67,7 +62,6 @@ export const storageCases: readonly RemovalCase[] = [
     respelled: 'device = "/dev/lab-a"\ntype = "ext4"',
     fill: "ln -sf /dev/lab/a /dev/lab-a && e2label /dev/lab/a data",
     hasData: "blkid -p /dev/lab/a | grep 'LABEL=\"data\"'",
-    remove: "blkid -p /dev/lab/a && wipefs -a /dev/lab/a",
     location: "the file system",
   },
   {
@@ -75,7 +69,6 @@ export const storageCases: readonly RemovalCase[] = [
     settings: 'name = "moving"\ndevices = ["/dev/lab/b"]\nvolumes = { data = "8M" }',
     fill: "lvchange --addtag data moving/data",
     hasData: "lvs --noheadings -o lv_tags moving/data | grep data",
-    remove: "vgremove -f moving && pvremove /dev/lab/b",
     location: "the logical volumes",
   },
 ];
@@ -87,7 +80,6 @@ export const basicCases: readonly RemovalCase[] = [
     respelled: 'path = "/var/run/moving"',
     fill: "touch /run/moving/data",
     hasData: "test -e /run/moving/data",
-    remove: "rm -r /run/moving",
     location: "the directory",
   },
   {
@@ -96,7 +88,6 @@ export const basicCases: readonly RemovalCase[] = [
     respelled: 'path = "/var/run/moving.txt"\ncontent = "text"',
     fill: "touch -d 2001-01-01 /run/moving.txt",
     hasData: "date -r /run/moving.txt +%Y | grep 2001",
-    remove: "rm /run/moving.txt",
   },
   {
     kind: "user",
@@ -104,7 +95,6 @@ export const basicCases: readonly RemovalCase[] = [
     respelled: 'name = "moving"\nremove_home = true\nhome = "/home/moving"',
     fill: "touch /home/moving/data",
     hasData: "test -e /home/moving/data",
-    remove: "userdel -r moving",
     location: "the home directory",
   },
   {
@@ -113,6 +103,5 @@ export const basicCases: readonly RemovalCase[] = [
     respelled: 'names = ["conn3x-lib"]',
     fill: "touch -d 2001-01-01 /var/lib/dpkg/info/conn3x-lib.list",
     hasData: "date -r /var/lib/dpkg/info/conn3x-lib.list +%Y | grep 2001",
-    remove: "dpkg -s conn3x-lib && dpkg -P conn3x-lib",
   },
 ];

@@ -7,7 +7,7 @@ import { followPage } from "../../integration/cli/follow-page.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createLabProject } from "../circuits/lab-project.ts";
 
-describeLab("guides", { timeout: 600_000, tags: ["exhaustive"] }, () => {
+describeLab("guides", { timeout: 600_000 }, () => {
   const lab = labHosts(3);
   beforeEach(() => Promise.all(lab.hosts.map((host) => host.reset())).then(() => undefined));
 

@@ -51,7 +51,7 @@ export function defineDataLossPlanTests(lab: ReturnType<typeof labHosts>, row: R
       expect(await run("destroy -auto-approve")).toContain(dataLoss);
     });
 
-    for (const [i, engine] of findEngines().entries()) {
+    for (const engine of findEngines()) {
       const openPlain = async () => {
         const { directory, configure, run, apply } = setUpRemovalTest(lab, program);
         await apply(alternativeSteps([row], "first"));
@@ -66,9 +66,7 @@ export function defineDataLossPlanTests(lab: ReturnType<typeof labHosts>, row: R
         };
       };
 
-      test(`plain ${engine.name} refuses to drop a database that another step declares`, {
-        tags: i === 0 ? [] : ["exhaustive"],
-      }, async () => {
+      test(`plain ${engine.name} refuses to drop a database that another step declares`, async () => {
         const plain = await openPlain();
         await host().must(row.fill);
         for (const steps of [alternativeSteps([row], "second"), step("renamed", respell(row))]) {
@@ -82,9 +80,7 @@ export function defineDataLossPlanTests(lab: ReturnType<typeof labHosts>, row: R
         await host().must(`! { ${row.hasData}; }`);
       });
 
-      test(`plain ${engine.name} warns of the data loss for every cause`, {
-        tags: ["exhaustive"],
-      }, async () => {
+      test(`plain ${engine.name} warns of the data loss for every cause`, async () => {
         const plain = await openPlain();
         await host().must(row.fill);
         for (const [cause, steps] of Object.entries(causes))

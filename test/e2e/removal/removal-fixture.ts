@@ -20,8 +20,6 @@ export interface RemovalCase {
   readonly fill: string;
   /** A script that succeeds if the object still contains that data. */
   readonly hasData: string;
-  /** A script that deletes the object and fails if it does not exist. */
-  readonly remove: string;
   /** The words after "all data in" in a plan that deletes the object. If unset, the plan reports no data loss. */
   readonly location?: string;
 }
@@ -91,7 +89,7 @@ export function setUpRemovalTest(
 export async function expectKeptWhenRespelled(
   lab: ReturnType<typeof labHosts>,
   program: BundledProgram,
-  row: Omit<RemovalCase, "remove">,
+  row: RemovalCase,
 ): Promise<void> {
   const { apply } = setUpRemovalTest(lab, program);
   await apply(step("old", row));

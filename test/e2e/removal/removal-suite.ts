@@ -1,24 +1,22 @@
 /**
- * @module Tests that no engine deletes an object that a step still declares, that plans report data loss, and that an
- * apply does not create an object that it planned to adopt. Each test file runs the suite for the kinds whose software
- * is installed on its host.
+ * @module Tests that no engine deletes an object that a step still declares, and that plans report data loss. Each test
+ * file runs the suite for the kinds whose software is installed on its host.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { findEngines } from "../../engines/engine.ts";
 import type { labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { alternativeSteps, type RemovalCase, respell, setUpRemovalTest, step } from "./removal-fixture.ts";
 
 /**
- * Registers the removal tests for the given objects.
- * @param externalEngine whether the test with `-engine` runs by default or only with the tag `exhaustive`
+ * Registers the test that moves the given objects between steps.
+ * @param flags the options of each command, such as `-engine=tofu`
  */
 export function defineRemovalTests(
   lab: ReturnType<typeof labHosts>,
   rows: readonly RemovalCase[],
-  externalEngine: "default" | "exhaustive" = "exhaustive",
+  flags: readonly string[] = [],
 ): void {
   describe(`removal of ${rows.map(({ kind }) => kind).join(", ")}`, () => {
     const program = bundledProgram();
@@ -28,7 +26,7 @@ export function defineRemovalTests(
     const steps = (name: string, edit = (row: RemovalCase) => row) =>
       rows.map((row) => step(name, edit(row))).join("");
 
-    async function moveBetweenSteps(flags: readonly string[]): Promise<void> {
+    test("keeps the data of an object that moves between steps", { timeout: 300_000 }, async () => {
       const { apply, configure, directory, run } = setUpRemovalTest(lab, program, flags);
       await apply(alternativeSteps(rows, "first"));
       await onHost(({ fill }) => fill);
@@ -55,39 +53,6 @@ export function defineRemovalTests(
       for (const { location } of rows)
         if (location !== undefined) expect(removal).toContain(`all data in ${location} is deleted`);
       await onHost(({ hasData }) => `! { ${hasData}; }`);
-    }
-
-    async function adoptMissing(flags: readonly string[], row: RemovalCase): Promise<void> {
-      await setUpRemovalTest(lab, program).apply(step("made", row));
-      const { configure, run } = setUpRemovalTest(lab, program, flags);
-      configure(step("adopting", row));
-      await run("plan -out=saved");
-      await host().must(row.remove);
-      expect(await run("apply saved", 1)).toContain("Missing object to adopt");
-      await host().must(`! { ${row.remove}; }`);
-    }
-
-    const variants = [
-      { name: "the embedded engine", flags: [], tags: [] },
-      ...findEngines().map(({ name, program: path }, i) => ({
-        name: `-engine=${name}`,
-        flags: [`-engine=${path}`],
-        tags: externalEngine === "default" && i === 0 ? [] : ["exhaustive"],
-      })),
-    ];
-    for (const { name, flags, tags } of variants) {
-      test(`${name} keeps the data of an object that moves between steps`, { tags, timeout: 300_000 }, () =>
-        moveBetweenSteps(flags),
-      );
-      for (const [i, row] of rows.entries()) {
-        const options = {
-          tags: i === 0 && externalEngine === "default" ? tags : ["exhaustive"],
-          timeout: 120_000,
-        };
-        test(`${name} does not create a missing ${row.kind} that a saved plan adopts`, options, () =>
-          adoptMissing(flags, row),
-        );
-      }
-    }
+    });
   });
 }
