@@ -6,7 +6,6 @@ import { installScript } from "../software/software-fixture.ts";
 import { createStepRunner, publicKeys, type Step, type Steps } from "./step-runner.ts";
 
 const apply = "apply -auto-approve";
-const tags = ["exhaustive"];
 
 describeLab("objects that a change passes on", () => {
   const lab = labHosts(1);
@@ -14,7 +13,6 @@ describeLab("objects that a change passes on", () => {
 
   test.for(["group", "user"])(
     "keeps a membership that moves between two steps if the %s step runs first",
-    { tags },
     async (first) => {
       const { run } = createStepRunner(lab);
       await must(`groupadd ${first}-first`);
@@ -38,7 +36,7 @@ describeLab("objects that a change passes on", () => {
       'key_path = "/srv/tls/b.key"; ca_path = "/srv/tls/ca.crt"; ca_key_path = "/srv/tls/a.key"',
     ],
     ["a path with a symbolic link", 'key_path = "/srv/tls-link/a.key"'],
-  ])("keeps a private key that another certificate uses through %s", { tags }, async ([, settings]) => {
+  ])("keeps a private key that another certificate uses through %s", async ([, settings]) => {
     const { run } = createStepRunner(lab);
     await must(`command -v openssl || { ${installScript("openssl")}; }`);
     await must("rm -rf /srv/tls; mkdir /srv/tls; ln -sfn tls /srv/tls-link");
@@ -70,7 +68,7 @@ describeLab("objects that a change passes on", () => {
     }
   });
 
-  test("revokes a key that moved to a later step in an apply that failed in between", { tags }, async () => {
+  test("revokes a key that moved to a later step in an apply that failed in between", async () => {
     const { run } = createStepRunner(lab);
     const [one, two] = publicKeys;
     const authorize = (key: string): Step => ["authorized_key", `user = "plain"; key = "${key}"`];
@@ -138,7 +136,7 @@ describeLab("objects that a change passes on", () => {
   test.for([
     ["the system", "", "/etc/ssh/ssh_known_hosts"],
     ["a user", 'user = "plain"; ', "~plain/.ssh/known_hosts"],
-  ])("known_host revokes keys in the second file of %s", { tags }, async ([, user, file]) => {
+  ])("known_host revokes keys in the second file of %s", async ([, user, file]) => {
     const { run } = createStepRunner(lab);
     const [old, current] = publicKeys;
     const trust = () => must(`echo 'git,other ${old}' >${file}2`);

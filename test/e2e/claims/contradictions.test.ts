@@ -332,7 +332,7 @@ describeLab("two steps on one object", () => {
     });
 
     if (agreeing !== undefined)
-      test("are not reported if they agree", { tags: ["exhaustive"] }, async () => {
+      test("are not reported if they agree", async () => {
         // The plan may fail for other reasons, such as a missing device.
         const diagnostics = await createStepRunner(lab).run(
           { prepare, first, second: agreeing },

@@ -42,9 +42,8 @@ systemctl show -p InvocationID lab-web a.timer b.timer; grep /srv /proc/self/mou
 
   describe.for(cases)("%s", ([kind, common, ...settings]) => {
     const [one, other] = settings.map((own): Step => [kind, `${common}; ${own}`]) as [Step, Step];
-    const tags = kind === "service" || kind === "line" ? [] : ["exhaustive"];
 
-    test("stay unchanged and run no handler if two steps exchange them", { tags }, async () => {
+    test("stay unchanged and run no handler if two steps exchange them", async () => {
       const { run } = createStepRunner(lab, handler);
       await run({ a: one, b: one }, "apply -auto-approve");
       await run({ a: one, b: other }, "apply -auto-approve");

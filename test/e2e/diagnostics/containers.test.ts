@@ -44,7 +44,7 @@ describeLab("diagnostic codes of containers", () => {
     detail: "exactly one gateway",
   });
 
-  describe("with Podman", { tags: ["exhaustive"] }, () => {
+  describe("with Podman", () => {
     beforeAll(async () => {
       const install = readFileSync(join(import.meta.dirname, "../../support/lab/container-engines.sh"));
       await lab.hosts[0].must(`engines=podman\n${install}`);

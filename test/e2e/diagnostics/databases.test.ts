@@ -29,7 +29,7 @@ describeLab("diagnostic codes of databases", () => {
     detail: '"object" has no effect',
   });
 
-  describe("with MariaDB", { tags: ["exhaustive"] }, () => {
+  describe("with MariaDB", () => {
     startServer("mariadb-server", "mariadb");
 
     triggers("mysql_user", "password-ignored", {
@@ -92,7 +92,7 @@ describeLab("diagnostic codes of databases", () => {
     });
   });
 
-  describe("with PostgreSQL", { tags: ["exhaustive"] }, () => {
+  describe("with PostgreSQL", () => {
     startServer("postgresql", "postgresql");
 
     triggers("postgresql_database", "in-place-update-unsupported", {

@@ -14,7 +14,6 @@ import { type JsonOutcome, runInProcess } from "./run-in-process.ts";
 export interface DiagnosticCase {
   /** Completes the test's title, to distinguish several cases for one code. */
   readonly when?: string;
-  readonly isExhaustive?: boolean;
   /** The login user, which does not use sudo. By default, `deploy` logs in and uses sudo. */
   readonly login?: string;
   /** The files next to the circuit, by relative path. */
@@ -121,7 +120,7 @@ async function runCase(lab: TestHosts, kind: string, given: DiagnosticCase): Pro
 export function defineDiagnosticCases(lab: TestHosts) {
   return (kind: string, code: string, given: DiagnosticCase): void => {
     const title = `${kind} reports ${code}${given.when === undefined ? "" : ` when ${given.when}`}`;
-    test(title, { tags: given.isExhaustive ? ["exhaustive"] : [] }, async () => {
+    test(title, async () => {
       const { diagnostics } = await runCase(lab, kind, given);
       const detail =
         typeof given.detail === "string"

@@ -39,7 +39,7 @@ describeLab("diagnostic codes of firewall rules", () => {
     detail: "firewalld is not running",
   });
 
-  describe("with nftables and ufw", { tags: ["exhaustive"] }, () => {
+  describe("with nftables and ufw", () => {
     beforeAll(() => lab.hosts[0].must(installScript("nftables ufw")), 300_000);
     const nftables = 'backend = "nftables"';
 

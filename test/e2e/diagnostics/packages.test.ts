@@ -155,7 +155,6 @@ describeLab("diagnostic codes of packages", () => {
     detail: "The host uses apt, which requires",
   });
   triggers("repository", "comma-in-repository-url", {
-    isExhaustive: true,
     setUp: `${unpackScript("zypper")}; ${withoutApt.setUp}`,
     settings: 'name = "vendor"; url = "https://example.com/a,b"',
     detail: "treats commas as URL separators",
@@ -169,7 +168,7 @@ describeLab("diagnostic codes of packages", () => {
     cleanUp: `${withoutApt.cleanUp}; rm /usr/bin/apk`,
   });
 
-  describe("with packages that depend on each other", { tags: ["exhaustive"] }, () => {
+  describe("with packages that depend on each other", () => {
     beforeAll(() => lab.hosts[0].must(testRepositoryScript));
     const withHeldLibrary = { setUp: "apt-mark hold x-lib", cleanUp: "apt-mark unhold x-lib" };
 

@@ -175,7 +175,6 @@ describeLab("diagnostic codes about paths", () => {
       { settings: 'key_path = "/srv/case/key"; common_name = "a"' },
       `${unpackScript("openssl")}; touch $path`,
     ),
-    isExhaustive: true,
   });
   triggers("git", "untrusted-path-owner", {
     ...squatted(
@@ -184,7 +183,6 @@ describeLab("diagnostic codes about paths", () => {
 git -C /srv/origin -c user.name=a -c user.email=a@localhost commit -qm first --allow-empty
 git clone -q /srv/origin $path`,
     ),
-    isExhaustive: true,
   });
 
   triggers("python_environment", "directory-owner-mismatch", {
@@ -194,7 +192,6 @@ git clone -q /srv/origin $path`,
       `${unpackScript("python3-venv")}; python3 -m venv --without-pip $path`,
       "belongs to root",
     ),
-    isExhaustive: true,
   });
 
   triggers("download", "file-removal-blocked", {

@@ -72,7 +72,6 @@ describeLab("diagnostic codes of software", () => {
     detail: "needs a name",
   });
   triggers("flatpak", "unknown-flatpak-remote", {
-    isExhaustive: true,
     setUp: `${unpackScript("flatpak")}; flatpak remote-add --no-gpg-verify first http://127.0.0.1:1`,
     settings: 'name = "org.test.One"; remote = "frist"',
     detail: 'Did you mean "first"',
@@ -83,7 +82,7 @@ describeLab("diagnostic codes of software", () => {
     detail: "python2.1 is not installed",
   });
 
-  describe("with Git", { tags: ["exhaustive"] }, () => {
+  describe("with Git", () => {
     beforeAll(() =>
       lab.hosts[0].must(`set -e; ${unpackScript("git")}
 git init -qb main /srv/origin; cd /srv/origin; echo a >page; git add page

@@ -121,7 +121,7 @@ describeLab("diagnostic codes of storage", () => {
     detail: "already contains data (ext4)",
   });
 
-  describe("with LVM", { tags: ["exhaustive"] }, () => {
+  describe("with LVM", () => {
     beforeAll(() =>
       lab.hosts[0].must(
         `${installScript("lvm2")} && printf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`,

@@ -8,7 +8,6 @@ describeLab("diagnostic codes of system settings", () => {
 
   // A container has no access to AppArmor, even if the kernel supports it.
   triggers("apparmor_profile", "apparmor-disabled", {
-    isExhaustive: true,
     setUp: unpackScript("apparmor"),
     settings: 'name = "app"; content = "profile app {\\n}\\n"',
     detail: "cannot load AppArmor profiles",

@@ -43,10 +43,7 @@ printf '#!/bin/sh\\ntouch /tmp/ran\\n' >/opt/theirs; chmod 755 /opt/theirs; chow
     const served = (path: string) => must(`busybox wget -qO- http://127.0.0.1:808${n}${path}`);
     const idOf = (name: string) => must(`${engine} container inspect --format '{{.Id}}' ${name}`);
 
-    // The other tests of this block cover Podman's commands.
-    test("manages a fully configured container through edits, drift, a failed start and removal", {
-      tags: engine === "podman" ? ["exhaustive"] : [],
-    }, async () => {
+    test("manages a fully configured container through edits, drift, a failed start and removal", async () => {
       await settled("container_network", {
         engine,
         name: "front",
@@ -264,10 +261,7 @@ printf '#!/bin/sh\\ntouch /tmp/ran\\n' >/opt/theirs; chmod 755 /opt/theirs; chow
     expect(read.state).toEqual(stored.state);
   });
 
-  test("applies the documented examples on a host that has only Podman", {
-    tags: ["exhaustive"],
-    timeout: 120_000,
-  }, async () => {
+  test("applies the documented examples on a host that has only Podman", { timeout: 120_000 }, async () => {
     await must("rm /usr/sbin/dockerd; podman tag localhost/web:1 registry.example.org/shop/web:1.4");
     const steps = ["_network", "_volume", ""].map((name) => kinds.get(`conn3x_container${name}`)!.example);
     const { run } = createCircuitFixture(lab, steps.join("\n"));

@@ -17,13 +17,13 @@ describeLab("conflicts with delivered files", () => {
   const lab = labHosts(1);
   beforeAll(() => lab.hosts[0]!.must(setUpDeliverers));
 
-  for (const [deliverer, rival, tags] of [
-    ["archive", "file", []],
-    ["archive", "tree", ["exhaustive"]],
-    ["archive", "absent", ["exhaustive"]],
-    ["archive", "neighbour", ["exhaustive"]],
+  for (const [deliverer, rival] of [
+    ["archive", "file"],
+    ["archive", "tree"],
+    ["archive", "absent"],
+    ["archive", "neighbour"],
   ] as const)
-    test(`compares ${deliverer} with ${rival} before it restores a file`, { tags: [...tags] }, async () => {
+    test(`compares ${deliverer} with ${rival} before it restores a file`, async () => {
       const [host, root] = [lab.hosts[0]!, `/srv/${deliverer}-${rival}`];
       const { directory } = createCircuitFixture(
         lab,
@@ -41,9 +41,7 @@ describeLab("conflicts with delivered files", () => {
       ]);
     });
 
-  test("rejects a step that replaces a file of a local repository before the first apply", {
-    tags: ["exhaustive"],
-  }, async () => {
+  test("rejects a step that replaces a file of a local repository before the first apply", async () => {
     const root = "/srv/git-fragments";
     const { directory } = createCircuitFixture(
       lab,
@@ -59,9 +57,7 @@ describeLab("conflicts with delivered files", () => {
     await converge(directory);
   });
 
-  test("rejects a step that creates a file in the directory of a later clone", {
-    tags: ["exhaustive"],
-  }, async () => {
+  test("rejects a step that creates a file in the directory of a later clone", async () => {
     const root = "/srv/occupied";
     const { directory } = createCircuitFixture(
       lab,

@@ -149,9 +149,7 @@ chmod 755 ${spy}`);
         expect(await open()).toEqual([false, false]);
       });
 
-      test("keeps an ordered list in order after edits and drift, ahead of the other rules", {
-        tags: ["exhaustive"],
-      }, async () => {
+      test("keeps an ordered list in order after edits and drift, ahead of the other rules", async () => {
         const [first, range, second] = ["allow 2201/tcp", "reject 2200-2210/tcp", "allow 2202/tcp"];
         const listPorts = async () => (await sh(listRules)).match(/\b220\d/g);
         await made(kind, { ...on, port: "22" });

@@ -17,20 +17,17 @@ describeLab("a later edit of a delivered file", () => {
   const lab = labHosts(1);
   beforeAll(() => lab.hosts[0]!.must(setUpDeliverers));
 
-  for (const [deliverer, editor, tags] of [
-    ["tree", "line", []],
-    ["file", "ini", ["exhaustive"]],
-    ["tree", "ini", ["exhaustive"]],
-    ["file", "line", ["exhaustive"]],
-    ["archive", "line", ["exhaustive"]],
-    ["git", "ini", ["exhaustive"]],
-    ["download", "line", ["exhaustive"]],
-    ["fragments", "ini", ["exhaustive"]],
+  for (const [deliverer, editor] of [
+    ["tree", "line"],
+    ["file", "ini"],
+    ["tree", "ini"],
+    ["file", "line"],
+    ["archive", "line"],
+    ["git", "ini"],
+    ["download", "line"],
+    ["fragments", "ini"],
   ] as const)
-    test(`wins throughout the life cycle of ${deliverer} and ${editor}`, {
-      tags: [...tags],
-      timeout: 240_000,
-    }, async () => {
+    test(`wins throughout the life cycle of ${deliverer} and ${editor}`, { timeout: 240_000 }, async () => {
       const [host, root] = [lab.hosts[0]!, `/srv/${deliverer}-${editor}`];
       const path = `${root}/app.conf`;
       const { directory } = createCircuitFixture(
@@ -67,7 +64,7 @@ describeLab("a later edit of a delivered file", () => {
 
   test.for([{ name: "embedded", program: undefined }, ...findEngines().slice(0, 1)])(
     "applies several edits and hides a sensitive one with the $name engine",
-    { tags: ["exhaustive"], timeout: 240_000 },
+    { timeout: 240_000 },
     async ({ name, program }) => {
       const [host, root] = [lab.hosts[0]!, `/srv/several-${name}`];
       const { directory, run } = createCircuitFixture(
@@ -105,13 +102,13 @@ handler "copy" {\ncommand {\nrun = "cat /srv/port.conf >>/srv/port.log"\n}\n}`,
     expect(await lab.hosts[0]!.must("cat /srv/port.log")).toBe("port=81\nport=82\n");
   });
 
-  for (const [name, kind, settings, edited, tags] of [
-    ["new line", "line", 'line = "debug=VALUE"', "a=1\ndebug=VALUE\n", []],
-    ["replaced line", "line", 'regexp = "^a="\nline = "a=VALUE"', "a=VALUE\n", ["exhaustive"]],
-    ["kept key", "ini", 'key = "a"\nvalue = "VALUE"\non_remove = "keep"', "a=VALUE\n", ["exhaustive"]],
-    ["replacement", "replace", 'regexp = "a=1"\nreplacement = "a=VALUE"', "a=VALUE\n", ["exhaustive"]],
+  for (const [name, kind, settings, edited] of [
+    ["new line", "line", 'line = "debug=VALUE"', "a=1\ndebug=VALUE\n"],
+    ["replaced line", "line", 'regexp = "^a="\nline = "a=VALUE"', "a=VALUE\n"],
+    ["kept key", "ini", 'key = "a"\nvalue = "VALUE"\non_remove = "keep"', "a=VALUE\n"],
+    ["replacement", "replace", 'regexp = "a=1"\nreplacement = "a=VALUE"', "a=VALUE\n"],
   ] as const)
-    test(`plans and notifies the removal of a ${name}`, { tags: [...tags], timeout: 240_000 }, async () => {
+    test(`plans and notifies the removal of a ${name}`, { timeout: 240_000 }, async () => {
       const [host, path] = [lab.hosts[0]!, `/srv/${name.replace(" ", "-")}.conf`];
       const { directory, run } = createCircuitFixture(
         lab,

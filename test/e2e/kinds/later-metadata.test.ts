@@ -43,27 +43,23 @@ describeLab("a later change to the metadata of a delivered file", () => {
     ["download", "capabilities"],
     ["download", "acl"],
     ["download", "permissions"],
-  ] as const)(
-    "wins for %s and %s",
-    { tags: ["exhaustive"], timeout: 240_000 },
-    async ([deliverer, adjuster]) => {
-      const [host, root] = [lab.hosts[0]!, `/srv/${deliverer}-${adjuster.replace(" ", "-")}`];
-      const [block, check] = adjusters[adjuster].map((text) => text.replaceAll("ROOT", root));
-      const step = `step "adjust" {\n${block}\n}`;
-      const { directory } = createCircuitFixture(
-        lab,
-        `step "deliver" {\n${deliverers[deliverer](root)}\n}\n${step}`,
-      );
-      for (const text of ["a=1\n", "a=22\n"]) {
-        await publish(host, directory, root, text);
-        await converge(directory);
-        expect(await host.must(`${check} >&2 && cat ${root}/app.conf`)).toBe(text);
-      }
-      const circuit = join(directory, "main.circuit.hcl");
-      writeFileSync(circuit, readFileSync(circuit, "utf8").replace(step, ""));
+  ] as const)("wins for %s and %s", { timeout: 240_000 }, async ([deliverer, adjuster]) => {
+    const [host, root] = [lab.hosts[0]!, `/srv/${deliverer}-${adjuster.replace(" ", "-")}`];
+    const [block, check] = adjusters[adjuster].map((text) => text.replaceAll("ROOT", root));
+    const step = `step "adjust" {\n${block}\n}`;
+    const { directory } = createCircuitFixture(
+      lab,
+      `step "deliver" {\n${deliverers[deliverer](root)}\n}\n${step}`,
+    );
+    for (const text of ["a=1\n", "a=22\n"]) {
+      await publish(host, directory, root, text);
       await converge(directory);
-      // Removing a permissions step does not change the host, unless the delivering step restores the file.
-      if (adjuster !== "permissions" || deliverer !== "download") await host.must(`! { ${check}; }`);
-    },
-  );
+      expect(await host.must(`${check} >&2 && cat ${root}/app.conf`)).toBe(text);
+    }
+    const circuit = join(directory, "main.circuit.hcl");
+    writeFileSync(circuit, readFileSync(circuit, "utf8").replace(step, ""));
+    await converge(directory);
+    // Removing a permissions step does not change the host, unless the delivering step restores the file.
+    if (adjuster !== "permissions" || deliverer !== "download") await host.must(`! { ${check}; }`);
+  });
 });

@@ -297,7 +297,6 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
 
   const program = bundledProgram();
   test("keeps a database that another step declares with different case, if the server ignores case", {
-    tags: ["exhaustive"],
     timeout: 120_000,
   }, async () => {
     const file = "/etc/mysql/conf.d/case.cnf";

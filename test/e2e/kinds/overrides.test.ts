@@ -147,7 +147,7 @@ git switch -qc other; git commit -qm 2 --allow-empty; git switch -q main`),
 
   test.for(scenarios)(
     "$kind warns exactly if its program uses another value (%#)",
-    { tags: ["exhaustive"], timeout: 240_000 },
+    { timeout: 240_000 },
     async ({ kind, settings, oracle, reset, changes }) => {
       const stored = await settled(kind, settings);
       for (const [script, overrides] of changes) {

@@ -11,7 +11,6 @@ import { packageBuildFunctions } from "./apt-test-repository.ts";
 
 const program = bundledProgram();
 const [tofu] = findEngines();
-const exhaustive = { tags: ["exhaustive"] };
 
 const step = (name: string, kind: string, settings = "", rest = "") =>
   `step "${name}" {\n${kind} {\n${settings.replaceAll("; ", "\n")}\n}\n${rest}\n}\n`;
@@ -83,40 +82,36 @@ ${outputs}`,
   const countHandlerRuns = async () => Number(await must("wc -l </tmp/count"));
 
   for (const engine of [undefined, tofu])
-    test(
-      `installs the planned versions although newer ones appear (${engine?.name ?? "embedded"})`,
-      engine ? exhaustive : {},
-      async () => {
-        const options = engine ? [`-engine=${engine.program}`] : [];
-        write(upgrade());
-        await must("touch /tmp/mark; sleep 0.1");
-        const planned = await plan(2, "-out=first", ...options);
-        for (const line of [
-          "upgrade x-app 1 -> 2",
-          "install x-extra 1",
-          "upgrade x-lib 1 -> 3",
-          "upgrade x-tool 1 -> 2",
-        ])
-          expect(planned).toContain(line);
-        const written =
-          "find /var/lib/apt /var/lib/dpkg /var/cache/apt /var/log/apt /etc -newer /tmp/mark ! -type l; ls /var/tmp | grep conn3x || :";
-        expect(await must(written)).toBe("");
-        await publish("c3x_pk x-tool 3; c3x_pk x-extra 2");
-        await run(0, "apply", ...options, "first");
-        expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=3 x-tool=2");
-        expect(await must("apt-mark showauto 'x-*' | xargs")).toBe("x-extra x-lib\n");
+    test(`installs the planned versions although newer ones appear (${engine?.name ?? "embedded"})`, async () => {
+      const options = engine ? [`-engine=${engine.program}`] : [];
+      write(upgrade());
+      await must("touch /tmp/mark; sleep 0.1");
+      const planned = await plan(2, "-out=first", ...options);
+      for (const line of [
+        "upgrade x-app 1 -> 2",
+        "install x-extra 1",
+        "upgrade x-lib 1 -> 3",
+        "upgrade x-tool 1 -> 2",
+      ])
+        expect(planned).toContain(line);
+      const written =
+        "find /var/lib/apt /var/lib/dpkg /var/cache/apt /var/log/apt /etc -newer /tmp/mark ! -type l; ls /var/tmp | grep conn3x || :";
+      expect(await must(written)).toBe("");
+      await publish("c3x_pk x-tool 3; c3x_pk x-extra 2");
+      await run(0, "apply", ...options, "first");
+      expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=3 x-tool=2");
+      expect(await must("apt-mark showauto 'x-*' | xargs")).toBe("x-extra x-lib\n");
 
-        expect(await plan(2, "-out=second", ...options)).toMatch(
-          /upgrades are available.*upgrade x-tool 2 -> 3/,
-        );
-        await publish("c3x_pk x-tool 4");
-        await run(0, "apply", ...options, "second");
-        expect(await installed()).toBe("x-app=2 x-extra=2 x-lib=3 x-tool=3");
-        expect(await countHandlerRuns()).toBe(2);
-      },
-    );
+      expect(await plan(2, "-out=second", ...options)).toMatch(
+        /upgrades are available.*upgrade x-tool 2 -> 3/,
+      );
+      await publish("c3x_pk x-tool 4");
+      await run(0, "apply", ...options, "second");
+      expect(await installed()).toBe("x-app=2 x-extra=2 x-lib=3 x-tool=3");
+      expect(await countHandlerRuns()).toBe(2);
+    });
 
-  test.runIf(tofu)("installs the planned versions under plain OpenTofu", exhaustive, async () => {
+  test.runIf(tofu)("installs the planned versions under plain OpenTofu", async () => {
     write(step("first", "package", 'name = "x-tool"; state = "latest"') + upgrade());
     await run(0, "compile");
     const workspace = openWorkspace({
@@ -135,7 +130,7 @@ ${outputs}`,
     succeeds(await workspace.plan());
   });
 
-  test("stops if another process keeps dpkg's lock", exhaustive, async () => {
+  test("stops if another process keeps dpkg's lock", async () => {
     write(upgrade("lock_timeout = 1"));
     await plan(2, "-out=saved");
     await must(`echo 'DPkg::Pre-Invoke:: "touch /tmp/locked; while [ -e /tmp/locked ]; do sleep 0.2; done";' >/tmp/wait.conf
@@ -145,7 +140,7 @@ systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev
     expect(await installed()).toBe("x-app=1 x-lib=1 x-tool=1");
   });
 
-  test("installs the security version although another suite has a newer one", exhaustive, async () => {
+  test("installs the security version although another suite has a newer one", async () => {
     write(upgrade("security_only = true"));
     await apply();
     expect(await installed()).toBe("x-app=1 x-lib=2 x-tool=1");
@@ -154,7 +149,7 @@ systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev
     expect(await plan(0)).toContain("Missing security repository");
   });
 
-  test("leaves excluded, held, pinned and phased packages alone", exhaustive, async () => {
+  test("leaves excluded, held, pinned and phased packages alone", async () => {
     await publish("c3x_pk x-phased 1");
     await must(
       "apt-get -qy install x-phased 2>&1; apt-mark hold x-lib; echo 'APT::Get::Never-Include-Phased-Updates true;' >/etc/apt/apt.conf.d/phased",
@@ -189,7 +184,7 @@ systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev
       "x-missing",
       "c3x_pk x-app 5; c3x_pk x-tool 5 'Depends: x-missing'; publish main",
     ],
-  ])("names a blocked package and upgrades the others (%s)", exhaustive, async (_, steps, needs, more) => {
+  ])("names a blocked package and upgrades the others (%s)", async (_, steps, needs, more) => {
     await must(
       `${functions}apt-mark hold x-lib; c3x_pk x-app 4 'Depends: ${needs}'; c3x_pk x-tool 4; publish main-security; ${more}`,
     );
@@ -202,7 +197,7 @@ systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev
     expect(listBlocked(await plan(2))).toEqual(["x-app"]);
   });
 
-  test("removes a package only if the plan lists it and the step allows it", exhaustive, async () => {
+  test("removes a package only if the plan lists it and the step allows it", async () => {
     await publish(
       "c3x_pk x-app 3 'Depends: x-lib' 'Conflicts: x-tool' 'Replaces: x-tool' 'Priority: required'",
     );
@@ -230,7 +225,7 @@ systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev
       `${functions}c3x_pk x-tool 2 'Depends: x-more'; c3x_pk x-more 1; mv /srv/x-apt/* /srv/main; publish main`,
       "the plan did not show: install x-more 1",
     ],
-  ])("changes nothing if %s after the plan", exhaustive, async (_, change, message) => {
+  ])("changes nothing if %s after the plan", async (_, change, message) => {
     write(upgrade());
     await plan(2, "-out=saved");
     await must(change);
@@ -239,7 +234,7 @@ systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev
     expect(await installed()).toBe(before);
   });
 
-  test("reports a required reboot without drift, and reports upgrades as drift", exhaustive, async () => {
+  test("reports a required reboot without drift, and reports upgrades as drift", async () => {
     write(
       upgrade(),
       'output "reboot" {\nvalue = conn3x_package_upgrade.site__upgrade["web1"].reboot_required\n}',
@@ -259,7 +254,7 @@ systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev
     expect(await installed()).toContain("x-tool=2");
   });
 
-  test("finishes an interrupted upgrade", exhaustive, async () => {
+  test("finishes an interrupted upgrade", async () => {
     write(upgrade());
     await apply();
     await must("dpkg --unpack /srv/main/x-tool_2_all.deb");
@@ -269,28 +264,24 @@ systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev
   });
 
   for (const engine of [undefined, tofu])
-    test(
-      `keeps named packages at the latest version (${engine?.name ?? "embedded"})`,
-      exhaustive,
-      async () => {
-        const options = engine ? [`-engine=${engine.program}`] : [];
-        await publish("c3x_pk x-new 1");
-        write(step("latest", "package", 'names = ["x-new", "x-tool"]', "notify = [handler.count]"));
-        await apply(...options);
-        write(latest('names = ["x-new", "x-tool"]'));
-        expect(await plan(2, "-out=saved", ...options)).toContain("upgrade x-tool 1 -> 2");
-        await publish("c3x_pk x-tool 3");
-        await run(0, "apply", ...options, "saved");
-        expect(await installed()).toBe("x-app=1 x-lib=1 x-new=1 x-tool=2");
-        await must("dpkg -r x-new");
-        expect(await apply(...options)).toMatch(/install x-new 1.*upgrade x-tool 2 -> 3/);
-        expect(await installed()).toBe("x-app=1 x-lib=1 x-new=1 x-tool=3");
-        await plan(0, ...options);
-        expect(await countHandlerRuns()).toBe(3);
-      },
-    );
+    test(`keeps named packages at the latest version (${engine?.name ?? "embedded"})`, async () => {
+      const options = engine ? [`-engine=${engine.program}`] : [];
+      await publish("c3x_pk x-new 1");
+      write(step("latest", "package", 'names = ["x-new", "x-tool"]', "notify = [handler.count]"));
+      await apply(...options);
+      write(latest('names = ["x-new", "x-tool"]'));
+      expect(await plan(2, "-out=saved", ...options)).toContain("upgrade x-tool 1 -> 2");
+      await publish("c3x_pk x-tool 3");
+      await run(0, "apply", ...options, "saved");
+      expect(await installed()).toBe("x-app=1 x-lib=1 x-new=1 x-tool=2");
+      await must("dpkg -r x-new");
+      expect(await apply(...options)).toMatch(/install x-new 1.*upgrade x-tool 2 -> 3/);
+      expect(await installed()).toBe("x-app=1 x-lib=1 x-new=1 x-tool=3");
+      await plan(0, ...options);
+      expect(await countHandlerRuns()).toBe(3);
+    });
 
-  test("follows a package with a configuration file, unless it is held", exhaustive, async () => {
+  test("follows a package with a configuration file, unless it is held", async () => {
     await must(`echo 'deb [trusted=yes] copy:/srv/lab-apt ./' >/etc/apt/sources.list.d/lab.list; apt-get -q update
 apt-get -qy install conn3x-demo=1.0 conn3x-lib=1.0 2>&1; echo edited >/etc/conn3x-demo.conf; apt-mark hold conn3x-demo`);
     const version = () => must("dpkg-query -W -f '${Version}' conn3x-demo");

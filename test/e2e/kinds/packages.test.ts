@@ -99,7 +99,6 @@ ${steps.join("")}}
 
   for (const engine of engines)
     test(`refuses to remove a library and lists its dependents (${engineName(engine)})`, {
-      tags: engine === "" ? [] : ["exhaustive"],
       timeout: 120_000,
     }, async () => {
       const options = engine === "" ? [] : [`-engine=${engine}`];
@@ -116,10 +115,7 @@ ${steps.join("")}}
 
   // One external engine is enough, because both plan and destroy in the same order.
   for (const engine of engines.slice(0, 2))
-    test(`destroys a library and its dependents (${engineName(engine)})`, {
-      tags: engine === "" ? [] : ["exhaustive"],
-      timeout: 120_000,
-    }, async () => {
+    test(`destroys a library and its dependents (${engineName(engine)})`, { timeout: 120_000 }, async () => {
       const options = engine === "" ? [] : [`-engine=${engine}`];
       write(
         packageStep("users", 'names = ["x-use1", "x-use2", "x-use3", "x-use4"]; on_remove = "delete"'),
@@ -258,7 +254,6 @@ ${steps.join("")}}
   });
 
   test("treats the package lists as fresh only if all of them were downloaded", {
-    tags: ["exhaustive"],
     timeout: 120_000,
   }, async () => {
     await must(

@@ -66,9 +66,7 @@ ssh {\nuser = "deploy"\nprivate_key_file = "${lab.lab.keyFile}"\nagent = false\n
   }
 
   for (const engine of [undefined, tofu])
-    test(`appends the line to the "Still" lines (${engine?.name ?? "embedded"})`, {
-      tags: engine ? ["exhaustive"] : [],
-    }, async () => {
+    test(`appends the line to the "Still" lines (${engine?.name ?? "embedded"})`, async () => {
       await applyUntil(
         [
           /install.*Still creating after \d+s: Migrating the database$/m,
@@ -81,7 +79,7 @@ ssh {\nuser = "deploy"\nprivate_key_file = "${lab.lab.keyFile}"\nagent = false\n
       );
     });
 
-  test("adds the line to the apply_progress events", { tags: ["exhaustive"] }, async () => {
+  test("adds the line to the apply_progress events", async () => {
     const output = await applyUntil([/"output":"Migrating the database"/], ["-json"]);
     expect(
       output
@@ -96,7 +94,7 @@ ssh {\nuser = "deploy"\nprivate_key_file = "${lab.lab.keyFile}"\nagent = false\n
     );
   });
 
-  test("shows the line in the live display after ten seconds", { tags: ["exhaustive"] }, async () => {
+  test("shows the line in the live display after ten seconds", async () => {
     const output = await applyUntil([/\(\d+s\): Migrating the database/], [], true);
     expect(output).not.toMatch(/\(\d\.\ds\): /);
   });

@@ -81,7 +81,6 @@ ${host}
 
   for (const [name, ...flags] of engines)
     test(`${name} reports extra entries as drift, removes them and runs the handler once`, {
-      tags: flags.length === 0 ? [] : ["exhaustive"],
       timeout: 240_000,
     }, async () => {
       const host = lab.hosts[0]!;

@@ -27,7 +27,7 @@ describeLab("reads", () => {
     await run("plan -detailed-exitcode");
   }, 180_000);
 
-  test("returns what the host's own tools report", { tags: ["exhaustive"], timeout: 120_000 }, async () => {
+  test("returns what the host's own tools report", { timeout: 120_000 }, async () => {
     for (const host of lab.hosts)
       await host.must(`mkdir -p /srv/r/.d/e; cd /srv/r; printf abc >'a b.conf'; chmod 4750 'a b.conf'; chown 1234:0 'a b.conf'
         touch .h.conf .d/i.conf .d/e/j.conf x.conf; ln -s 'a b.conf' l; ln -s nowhere dangling; mkfifo pipe; printf '\\377' >binary`);
@@ -81,10 +81,7 @@ describeLab("reads", () => {
     await run("plan -detailed-exitcode");
   });
 
-  test("reads another host with run_on, and reads in a procedure", {
-    tags: ["exhaustive"],
-    timeout: 120_000,
-  }, async () => {
+  test("reads another host with run_on, and reads in a procedure", { timeout: 120_000 }, async () => {
     const [first, second] = [lab.hosts[0]!, lab.hosts[1]!];
     await first.must("echo first >/run/name");
     const steps =

@@ -18,7 +18,7 @@ describeLab("deleted settings", () => {
     ],
     ["group", { name: "crew", members: ["deploy"] }, { name: "crew" }, "cat /etc/group"],
     ["package", { names: ["sed", "tar"] }, { names: ["sed"] }, "dpkg --get-selections; apt-mark showauto"],
-  ])("leave a %s unchanged", { tags: ["exhaustive"] }, async ([kind, before, after, inspect]) => {
+  ])("leave a %s unchanged", async ([kind, before, after, inspect]) => {
     const created = await made(kind, before);
     const snapshot = await host().must(inspect);
     const updated = await settled(kind, after, created);

@@ -1,7 +1,6 @@
 /**
  * Tests services on hosts without systemd. SysV init uses Debian's real tools. OpenRC is not installed on lab hosts, so
  * its commands are stubs based on its manual pages.
- * @module-tag exhaustive
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

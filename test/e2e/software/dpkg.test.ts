@@ -64,7 +64,6 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
     { question: "tzdata/Zones/Etc", value: "GMT+3", check: "date +%z", expected: /-0300/ },
   ])(
     "debconf: reconfigures $question, which the package reads from its files",
-    { tags: ["exhaustive"] },
     async ({ check, expected, ...settings }) => {
       await settled("debconf", { ...settings, reconfigure: true } as PlainObject);
       expect(await sh(check)).toMatch(expected);

@@ -1,5 +1,5 @@
 /** Tests that `git` is safe from other users on the host and preserves local data. */
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { busyboxSwitch, setUpSoftwareTests, unpackScript } from "./software-fixture.ts";
@@ -30,7 +30,6 @@ git init -q /root/private; cd /root/private; echo secret >secret; git add .; git
     return { code, stored: await made("git", code), run: (text: string) => sh(`cd ${code.path}\n${text}`) };
   };
   const refusal = "can be modified by another user";
-  const exhaustive = { tags: ["exhaustive"] };
 
   /**
    * Returns a script that adds a filter to a git configuration file as `plain`. Git runs the filter when a file's
@@ -66,6 +65,14 @@ touch -d tomorrow version lib/version lib/deep/version`);
       "an included file",
       `git config include.path /home/plain/included; ${addFilter("/home/plain/included")}`,
     ],
+    ["a nested submodule", ownRepository("lib/deep")],
+    [
+      "a linked file",
+      `mv .git/config /home/plain/linked; chown plain /home/plain/linked; ln -s /home/plain/linked .git/config; ${addFilter(".git/config")}`,
+    ],
+    ["the target of a gitfile", "mv .git /home/plain/moved; echo 'gitdir: /home/plain/moved' >.git"],
+    ["an alternate", "echo /home/plain/objects >.git/objects/info/alternates"],
+    ["the hooks", "git config core.hooksPath storage; chown plain storage"],
   ])("a refresh and a destroy run nothing when a user controls %s", refusesControl);
 
   test.for<readonly [string, string | null, boolean]>([
@@ -82,19 +89,6 @@ git config url.ssh://spy/.insteadOf https://127.0.0.1:1/ && git config core.sshC
       await planned("git", { path, owner, url: "https://127.0.0.1:1/app", login_password: "HUSH" });
       expect((await sh("cat /tmp/seen 2>/dev/null || :")).includes("HUSH")).toBe(isGiven);
     },
-  );
-
-  describe("rare layouts", exhaustive, () =>
-    test.for<readonly [string, string, string?]>([
-      ["a nested submodule", ownRepository("lib/deep")],
-      [
-        "a linked file",
-        `mv .git/config /home/plain/linked; chown plain /home/plain/linked; ln -s /home/plain/linked .git/config; ${addFilter(".git/config")}`,
-      ],
-      ["the target of a gitfile", "mv .git /home/plain/moved; echo 'gitdir: /home/plain/moved' >.git"],
-      ["an alternate", "echo /home/plain/objects >.git/objects/info/alternates"],
-      ["the hooks", "git config core.hooksPath storage; chown plain storage"],
-    ])("a refresh and a destroy run nothing when a user controls %s", refusesControl),
   );
 
   test("accepts a user's directory in the checkout until git has to write to it", async () => {
@@ -166,17 +160,14 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("echo $(cat version lib/deep/version lib/deep/.env)")).toBe("1 1 theirs");
   };
 
-  test("discard reverts edits and overwrites no ignored file", exhaustive, () =>
-    keepsIgnoredFiles("discard", [".env", "lib/.env"]),
+  test("discard reverts edits and overwrites no ignored file", () =>
+    keepsIgnoredFiles("discard", [".env", "lib/.env"]));
+
+  test.for(["refuse", "discard"])("local_changes = %s overwrites no ignored file at any depth", (policy) =>
+    keepsIgnoredFiles(policy, [".env", "cache/data", "lib/deep/.env"]),
   );
 
-  test.for(["refuse", "discard"])(
-    "local_changes = %s overwrites no ignored file at any depth",
-    exhaustive,
-    (policy) => keepsIgnoredFiles(policy, [".env", "cache/data", "lib/deep/.env"]),
-  );
-
-  test("discard overwrites no ignored file with BusyBox's tools", exhaustive, async ({ onTestFinished }) => {
+  test("discard overwrites no ignored file with BusyBox's tools", async ({ onTestFinished }) => {
     onTestFinished(async () => void (await sh(busyboxSwitch.off)));
     await sh(busyboxSwitch.on);
     await keepsIgnoredFiles("discard", ["cache/data"]);
@@ -189,7 +180,7 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("git -C lib log -1 --format=%s")).toBe("hotfix");
   });
 
-  test("an update keeps a commit in a submodule that moves to another path", exhaustive, async () => {
+  test("an update keeps a commit in a submodule that moves to another path", async () => {
     await sh("cp -a /srv/lib /srv/renamed; cd /srv/renamed; git mv deep other; git commit -qm renamed");
     const { code, stored, run } = await checkOut({ url: "/srv/renamed" });
     await run("git -C deep commit -q --allow-empty -m hotfix");
@@ -200,7 +191,7 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("git -C other log -1 --format=%s saved")).toBe("hotfix");
   });
 
-  test("discard keeps the files of a submodule that becomes a file", exhaustive, async () => {
+  test("discard keeps the files of a submodule that becomes a file", async () => {
     await sh(
       "cp -a /srv/lib /srv/flat; cd /srv/flat; git rm -q deep; touch deep; git add deep; git commit -qm flat",
     );
@@ -210,7 +201,7 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("cat deep/.env")).toBe("mine");
   });
 
-  test("keeps the files in an uninitialised submodule that becomes a file", exhaustive, async () => {
+  test("keeps the files in an uninitialised submodule that becomes a file", async () => {
     await sh(
       "cp -a /srv/lib /srv/unused; cd /srv/unused; git rm -q deep; touch deep; git add deep; git commit -qm flat",
     );
@@ -233,30 +224,22 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     ["an ignored file in a submodule", "echo mine >lib/deep/.env"],
     ["an unpushed branch in a submodule", `cd lib/deep; ${branch}`],
     ["an edited skip-worktree file", "git update-index --skip-worktree version; echo mine >version"],
+    [
+      "an edited assume-unchanged file",
+      "cd lib; git update-index --assume-unchanged version; echo mine >version",
+    ],
+    ["a stash in a submodule", "cd lib; echo mine >version; git stash -q"],
+    ["a branch of a deinitialised submodule", `(cd lib; ${branch}); git submodule -q deinit -f lib`],
+    ["a file in a submodule that is not checked out", "git submodule -q deinit -f lib; echo mine >lib/notes"],
+    ["a repository in a tracked directory", "cd storage; git init -q; git add .; git commit -qm mine"],
+    ["the repository of a linked worktree", "git worktree add -q --detach /opt/linked"],
+    [
+      "an edit in a submodule that git is configured to ignore",
+      "git config submodule.lib.ignore all; echo mine >lib/version",
+    ],
   ])("a removal keeps %s", keepsCheckout);
 
-  describe("rare local data", exhaustive, () =>
-    test.for<readonly [string, string]>([
-      [
-        "an edited assume-unchanged file",
-        "cd lib; git update-index --assume-unchanged version; echo mine >version",
-      ],
-      ["a stash in a submodule", "cd lib; echo mine >version; git stash -q"],
-      ["a branch of a deinitialised submodule", `(cd lib; ${branch}); git submodule -q deinit -f lib`],
-      [
-        "a file in a submodule that is not checked out",
-        "git submodule -q deinit -f lib; echo mine >lib/notes",
-      ],
-      ["a repository in a tracked directory", "cd storage; git init -q; git add .; git commit -qm mine"],
-      ["the repository of a linked worktree", "git worktree add -q --detach /opt/linked"],
-      [
-        "an edit in a submodule that git is configured to ignore",
-        "git config submodule.lib.ignore all; echo mine >lib/version",
-      ],
-    ])("a removal keeps %s", keepsCheckout),
-  );
-
-  test("a removal deletes a checkout with submodules that has no local data", exhaustive, async () => {
+  test("a removal deletes a checkout with submodules that has no local data", async () => {
     const { code, stored, run } = await checkOut();
     await run("git update-index --skip-worktree version");
     expect(await remove("git", await made("git", { ...code, ref: "next" }, stored))).toBe("");

@@ -40,7 +40,6 @@ git add .; git commit -qm 1; tar -cf /srv/app.tar --mtime=2020-01-01 etc other`)
 
   test.for(["refuse", "keep"])(
     "a checkout with local_changes = %s restores an edited file, unless it has other changes",
-    { tags: ["exhaustive"] },
     async (policy) => {
       const { code: base, file, read, commit } = await prepare(policy);
       const code = { ...base, local_changes: policy };
@@ -55,9 +54,7 @@ git add .; git commit -qm 1; tar -cf /srv/app.tar --mtime=2020-01-01 etc other`)
     },
   );
 
-  test("a checkout does not take over a file that already has a kept change", {
-    tags: ["exhaustive"],
-  }, async () => {
+  test("a checkout does not take over a file that already has a kept change", async () => {
     const { code: base, file, read } = await prepare("earlier");
     const plain = { ...base, local_changes: "keep", later_edits: null };
     const stored = await settled("git", plain);
@@ -66,7 +63,7 @@ git add .; git commit -qm 1; tar -cf /srv/app.tar --mtime=2020-01-01 etc other`)
     expect(await read()).toBe("a=1 b=1 mine");
   });
 
-  test("a checkout still has its edit after a failed update", { tags: ["exhaustive"] }, async () => {
+  test("a checkout still has its edit after a failed update", async () => {
     const { code, read, commit } = await prepare("blocked");
     const stored = await settled("git", code);
     await commit("sed -i s/b=1/b=2/ etc/*; echo theirs >new");

@@ -64,7 +64,6 @@ usermod -aG staff,audio plain; usermod -aG audio deploy; ln -s /srv/theirs /var/
   ])("with $tools", ({ path, has }) => {
     test.for(cases.filter(([, , , needs]) => needs === undefined || has.includes(needs)))(
       "refuses a tree only if another user can modify it: %s",
-      { tags: has.includes("getfacl") ? [] : ["exhaustive"] },
       async ([, prepare, attack, needs]) => {
         const outcome =
           await sh(`rm -rf /srv/top; mkdir -p /srv/top/tree/sub; cd /srv/top/tree; touch sub/file; chown -R deploy: .

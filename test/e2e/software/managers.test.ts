@@ -2,7 +2,6 @@
  * Tests `package`, `package_upgrade` and `repository` with Debian's builds of zypper, dnf and pacman, and with repositories that the test
  * builds. Conn3x uses the first package manager that it finds, so each group of tests removes the managers that take
  * precedence. One package is preinstalled, as on any real host, because zypper and pacman fail on an empty database.
- * @module-tag exhaustive
  */
 import { beforeAll, describe, expect, test } from "vitest";
 import { toPlain } from "../../../src/values/plain-data.ts";

@@ -72,7 +72,7 @@ printf '%s\\r\\n' '-r lists/base.txt # shared' '--constraint=/srv/pins.txt' '# -
 
   test.for(["packages", "requirements_file"])(
     "installs the code of a new Git tag with the same version from %s",
-    { tags: ["exhaustive"], timeout: 300_000 },
+    { timeout: 300_000 },
     async (setting) => {
       await sh(String.raw`${installScript("git")}
 rm -rf /srv/source; git init -q /srv/source; cd /srv/source
@@ -122,10 +122,7 @@ printf '#!/bin/sh\\necho started >&2; exit 1' >python; chmod 755 python`);
       expect(await fails("python_environment", { ...venv, ...input })).toContain("started");
   });
 
-  // The previous test covers the common cases.
-  test("refuses code from another user in the environment and in the files that pip reads", {
-    tags: ["exhaustive"],
-  }, async () => {
+  test("refuses code from another user in the environment and in the files that pip reads", async () => {
     const venv = {
       path: "/opt/guarded",
       find_links: ["/srv/wheels"],

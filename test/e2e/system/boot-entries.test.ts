@@ -69,7 +69,7 @@ wipefs -a ${a} ${b} && mkfs.ext4 -L data ${a}`);
     expect(await must("cat /etc/fstab; ! [ -e /mnt/data ]")).toBe("# original\n");
   });
 
-  test("writes no entry with an option that a remount ignores", { tags: ["exhaustive"] }, async () => {
+  test("writes no entry with an option that a remount ignores", async () => {
     await install("btrfs-progs");
     await must(`mkfs.btrfs -f --mixed ${a} && mkdir /mnt/data && mount ${a} /mnt/data`);
     const btrfs = { ...data, type: "btrfs" };

@@ -97,7 +97,6 @@ describeLab("device identity", () => {
     ["lvm", group, { devices: [b] }],
   ])(
     "%s follows a renamed disk when its setting is changed to the new name",
-    { tags: ["exhaustive"] },
     async (kind, settings, edit) => {
       await prepare(kind);
       const stored = await settled(kind, settings);
@@ -337,13 +336,12 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
     expect(await must(`e2label ${a}`)).toBe("foreign\n");
   });
 
-  for (const [i, engine] of findEngines().entries()) {
+  for (const engine of findEngines()) {
     test.for([
       ["a new step", false],
       ["a step whose when turns true", true],
     ] as const)(
       `plain ${engine.name} overwrites only the disk that the plan read for %s`,
-      { tags: ["exhaustive"] },
       async ([, wasSkipped]) => {
         const outside = 'variable "on" { default = true }';
         const { run, directory } = createCircuitFixture(
@@ -372,7 +370,6 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
       ["another file system", `mkfs.ext4 ${a}`],
     ] as const)(
       `plain ${engine.name} does not relabel a file system if the plan read %s`,
-      { tags: ["exhaustive"] },
       async ([, preparation]) => {
         const { run, directory } = createCircuitFixture(lab, steps);
         await must(preparation);
@@ -390,9 +387,7 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
       },
     );
 
-    test(`plain ${engine.name} does not erase a file system when device changes to another name of its disk`, {
-      tags: i === 0 ? [] : ["exhaustive"],
-    }, async () => {
+    test(`plain ${engine.name} does not erase a file system when device changes to another name of its disk`, async () => {
       const { run, directory } = createCircuitFixture(lab, steps);
       await run("apply -auto-approve");
       const before = await must(`blkid -p ${a}`);
@@ -409,9 +404,7 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
       expect(await must(`blkid -p ${a}`)).toBe(before);
     });
 
-    test(`uses a replaced disk only after state rm under plain ${engine.name}`, {
-      tags: ["exhaustive"],
-    }, async () => {
+    test(`uses a replaced disk only after state rm under plain ${engine.name}`, async () => {
       const { run, directory } = createCircuitFixture(lab, steps);
       await run("compile");
       const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };

@@ -78,7 +78,7 @@ describeLab("the next apply recovers from", { timeout: 180_000 }, () => {
     await repairs('test "$(stat -c %U /srv/webapp)" = webapp');
   });
 
-  test("a reboot during a package transaction", { tags: ["exhaustive"] }, async () => {
+  test("a reboot during a package transaction", async () => {
     await sh(`mkfifo /run/unpacking; ${whileUnpacking("echo >/run/unpacking; sleep 600")}`);
     const { fails, repairs } = await createMarkedCircuit(demo);
     await Promise.all([fails(), sh("cat /run/unpacking").then(() => lab.hosts[0]!.reboot())]);

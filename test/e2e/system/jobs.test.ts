@@ -182,29 +182,25 @@ END`);
       ["timer", true],
       ["systemd_unit", false],
       ["systemd_unit", true],
-    ] as const)(
-      "a new calendar does not start the job (%s, persistent: %s)",
-      { tags: ["exhaustive"] },
-      async ([kind, persistent]) => {
-        const name = `moved-${kind}-${persistent}`;
-        const command = `touch /run/${name}`;
-        const content = (time: string) =>
-          `[Timer]\nOnCalendar=${time}\nAccuracySec=1s\nPersistent=${persistent}\n[Install]\nWantedBy=timers.target\n`;
-        const settings = (time: string): PlainObject =>
-          kind === "timer"
-            ? { name, command, persistent, on_calendar: time }
-            : { name: `${name}.timer`, running: true, enabled: true, content: content(time) };
-        if (kind === "systemd_unit")
-          await must(`printf '[Service]\\nExecStart=${command}\\n' >/etc/systemd/system/${name}.service`);
-        const made = await settled(kind, settings("2099-01-01"));
-        const passed = await must("sleep 1.1; date +%T; sleep 1");
-        await settled(kind, settings(passed.trim()), made);
-        await must(`sleep 1.5; systemctl is-active ${name}.timer && ! ls /run/${name}`);
-        expect(await must(`systemctl show -p NextElapseUSecRealtime -p DropInPaths ${name}.timer`)).toMatch(
-          new RegExp(`${passed.trim()}.*DropInPaths=\\n`, "s"),
-        );
-      },
-    );
+    ] as const)("a new calendar does not start the job (%s, persistent: %s)", async ([kind, persistent]) => {
+      const name = `moved-${kind}-${persistent}`;
+      const command = `touch /run/${name}`;
+      const content = (time: string) =>
+        `[Timer]\nOnCalendar=${time}\nAccuracySec=1s\nPersistent=${persistent}\n[Install]\nWantedBy=timers.target\n`;
+      const settings = (time: string): PlainObject =>
+        kind === "timer"
+          ? { name, command, persistent, on_calendar: time }
+          : { name: `${name}.timer`, running: true, enabled: true, content: content(time) };
+      if (kind === "systemd_unit")
+        await must(`printf '[Service]\\nExecStart=${command}\\n' >/etc/systemd/system/${name}.service`);
+      const made = await settled(kind, settings("2099-01-01"));
+      const passed = await must("sleep 1.1; date +%T; sleep 1");
+      await settled(kind, settings(passed.trim()), made);
+      await must(`sleep 1.5; systemctl is-active ${name}.timer && ! ls /run/${name}`);
+      expect(await must(`systemctl show -p NextElapseUSecRealtime -p DropInPaths ${name}.timer`)).toMatch(
+        new RegExp(`${passed.trim()}.*DropInPaths=\\n`, "s"),
+      );
+    });
 
     test("a new command does not repeat the run after the boot", async () => {
       const timer = { name: "booted", on_boot: "1ms", command: "echo ran >>/run/booted" };

@@ -132,7 +132,7 @@ chmod +x /usr/local/bin/${program}`);
     expect(await compare(ofUser)).toEqual([[], []]);
   });
 
-  describe("special directories and tools", { tags: ["exhaustive"] }, () => {
+  describe("special directories and tools", () => {
     test.each([
       ["a file of another owner", "chown plain b/4", filesOfB],
       ["a file of another group", "chgrp plain b/4", filesOfB],
