@@ -73,8 +73,6 @@ circuit "web" {
   const stored = new Map<string, unknown>();
 
   describe.each(engines)("$name", ({ options }) => {
-    // The external engines only repeat the first apply and the empty plan by default.
-    const later = { tags: options.length === 0 ? [] : ["exhaustive"] };
     let directory: string;
     beforeAll(async () => {
       directory = mkdtempSync(join(tmpdir(), "conn3x-modules-"));
@@ -119,35 +117,31 @@ circuit "web" {
       await run(0, circuit({}), "plan", "-detailed-exitcode", ...options);
     });
 
-    test(
-      "reverts drift in a deeply nested module and runs the handlers on that host only",
-      later,
-      async () => {
-        await lab.hosts[1].must("echo edited > /srv/blog.html");
-        expect(await apply(circuit({}))).toMatch(
-          /! purge\s.*\sb\s+will run because app \/ site\["blog"\] \/ page \/ file will change/,
-        );
-        expect(await lines("cat /srv/blog.html")).toEqual(["blog", "blog"]);
-        expect(await events()).toEqual(["", "restart purge"]);
-      },
-    );
+    test("reverts drift in a deeply nested module and runs the handlers on that host only", async () => {
+      await lab.hosts[1].must("echo edited > /srv/blog.html");
+      expect(await apply(circuit({}))).toMatch(
+        /! purge\s.*\sb\s+will run because app \/ site\["blog"\] \/ page \/ file will change/,
+      );
+      expect(await lines("cat /srv/blog.html")).toEqual(["blog", "blog"]);
+      expect(await events()).toEqual(["", "restart purge"]);
+    });
 
     const sites = '["shop"]';
 
-    test("adds a module and replaces the for_each keys of another module", later, async () => {
+    test("adds a module and replaces the for_each keys of another module", async () => {
       const more = `module "once" {\n source = "./modules/page"\n names = ["once"]\n run_once = true\n depends_on = [handler.purge]\n }`;
       await apply(circuit({ sites, more }));
       expect(await files()).toEqual(["config note once.html shop.html", "config note shop.html"]);
       expect(await events()).toEqual(["restart purge", "restart purge"]);
     });
 
-    test("deletes the files of a removed module and a removed host", later, async () => {
+    test("deletes the files of a removed module and a removed host", async () => {
       await apply(circuit({ sites, hosts: `a = ${host(0)}` }));
       expect(await files()).toEqual(["config note shop.html", ""]);
       expect(await events()).toEqual(["", ""]);
     });
 
-    test("adds a host whose address is known only after apply", later, async () => {
+    test("adds a host whose address is known only after apply", async () => {
       const source = `resource "conn3x_command" "address" {\n run = "echo ${lab.hosts[1].address}"\n ssh {\n address = "localhost"\n transport = "local"\n }\n}\n`;
       const hosts = `a = ${host(0)}, b = ${host(1, "trimspace(conn3x_command.address.stdout)")}`;
       await apply(source + circuit({ sites, hosts }));
@@ -155,7 +149,7 @@ circuit "web" {
       expect(await events()).toEqual(["", "restart purge"]);
     });
 
-    test("deletes a module's files from a host where its when condition becomes false", later, async () => {
+    test("deletes a module's files from a host where its when condition becomes false", async () => {
       await apply(circuit({ sites, without: "b" }));
       expect(await files()).toEqual(["config note shop.html", "note"]);
       expect(await events()).toEqual(["", "purge"]);
@@ -163,7 +157,7 @@ circuit "web" {
 
     // Only an external engine accepts an absolute path as a source.
     if (options.length > 0)
-      test("plans no changes when the same module is published as JSON and downloaded", later, async () => {
+      test("plans no changes when the same module is published as JSON and downloaded", async () => {
         const published = join(directory, ".published");
         cpSync(join(import.meta.dirname, "modules"), published, { recursive: true });
         expect(await conn3x(join(published, "app"), "compile", "-format=json")).toMatchObject({ status: 0 });
@@ -171,29 +165,25 @@ circuit "web" {
         await run(0, text, "plan", "-detailed-exitcode", ...options);
       });
 
-    test(
-      "moves a module that declares its own hosts into a circuit without changing the hosts",
-      later,
-      async () => {
-        rmSync(join(directory, "terraform.tfstate"));
-        const own = `hosts = { a = ${host(0)} }\n ssh {\n user = "root"\n private_key_file = "${lab.lab.keyFile}"\n }`;
-        const app = join(directory, "modules/app/app.circuit.hcl");
-        const called = readFileSync(app, "utf8");
-        const call = `module "app" {\n source = "./modules/app"\n sites = ["old"]\n}\n`;
-        writeFileSync(app, called.replace('circuit "app" {', `$&\n${own}`));
-        await run(0, call, "apply", "-auto-approve");
-        expect(await events()).toEqual(["restart", ""]);
-        const before = await lines("stat -c '%i %z' /srv/*");
-        writeFileSync(app, called);
-        await apply(
-          `circuit "web" {\n${own}\n${call}}\nmoved {\n from = module.app\n to = module.web__app\n}\n`,
-        );
-        expect(await lines("stat -c '%i %z' /srv/*")).toEqual(before);
-        expect(await events()).toEqual(["", ""]);
-      },
-    );
+    test("moves a module that declares its own hosts into a circuit without changing the hosts", async () => {
+      rmSync(join(directory, "terraform.tfstate"));
+      const own = `hosts = { a = ${host(0)} }\n ssh {\n user = "root"\n private_key_file = "${lab.lab.keyFile}"\n }`;
+      const app = join(directory, "modules/app/app.circuit.hcl");
+      const called = readFileSync(app, "utf8");
+      const call = `module "app" {\n source = "./modules/app"\n sites = ["old"]\n}\n`;
+      writeFileSync(app, called.replace('circuit "app" {', `$&\n${own}`));
+      await run(0, call, "apply", "-auto-approve");
+      expect(await events()).toEqual(["restart", ""]);
+      const before = await lines("stat -c '%i %z' /srv/*");
+      writeFileSync(app, called);
+      await apply(
+        `circuit "web" {\n${own}\n${call}}\nmoved {\n from = module.app\n to = module.web__app\n}\n`,
+      );
+      expect(await lines("stat -c '%i %z' /srv/*")).toEqual(before);
+      expect(await events()).toEqual(["", ""]);
+    });
 
-    test("rejects a login secret that is passed to a module that declares its own hosts", later, async () => {
+    test("rejects a login secret that is passed to a module that declares its own hosts", async () => {
       mkdirSync(join(directory, "old"));
       writeFileSync(
         join(directory, "old/old.circuit.hcl"),

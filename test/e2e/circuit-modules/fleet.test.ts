@@ -86,7 +86,7 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
     expect(await left()).toBe("/etc/motd\n");
   });
 
-  test("follows the fleet tutorial", { tags: ["exhaustive"] }, async () => {
+  test("follows the fleet tutorial", async () => {
     const expected = [0, 0, 1, 0, 0];
     const directory = createConfigDirectory("tutorial");
     const statuses: number[] = [];

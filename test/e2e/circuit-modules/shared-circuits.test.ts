@@ -42,7 +42,7 @@ const base = `circuit "base" {
 }
 `;
 
-describeLab("shared circuits", { timeout: 300_000, tags: ["exhaustive"] }, () => {
+describeLab("shared circuits", { timeout: 300_000 }, () => {
   const lab = labHosts(2);
 
   test("every engine applies the pinned version to the same state", async () => {

@@ -104,8 +104,6 @@ export function setUpCircuitScenarios(
 
 type ScenarioFixture = ReturnType<typeof setUpCircuitScenarios>;
 
-export const exhaustive = { tags: ["exhaustive"] };
-
 /** Registers the tests for the first apply and for drift repair. They leave the host configured as in the READMEs. */
 export function defineApplyAndRepairTests({
   stories,
@@ -132,24 +130,24 @@ export function defineApplyAndRepairTests({
     await checkAll("works");
   });
 
-  test("keeps working and plans no changes after a package upgrade", exhaustive, async () => {
+  test("keeps working and plans no changes after a package upgrade", async () => {
     await upgradePackages(host(), packages, "confold");
     await checkAll("works");
     await place().expectSettled();
   });
 
-  test("restores configuration files that a package upgrade overwrote", exhaustive, async () => {
+  test("restores configuration files that a package upgrade overwrote", async () => {
     await upgradePackages(host(), packages, "confnew");
     expect(await place().apply()).toContain("will be reverted");
     await checkAll("works");
     await place().expectSettled();
   });
 
-  test.each(names)("the README transcript of %s matches the real output", exhaustive, (name) =>
+  test.each(names)("the README transcript of %s matches the real output", (name) =>
     place().follow(`circuits/${name}`),
   );
 
-  test.each(withTitles(findEngines()))("%s plans no changes", exhaustive, async (_, { program }) => {
+  test.each(withTitles(findEngines()))("%s plans no changes", async (_, { program }) => {
     await place().expectSettled(`-engine=${program}`);
   });
 }

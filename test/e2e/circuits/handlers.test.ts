@@ -5,10 +5,9 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { exhaustive } from "./circuit-scenarios.ts";
 import { createLabProject } from "./lab-project.ts";
 
-describeLab("handlers across circuits and modules", { timeout: 600_000, ...exhaustive }, () => {
+describeLab("handlers across circuits and modules", { timeout: 600_000 }, () => {
   const lab = labHosts(2);
 
   test("nginx serves the files of other hosts and of the calling circuit after each apply", async () => {

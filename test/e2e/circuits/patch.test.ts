@@ -7,7 +7,6 @@ import { expect, onTestFinished, test } from "vitest";
 import { followPage } from "../../integration/cli/follow-page.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
-import { exhaustive } from "./circuit-scenarios.ts";
 import { createLabProject, repositoryRoot } from "./lab-project.ts";
 
 describeLab("the patch procedure", { timeout: 600_000 }, () => {
@@ -39,62 +38,58 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
     expect(await host.bootId()).toBe(rebooted);
   });
 
-  test(
-    "drains one host at a time without dropping a request, and recovers from a failure",
-    exhaustive,
-    async () => {
-      const [web1, web2, balancer] = lab.hosts as [LabHost, LabHost, LabHost];
-      const project = createProject({
-        hosts: { web1: web1.address, web2: web2.address },
-        balancer: balancer.address,
-      });
-      cpSync(join(repositoryRoot, "examples/cluster"), project.directory, { recursive: true });
-      await project.apply();
-      const state = project.read("terraform.tfstate");
-      const listDrains = async () => {
-        const log = await balancer.must("journalctl --sync; journalctl -o cat -u haproxy _TRANSPORT=stdout");
-        return [...log.matchAll(/shop\/(web\d) is going DOWN for maintenance/g)].map(([, name]) => name);
-      };
-      const earlierDrains = await listDrains();
-      await Promise.all([web1, web2].map(makeOutdated));
-      const boots = await Promise.all([web1.bootId(), web2.bootId()]);
+  test("drains one host at a time without dropping a request, and recovers from a failure", async () => {
+    const [web1, web2, balancer] = lab.hosts as [LabHost, LabHost, LabHost];
+    const project = createProject({
+      hosts: { web1: web1.address, web2: web2.address },
+      balancer: balancer.address,
+    });
+    cpSync(join(repositoryRoot, "examples/cluster"), project.directory, { recursive: true });
+    await project.apply();
+    const state = project.read("terraform.tfstate");
+    const listDrains = async () => {
+      const log = await balancer.must("journalctl --sync; journalctl -o cat -u haproxy _TRANSPORT=stdout");
+      return [...log.matchAll(/shop\/(web\d) is going DOWN for maintenance/g)].map(([, name]) => name);
+    };
+    const earlierDrains = await listDrains();
+    await Promise.all([web1, web2].map(makeOutdated));
+    const boots = await Promise.all([web1.bootId(), web2.bootId()]);
 
-      let isPatching = true;
-      const statuses = new Set<unknown>();
-      async function browse(): Promise<void> {
-        for (; isPatching; await setTimeout(50)) {
-          const response = fetch(`http://${balancer.address}/`, { headers: { connection: "close" } });
-          statuses.add(await response.then(async (one) => (await one.text()) && one.status).catch(String));
-        }
+    let isPatching = true;
+    const statuses = new Set<unknown>();
+    async function browse(): Promise<void> {
+      for (; isPatching; await setTimeout(50)) {
+        const response = fetch(`http://${balancer.address}/`, { headers: { connection: "close" } });
+        statuses.add(await response.then(async (one) => (await one.text()) && one.status).catch(String));
       }
-      const run = (args: readonly string[]) => project.run(0, ...args);
-      const guide = followPage("guides/patch-hosts.md", { directory: project.directory, ours, run }).finally(
-        () => {
-          isPatching = false;
-        },
-      );
-      await Promise.all([guide, browse()]);
-      expect([...statuses]).toEqual([200]);
-      expect(await listDrains()).toEqual([...earlierDrains, "web1", "web2"]);
-      expect(await Promise.all([web1, web2].map(readVersion))).toEqual(["2.0", "2.0"]);
-      expect(await Promise.all([web1.bootId(), web2.bootId()])).toEqual(
-        boots.map((id) => expect.not.stringMatching(id)),
-      );
+    }
+    const run = (args: readonly string[]) => project.run(0, ...args);
+    const guide = followPage("guides/patch-hosts.md", { directory: project.directory, ours, run }).finally(
+      () => {
+        isPatching = false;
+      },
+    );
+    await Promise.all([guide, browse()]);
+    expect([...statuses]).toEqual([200]);
+    expect(await listDrains()).toEqual([...earlierDrains, "web1", "web2"]);
+    expect(await Promise.all([web1, web2].map(readVersion))).toEqual(["2.0", "2.0"]);
+    expect(await Promise.all([web1.bootId(), web2.bootId()])).toEqual(
+      boots.map((id) => expect.not.stringMatching(id)),
+    );
 
-      // The service does not come back after the reboot.
-      await makeOutdated(web2);
-      await web2.must("systemctl disable shop");
-      project.write("patch.circuit.hcl", project.read("patch.circuit.hcl").replace("= 120", "= 45"));
-      expect(await project.run(1, "procedure", "patch", "-auto-approve")).toMatch(
-        /"patch"\s+have\s+not\s+succeeded\s+on\s+web2,/,
-      );
-      expect(await balancer.must("haproxy-server status")).toMatch(/web2 \d+ MAINT/);
-      await web2.must("systemctl enable --now shop");
-      await project.run(0, "procedure", "patch", "-auto-approve");
-      expect(await balancer.must("haproxy-server status")).not.toContain("MAINT");
+    // The service does not come back after the reboot.
+    await makeOutdated(web2);
+    await web2.must("systemctl disable shop");
+    project.write("patch.circuit.hcl", project.read("patch.circuit.hcl").replace("= 120", "= 45"));
+    expect(await project.run(1, "procedure", "patch", "-auto-approve")).toMatch(
+      /"patch"\s+have\s+not\s+succeeded\s+on\s+web2,/,
+    );
+    expect(await balancer.must("haproxy-server status")).toMatch(/web2 \d+ MAINT/);
+    await web2.must("systemctl enable --now shop");
+    await project.run(0, "procedure", "patch", "-auto-approve");
+    expect(await balancer.must("haproxy-server status")).not.toContain("MAINT");
 
-      expect(project.read("terraform.tfstate")).toBe(state);
-      await project.expectSettled();
-    },
-  );
+    expect(project.read("terraform.tfstate")).toBe(state);
+    await project.expectSettled();
+  });
 });

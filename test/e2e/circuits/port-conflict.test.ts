@@ -5,10 +5,9 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { exhaustive } from "./circuit-scenarios.ts";
 import { createLabProject } from "./lab-project.ts";
 
-describeLab("conn3x//haproxy", { timeout: 600_000, ...exhaustive }, () => {
+describeLab("conn3x//haproxy", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
   const engines = [["the embedded engine", undefined] as const, ...withTitles(findEngines())];
 

@@ -7,7 +7,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { type CallEdits, exhaustive, setUpCircuitScenarios } from "./circuit-scenarios.ts";
+import { type CallEdits, setUpCircuitScenarios } from "./circuit-scenarios.ts";
 import { readLabScript } from "./lab-project.ts";
 
 const podman = join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), "podman");
@@ -41,7 +41,7 @@ const variable = (name: string) =>
 const servesData = { [get("data/file")]: "kept" };
 const runsAsUnit = { ...servesData, "systemctl is-active app": "active" };
 
-describeLab("container_host with quadlets", { timeout: 600_000, ...exhaustive }, () => {
+describeLab("container_host with quadlets", { timeout: 600_000 }, () => {
   const { host, place, configure, check } = setUpCircuitScenarios(labHosts(1), {});
 
   async function apply(edits: CallEdits = {}): Promise<string> {

@@ -9,7 +9,6 @@ import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { unpackScript } from "../software/software-fixture.ts";
-import { exhaustive } from "./circuit-scenarios.ts";
 import { createLabProject, type LabProject, repositoryRoot } from "./lab-project.ts";
 
 const readme = readFileSync(join(repositoryRoot, "circuits/release/README.md"), "utf8");
@@ -120,7 +119,7 @@ circuit "web" {
     ([title, { program }]) => [title, [`-engine=${program}`]] as const,
   );
   const allEngines = [["the embedded engine", []] as const, ...engines];
-  describe.each(allEngines)("%s", exhaustive, (title, args) => {
+  describe.each(allEngines)("%s", (title, args) => {
     const prefix = title.replace(/\W/g, "");
     let good = `${prefix}-0`;
     beforeAll(async () => {
@@ -231,7 +230,6 @@ circuit "web" {
 
   test.each(allEngines)(
     "%s deploys and rolls back behind HAProxy without a failed request",
-    exhaustive,
     async (title, args) => {
       const [first, second] = lab.hosts;
       const servers = lab.hosts.map(({ name, address }) => `${name} = "${address}:8080"`).join(", ");
@@ -265,7 +263,7 @@ circuit "web" {
     },
   );
 
-  test("plain OpenTofu deploys, prunes and rolls back a static site from a URL", exhaustive, async () => {
+  test("plain OpenTofu deploys, prunes and rolls back a static site from a URL", async () => {
     const site = createLabProject(join(place.directory, "site"), lab.lab);
     const [host] = lab.hosts;
     await host.must(`mkdir -p /srv/www && cd /srv/www && for v in 1 2 3; do echo $v >page; tar -cf $v.tar page; done
@@ -302,7 +300,7 @@ circuit "site" {
     expect(await tofu.plan("-var=release=2")).toMatchObject({ status: 0 });
   });
 
-  test("rebuilds and restarts a current release that was deleted from the host", exhaustive, async () => {
+  test("rebuilds and restarts a current release that was deleted from the host", async () => {
     configure(lab.hosts);
     await deploy(pack("2"));
     await lab.hosts[0].must("rm -r /srv/shop/releases/2");
@@ -310,7 +308,7 @@ circuit "site" {
     expect(await countMigrations("2")).toBe(1);
   });
 
-  test("keeps the shared data and the running release when the module is removed", exhaustive, async () => {
+  test("keeps the shared data and the running release when the module is removed", async () => {
     await onHosts("echo photo >/srv/shop/current/public/uploads/a");
     const before = await onHosts("find /srv/shop | sort");
     configure(lab.hosts, moduleCall!.replace(/notify = .*/s, "}"));

@@ -10,14 +10,13 @@ import {
   type CallEdits,
   defineApplyAndRepairTests,
   defineUpgradeAndRemovalTests,
-  exhaustive,
   secrets,
   setUpCircuitScenarios,
 } from "./circuit-scenarios.ts";
 import { startRestServer } from "./rest-server.ts";
 import { prepareForServices, redis, servedCertificate, serviceScenarios, sql } from "./service-scenarios.ts";
 
-describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustive }, () => {
+describeLab("ready-made circuits for services", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
   const stage = setUpCircuitScenarios(lab, serviceScenarios);
   const { host, place, configure, check } = stage;

@@ -5,7 +5,6 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import {
   defineApplyAndRepairTests,
   defineUpgradeAndRemovalTests,
-  exhaustive,
   setUpCircuitScenarios,
 } from "./circuit-scenarios.ts";
 import { connectFromOutside, prepareForSystem, systemScenarios, withTimeServer } from "./system-scenarios.ts";
@@ -37,7 +36,7 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
     await check({ "sshd -T | grep 'allowusers deploy'": "allowusers deploy" });
   });
 
-  test("the firewall restricts SSH only after a rule allows the controller", exhaustive, async () => {
+  test("the firewall restricts SSH only after a rule allows the controller", async () => {
     const allow = `ssh_from = ["${timeServer.address().address}"]\nallow`;
     const output = await configure({ firewall: { allow } }).run(
       1,
@@ -55,7 +54,7 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
 
   defineUpgradeAndRemovalTests(stage);
 
-  test("reboots the host in the reboot window only if a reboot is required", exhaustive, async () => {
+  test("reboots the host in the reboot window only if a reboot is required", async () => {
     await configure({}, ["unattended_upgrades"]).apply();
     const before = await host().bootId();
     await host().must(

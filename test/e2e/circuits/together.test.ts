@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { exhaustive, setUpCircuitScenarios } from "./circuit-scenarios.ts";
+import { setUpCircuitScenarios } from "./circuit-scenarios.ts";
 import { repositoryRoot } from "./lab-project.ts";
 import { prepareForServices, serviceScenarios } from "./service-scenarios.ts";
 import { connectFromOutside, prepareForSystem, systemScenarios, withTimeServer } from "./system-scenarios.ts";
@@ -21,7 +21,7 @@ test("every ready-made circuit has a scenario", () => {
   expect(Object.keys(scenarios).sort()).toEqual(circuits.sort());
 });
 
-describeLab("all ready-made circuits on one host", { timeout: 1_200_000, ...exhaustive }, () => {
+describeLab("all ready-made circuits on one host", { timeout: 1_200_000 }, () => {
   // The system circuits come first, so the services are installed with the hardened umask, limits and firewall.
   const names = Object.keys(scenarios);
   const lab = labHosts(1);

@@ -23,7 +23,7 @@ function readEncryptionBlocks(): string {
   return /^## Encrypt the state\n.*?^```hcl\n(.*?)^```/ms.exec(page)![1]!;
 }
 
-describeLab("the ready-made circuit for a worker", { timeout: 600_000, tags: ["exhaustive"] }, () => {
+describeLab("the ready-made circuit for a worker", { timeout: 600_000 }, () => {
   describe.skipIf(!hasFleetServers)("with Temporal and PostgreSQL", () => {
     const lab = labHosts(2);
     const servers = useFleetServers();

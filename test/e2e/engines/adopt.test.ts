@@ -11,7 +11,7 @@ import {
   useTwinServers,
 } from "../fleet/twin-fixture.ts";
 
-const exhaustive = { tags: ["exhaustive"], timeout: 600_000 };
+const longTest = { timeout: 600_000 };
 
 const notify = "notify = [handler.restart]";
 const steps =
@@ -25,7 +25,7 @@ const start = (content: string): string =>
 const readLog = "xargs </run/lab-web/log";
 
 for (const { name, program } of [{ name: "embedded", program: "embedded" }, ...findEngines()])
-  describeLab(`-adopt under ${name}`, name === "embedded" ? {} : exhaustive, () => {
+  describeLab(`-adopt under ${name}`, longTest, () => {
     const lab = labHosts(2);
 
     test("restarts the service only on the host whose configuration differs", async () => {
@@ -45,7 +45,7 @@ for (const { name, program } of [{ name: "embedded", program: "embedded" }, ...f
     });
   });
 
-describeLab("-adopt in a sharded run", exhaustive, () => {
+describeLab("-adopt in a sharded run", longTest, () => {
   describe.skipIf(!hasPostgres)("has the results of a single process", () => {
     const servers = useTwinServers();
     const shared =

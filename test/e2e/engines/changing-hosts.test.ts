@@ -18,8 +18,6 @@ import {
   stepsWithoutAccount,
 } from "./changing-hosts.ts";
 
-const exhaustive = { tags: ["exhaustive"] };
-
 describeLab("hosts that change", () => {
   const lab = labHosts(2);
   beforeEach(() => Promise.all(lab.hosts.map((host) => host.reset())).then(() => undefined));
@@ -50,13 +48,10 @@ describeLab("hosts that change", () => {
     clone.must("rm /etc/machine-id && cat >/etc/machine-id", await original.must("cat /etc/machine-id"));
 
   for (const runner of listRunners()) {
-    // The plain engine has the least information, so it runs every scenario by default.
-    const unlessPlain = runner.isPlain ? {} : exhaustive;
-
-    describe(runner.title, runner.usesModule ? exhaustive : {}, () => {
+    describe(runner.title, () => {
       for (const identity of runner.engine ? ["", ", host_id = terraform_data.machine.id"] : []) {
         const title = `configures a machine that the apply rebuilds at the same address, ${identity ? "with" : "without"} host_id`;
-        test(title, identity ? unlessPlain : {}, async () => {
+        test(title, async () => {
           const [host] = lab.hosts;
           const project = createProject(runner);
           const circuit = `hosts = { web = { address = terraform_data.machine.output${identity} } }${ssh()}`;
@@ -87,7 +82,7 @@ describeLab("hosts that change", () => {
         });
 
       if (runner.engine)
-        test("fails if the apply rebuilds a machine with an unknown host key", exhaustive, async () => {
+        test("fails if the apply rebuilds a machine with an unknown host key", async () => {
           const [host] = lab.hosts;
           const project = createProject(runner);
           const circuit = `hosts = { web = { address = terraform_data.machine.output } }${ssh()}`;
@@ -109,25 +104,21 @@ describeLab("hosts that change", () => {
           });
         });
 
-      test(
-        "configures a machine that was rebuilt with a host key from the configuration",
-        exhaustive,
-        async () => {
-          const [host] = lab.hosts;
-          const project = createProject(runner);
-          await project.configure(at(host, `, host_key = "${host.hostKey}"`) + ssh());
-          await project.converge();
-          await reinstall(host);
-          const key = await rotateHostKey(host);
-          expect((await project.run(["apply", "-auto-approve"])).output).toContain("Host key has changed");
-          expect(await inspect(host)).toBe("");
-          await project.configure(at(host, `, host_key = "${key.trim()}"`) + ssh());
-          await project.converge();
-          expect(await inspect(host)).toBe(configured);
-        },
-      );
+      test("configures a machine that was rebuilt with a host key from the configuration", async () => {
+        const [host] = lab.hosts;
+        const project = createProject(runner);
+        await project.configure(at(host, `, host_key = "${host.hostKey}"`) + ssh());
+        await project.converge();
+        await reinstall(host);
+        const key = await rotateHostKey(host);
+        expect((await project.run(["apply", "-auto-approve"])).output).toContain("Host key has changed");
+        expect(await inspect(host)).toBe("");
+        await project.configure(at(host, `, host_key = "${key.trim()}"`) + ssh());
+        await project.converge();
+        expect(await inspect(host)).toBe(configured);
+      });
 
-      test("configures a clone of the image at a new address", runner.engine ? unlessPlain : {}, async () => {
+      test("configures a clone of the image at a new address", async () => {
         const [old, clone] = lab.hosts;
         const project = createProject(runner);
         await makeClone(old, clone);
@@ -138,7 +129,7 @@ describeLab("hosts that change", () => {
         expect([await inspect(old), await inspect(clone)]).toEqual([configured, configured]);
       });
 
-      test("does not repeat a command when a machine only changes its address", exhaustive, async () => {
+      test("does not repeat a command when a machine only changes its address", async () => {
         const [host] = lab.hosts;
         const project = createProject(runner);
         const second = host.address.replace(/\d+$/, "251");
@@ -152,7 +143,7 @@ describeLab("hosts that change", () => {
         expect(await inspect(host)).toBe(`${configured}reloaded\n`);
       });
 
-      test("starts again only if host_id changes, and leaves the old machine alone", exhaustive, async () => {
+      test("starts again only if host_id changes, and leaves the old machine alone", async () => {
         const [old, next] = lab.hosts;
         const project = createProject(runner);
         for (const id of ["", ', host_id = "i-1"']) {
@@ -164,28 +155,24 @@ describeLab("hosts that change", () => {
         expect([await inspect(old), await inspect(next)]).toEqual([configured, configured]);
       });
 
-      test(
-        "uses a new key path for the refresh and for removals, without an update",
-        unlessPlain,
-        async () => {
-          const [host] = lab.hosts;
-          const project = createProject(runner);
-          const job = async (name: string, steps = standardSteps) => {
-            rmSync(join(project.directory, `${Number(name) - 1}`), { force: true });
-            await project.configure(at(host) + ssh({ key: copyKey(project, name) }), { steps });
-          };
-          await job("1");
-          await project.converge();
-          await job("2");
-          expect(await project.plan({ CONN3X_STRICT_REFRESH: "1" })).toMatchObject({ status: 0 });
-          await host.must("echo edited >/srv/app/config");
-          await job("3", stepsWithoutAccount);
-          await project.converge();
-          expect(await inspect(host)).toBe("workers = 4\nmigrated\nreloaded\nreloaded\n");
-        },
-      );
+      test("uses a new key path for the refresh and for removals, without an update", async () => {
+        const [host] = lab.hosts;
+        const project = createProject(runner);
+        const job = async (name: string, steps = standardSteps) => {
+          rmSync(join(project.directory, `${Number(name) - 1}`), { force: true });
+          await project.configure(at(host) + ssh({ key: copyKey(project, name) }), { steps });
+        };
+        await job("1");
+        await project.converge();
+        await job("2");
+        expect(await project.plan({ CONN3X_STRICT_REFRESH: "1" })).toMatchObject({ status: 0 });
+        await host.must("echo edited >/srv/app/config");
+        await job("3", stepsWithoutAccount);
+        await project.converge();
+        expect(await inspect(host)).toBe("workers = 4\nmigrated\nreloaded\nreloaded\n");
+      });
 
-      test("corrects drift in the apply that switches to another user", unlessPlain, async () => {
+      test("corrects drift in the apply that switches to another user", async () => {
         const [host] = lab.hosts;
         const project = createProject(runner);
         await project.configure(at(host) + ssh({ user: "root" }));
@@ -196,7 +183,7 @@ describeLab("hosts that change", () => {
         expect(await inspect(host)).toBe(`${configured}reloaded\n`);
       });
 
-      test("fails the plan for a revoked key only with strict refresh", unlessPlain, async () => {
+      test("fails the plan for a revoked key only with strict refresh", async () => {
         const [host] = lab.hosts;
         const project = createProject(runner);
         await project.configure(at(host) + ssh());
@@ -211,7 +198,7 @@ describeLab("hosts that change", () => {
         expect(await project.plan()).toEqual(failure);
       });
 
-      test("leaves the old machine alone with create_before_destroy", exhaustive, async () => {
+      test("leaves the old machine alone with create_before_destroy", async () => {
         const [old, next] = lab.hosts;
         const project = createProject(runner);
         const steps = standardSteps.replace(
@@ -228,7 +215,7 @@ describeLab("hosts that change", () => {
         expect([await inspect(old), await inspect(next)]).toEqual([configured, configured]);
       });
 
-      test("does not fall back to the stored known hosts file", exhaustive, async () => {
+      test("does not fall back to the stored known hosts file", async () => {
         const [host] = lab.hosts;
         const project = createProject(runner);
         await project.configure(at(host) + ssh());
@@ -240,7 +227,7 @@ describeLab("hosts that change", () => {
         expect(await inspect(host)).toBe(configured);
       });
 
-      test("does not treat a host that refuses the login as gone", exhaustive, async () => {
+      test("does not treat a host that refuses the login as gone", async () => {
         const [host] = lab.hosts;
         const project = createProject(runner);
         const forget = `${ssh()}\non_host_gone = "forget"`;
@@ -257,7 +244,7 @@ describeLab("hosts that change", () => {
       });
 
       if (runner.engine)
-        test("accepts a new key path while the address is unknown", exhaustive, async () => {
+        test("accepts a new key path while the address is unknown", async () => {
           const [host] = lab.hosts;
           const project = createProject(runner);
           for (const image of [1, 2]) {
@@ -271,65 +258,52 @@ describeLab("hosts that change", () => {
         });
 
       for (const moment of ["before", "when"]) {
-        const options = moment === "when" ? unlessPlain : exhaustive;
-        test(
-          `forgets a dead host if on_host_gone is set ${moment} the host is removed`,
-          options,
-          async () => {
-            const [kept, dead] = lab.hosts;
-            const project = createProject(runner);
-            const forget = '\non_host_gone = "forget"';
-            const both = `hosts = { web = "${kept.address}", dead = "${dead.address}" }${ssh()}`;
-            await project.configure(both + (moment === "before" ? forget : ""));
-            await project.converge();
-            await dead.must("systemctl stop ssh");
-            // A host that is still listed is only down, so its objects must not be forgotten.
-            await project.configure(both + forget, {
-              steps: stepsWithoutAccount,
-            });
-            await project.run(["apply", "-auto-approve"]);
-            expect((await project.run(["state", "list"])).output).toContain('web__account["dead"]');
-            await project.configure(at(kept) + ssh() + forget);
-            expect((await project.converge()).output).toContain(
-              "Unreachable host will be removed from the state",
-            );
-            expect((await project.run(["state", "list"])).output).not.toContain("dead");
-            expect([await inspect(kept), await inspect(dead)]).toEqual([configured, configured]);
-          },
-        );
+        test(`forgets a dead host if on_host_gone is set ${moment} the host is removed`, async () => {
+          const [kept, dead] = lab.hosts;
+          const project = createProject(runner);
+          const forget = '\non_host_gone = "forget"';
+          const both = `hosts = { web = "${kept.address}", dead = "${dead.address}" }${ssh()}`;
+          await project.configure(both + (moment === "before" ? forget : ""));
+          await project.converge();
+          await dead.must("systemctl stop ssh");
+          // A host that is still listed is only down, so its objects must not be forgotten.
+          await project.configure(both + forget, {
+            steps: stepsWithoutAccount,
+          });
+          await project.run(["apply", "-auto-approve"]);
+          expect((await project.run(["state", "list"])).output).toContain('web__account["dead"]');
+          await project.configure(at(kept) + ssh() + forget);
+          expect((await project.converge()).output).toContain(
+            "Unreachable host will be removed from the state",
+          );
+          expect((await project.run(["state", "list"])).output).not.toContain("dead");
+          expect([await inspect(kept), await inspect(dead)]).toEqual([configured, configured]);
+        });
       }
 
-      test(
-        "destroys the objects of a removed host that is reachable, despite on_host_gone",
-        exhaustive,
-        async () => {
-          const [host] = lab.hosts;
-          const project = createProject(runner);
-          await project.configure(`${at(host)}${ssh()}\non_host_gone = "forget"`);
-          await project.converge();
-          await project.configure(`hosts = {}${ssh()}\non_host_gone = "forget"`);
-          await project.converge();
-          expect(await inspect(host)).toBe("migrated\nreloaded\n");
-        },
-      );
+      test("destroys the objects of a removed host that is reachable, despite on_host_gone", async () => {
+        const [host] = lab.hosts;
+        const project = createProject(runner);
+        await project.configure(`${at(host)}${ssh()}\non_host_gone = "forget"`);
+        await project.converge();
+        await project.configure(`hosts = {}${ssh()}\non_host_gone = "forget"`);
+        await project.converge();
+        expect(await inspect(host)).toBe("migrated\nreloaded\n");
+      });
 
-      test(
-        "destroys the instances of a dead host only if CONN3X_FORGET_HOSTS names it",
-        exhaustive,
-        async () => {
-          const [host] = lab.hosts;
-          const project = createProject(runner);
-          await project.configure(at(host) + ssh());
-          await project.converge();
-          await host.must("systemctl stop ssh");
-          onTestFinished(() => host.must("systemctl start ssh").then(() => undefined));
-          const destroy = (names: string) =>
-            project.run(["destroy", "-auto-approve"], { CONN3X_FORGET_HOSTS: names });
-          expect(await destroy("192.0.2.1")).toMatchObject({ status: 1 });
-          expect(await destroy(`192.0.2.1,${host.address}`)).toMatchObject({ status: 0 });
-          expect((await project.run(["state", "list"])).output).not.toContain("web__");
-        },
-      );
+      test("destroys the instances of a dead host only if CONN3X_FORGET_HOSTS names it", async () => {
+        const [host] = lab.hosts;
+        const project = createProject(runner);
+        await project.configure(at(host) + ssh());
+        await project.converge();
+        await host.must("systemctl stop ssh");
+        onTestFinished(() => host.must("systemctl start ssh").then(() => undefined));
+        const destroy = (names: string) =>
+          project.run(["destroy", "-auto-approve"], { CONN3X_FORGET_HOSTS: names });
+        expect(await destroy("192.0.2.1")).toMatchObject({ status: 1 });
+        expect(await destroy(`192.0.2.1,${host.address}`)).toMatchObject({ status: 0 });
+        expect((await project.run(["state", "list"])).output).not.toContain("web__");
+      });
     });
   }
 });

@@ -36,10 +36,7 @@ describeLab("conn3x -engine", () => {
 `;
 
   describe.each(withTitles(findEngines()))("%s", (_, { program: engine }) => {
-    // The example `new-hosts` also uses addresses from another resource.
-    test("uses a host address from another resource in the same plan, and handles replacement of the machine", {
-      tags: ["exhaustive"],
-    }, async () => {
+    test("uses a host address from another resource in the same plan, and handles replacement of the machine", async () => {
       const [one, two] = lab.hosts;
       const text = (machine: LabHost) =>
         `
@@ -155,8 +152,7 @@ circuit "web" {
       expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);
     });
 
-    // `commands.test.ts` also uses a custom backend path.
-    test("read-only commands find a state at a custom backend path", { tags: ["exhaustive"] }, async () => {
+    test("read-only commands find a state at a custom backend path", async () => {
       const [one] = lab.hosts;
       write(
         "main.circuit.hcl",

@@ -60,9 +60,7 @@ describeLab("conn3x -engine, commands", () => {
       expect(stale.output).toContain("stale");
     });
 
-    test("drift prints the same report as the embedded engine and writes nothing", {
-      tags: ["exhaustive"],
-    }, async () => {
+    test("drift prints the same report as the embedded engine and writes nothing", async () => {
       write(web());
       expect((await withEngine("apply", "-auto-approve")).status).toBe(0);
       const compare = async (status: number) => {
@@ -129,9 +127,7 @@ output "seen" {
       expect((await withEngine("destroy", "-auto-approve")).status).toBe(0);
     });
 
-    test("a rollout stops at a failed host and reports the changes that were not applied", {
-      tags: ["exhaustive"],
-    }, async () => {
+    test("a rollout stops at a failed host and reports the changes that were not applied", async () => {
       write(
         `${web("rollout {\n    batch = 1\n  }")}
 circuit "after" {
@@ -162,9 +158,7 @@ circuit "after" {
       expect((await withEngine("destroy", "-auto-approve")).status).toBe(0);
     });
 
-    test("a rollout continues while failures stay within max_failures", {
-      tags: ["exhaustive"],
-    }, async () => {
+    test("a rollout continues while failures stay within max_failures", async () => {
       write(web("rollout {\n    batch = 1\n    max_failures = 1\n  }"));
       await hosts()[0].must(blockPage);
       const applied = await withEngine("apply", "-auto-approve");

@@ -2,8 +2,6 @@
  * Tests the intentional differences between engines that no other test covers (docs/guides/opentofu.md, "Differences
  * between the engines"), and state locking. "Standalone" means that the engine runs the built provider without the
  * `conn3x` CLI.
- *
- * @module-tag exhaustive
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,8 +1,4 @@
-/**
- * Compares the engines on real hosts with a configuration that uses modules. See `engine-comparison.ts`.
- *
- * @module-tag exhaustive
- */
+/** Compares the engines on real hosts with a configuration that uses modules. See `engine-comparison.ts`. */
 import { describeEngines } from "./engine-comparison.ts";
 import { renderWithModules } from "./long-scenario.ts";
 

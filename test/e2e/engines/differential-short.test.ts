@@ -1,8 +1,6 @@
 /**
  * Runs short scenarios with every installed engine on the same hosts. The output, the hosts and the state must be
  * identical. `differential.test.ts` runs the long scenario.
- *
- * @module-tag exhaustive
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

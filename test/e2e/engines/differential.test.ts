@@ -1,8 +1,6 @@
 /**
  * Compares the engines on real hosts. See `engine-comparison.ts`. `workflow-suite.ts` runs a shorter scenario with each
  * engine.
- *
- * @module-tag exhaustive
  */
 import { describeEngines } from "./engine-comparison.ts";
 

@@ -208,10 +208,7 @@ describeLab(
       await expectNothingLeft();
     });
 
-    // `host-status.test.ts` covers unreachable hosts, and `embedded.test.ts` covers a plan without a refresh.
-    test("C12: -refresh=false reads nothing, and an unreachable host keeps its state", {
-      tags: ["exhaustive"],
-    }, async () => {
+    test("C12: -refresh=false reads nothing, and an unreachable host keeps its state", async () => {
       const [one, two] = lab.hosts;
       await one.must("echo by hand >>/etc/lab-web/config");
       await run(0, "plan", "-detailed-exitcode", "-refresh=false");

@@ -82,8 +82,7 @@ const edited: CircuitParameters = {
 };
 
 for (const { name, version, program } of findEngines()) {
-  // The workflow in `tofu.test.ts` also runs handlers on the notifying hosts only.
-  describeLab(`handlers under ${name} ${version}`, { tags: ["exhaustive"] }, () => {
+  describeLab(`handlers under ${name} ${version}`, () => {
     const lab = labHosts(1);
 
     test("run once, and only on the hosts that notified them", async () => {

@@ -49,7 +49,7 @@ describeLab("the system log of a host", () => {
     });
   });
 
-  test.for(engines)("names the resource type under plain $name", { tags: ["exhaustive"] }, async (engine) => {
+  test.for(engines)("names the resource type under plain $name", async (engine) => {
     write(web());
     await run("compile");
     const before = (await readJournal()).length;
@@ -68,18 +68,14 @@ describeLab("the system log of a host", () => {
   test.for([
     ["hangs", "echo noise; exec sleep 1000"],
     ["fails", "echo noise >&2; exit 1"],
-  ])(
-    "a logger that %s does not affect the run",
-    { tags: ["exhaustive"] },
-    async ([, script], { onTestFinished }) => {
-      await hosts()[1].must(
-        `cd /usr/local/bin; printf '#!/bin/sh\\necho $$ >>/run/loggers; ${script}' >logger; chmod 755 logger`,
-      );
-      onTestFinished(async () => {
-        await hosts()[1].must("kill $(cat /run/loggers) 2>/dev/null; rm /usr/local/bin/logger /run/loggers");
-      });
-      write(web());
-      expect(await run("apply", "-auto-approve")).not.toContain("noise");
-    },
-  );
+  ])("a logger that %s does not affect the run", async ([, script], { onTestFinished }) => {
+    await hosts()[1].must(
+      `cd /usr/local/bin; printf '#!/bin/sh\\necho $$ >>/run/loggers; ${script}' >logger; chmod 755 logger`,
+    );
+    onTestFinished(async () => {
+      await hosts()[1].must("kill $(cat /run/loggers) 2>/dev/null; rm /usr/local/bin/logger /run/loggers");
+    });
+    write(web());
+    expect(await run("apply", "-auto-approve")).not.toContain("noise");
+  });
 });

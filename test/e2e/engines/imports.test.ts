@@ -99,7 +99,6 @@ import {
 
   for (const engine of engines)
     test(`uses the login of the step (${nameOf(engine)})`, {
-      tags: engine === "" ? [] : ["exhaustive"],
       timeout: 120_000,
     }, async () => {
       const options = engine === "" ? [] : [`-engine=${engine}`];
@@ -138,7 +137,6 @@ ${renderHostBlocks(lab.lab, lab.hosts)}
 
   for (const engine of engines)
     test(`imports objects with the import command (${nameOf(engine)})`, {
-      tags: engine === "" ? [] : ["exhaustive"],
       timeout: 120_000,
     }, async () => {
       write("");

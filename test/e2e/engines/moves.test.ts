@@ -1,8 +1,6 @@
 /**
  * Checks with each engine that renaming a step, circuit or host, or moving it into a module, changes nothing on the
  * host.
- *
- * @module-tag exhaustive
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -4,7 +4,6 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { createProject, listRunners, standardSteps } from "./changing-hosts.ts";
 
-const exhaustive = { tags: ["exhaustive"] };
 const forget = 'on_host_removed = "forget"';
 
 const hardening = (more = "", ports = "80, 443") => `
@@ -44,15 +43,12 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
   const readRootLogin = (host: LabHost) => host.must("sshd -T | grep permitrootlogin");
 
   for (const runner of listRunners()) {
-    describe(runner.title, runner.engine && (runner.usesModule || !runner.isPlain) ? exhaustive : {}, () => {
+    describe(runner.title, () => {
       for (const moment of ["before", "when"])
-        test(
-          `forgets a host without connecting if on_host_removed is set ${moment} it is removed`,
-          moment === "before" ? exhaustive : {},
-          async () => {
-            const [kept, removed] = lab.hosts;
-            const project = createProject(runner);
-            const steps = `${standardSteps}
+        test(`forgets a host without connecting if on_host_removed is set ${moment} it is removed`, async () => {
+          const [kept, removed] = lab.hosts;
+          const project = createProject(runner);
+          const steps = `${standardSteps}
               step "member" {
                 run_on = { address = "${kept.address}" }
                 file {
@@ -61,7 +57,7 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
                 }
               }
             `;
-            const maintenance = `
+          const maintenance = `
               maintenance "pool" {
                 before "drain" {
                   run_on = { address = "${kept.address}" }
@@ -74,22 +70,21 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
                   command { run = "true" }
                 }
               }`;
-            await project.configure(
-              circuit({ kept, removed }, (moment === "before" ? forget : "") + maintenance),
-              { steps },
-            );
-            await project.converge();
-            const logins = await countLogins(removed);
-            await project.configure(circuit({ kept }, forget + maintenance), { steps });
-            expect((await project.converge()).output).toContain("will be forgotten");
-            expect(await countLogins(removed)).toBe(logins);
-            expect(await removed.must("cat /srv/app/config; id -un app")).toBe("workers = 4\napp\n");
-            expect(await kept.must("ls /srv/member-*; cat /srv/drained")).toBe("/srv/member-kept\nremoved\n");
-            expect((await project.run(["state", "list"])).output).not.toContain("removed");
-          },
-        );
+          await project.configure(
+            circuit({ kept, removed }, (moment === "before" ? forget : "") + maintenance),
+            { steps },
+          );
+          await project.converge();
+          const logins = await countLogins(removed);
+          await project.configure(circuit({ kept }, forget + maintenance), { steps });
+          expect((await project.converge()).output).toContain("will be forgotten");
+          expect(await countLogins(removed)).toBe(logins);
+          expect(await removed.must("cat /srv/app/config; id -un app")).toBe("workers = 4\napp\n");
+          expect(await kept.must("ls /srv/member-*; cat /srv/drained")).toBe("/srv/member-kept\nremoved\n");
+          expect((await project.run(["state", "list"])).output).not.toContain("removed");
+        });
 
-      test("adopts a forgotten host again, and destroys only the listed hosts", exhaustive, async () => {
+      test("adopts a forgotten host again, and destroys only the listed hosts", async () => {
         const [kept, removed] = lab.hosts;
         const project = createProject(runner);
         for (const hosts of [{ kept, removed }, { kept }, { kept, removed }]) {
@@ -106,28 +101,24 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
 
       if (runner.usesModule) return;
 
-      test(
-        "keeps the hardening of a removed host or module, but revokes a removed port",
-        exhaustive,
-        async () => {
-          const [kept, removed] = lab.hosts;
-          const project = createProject(runner);
-          const apply = async (hosts: Record<string, LabHost>, steps: string) => {
-            await project.configure(circuit(hosts), { steps });
-            if (runner.isPlain) await project.run(["get"]);
-            return (await project.converge()).output;
-          };
-          await apply({ kept, removed }, hardening());
-          expect(await apply({ kept }, hardening("", "443"))).not.toContain("weakens");
-          expect(await listRules(removed)).toBe("tcp dport 22 tcp dport 443 tcp dport 80 drop");
-          expect(await listRules(kept)).toBe("tcp dport 22 tcp dport 443 drop");
-          await apply({ kept }, 'step "other" {\nassert { condition = true }\n}\n');
-          expect(await listRules(kept)).toBe("tcp dport 22 tcp dport 443 drop");
-          for (const host of lab.hosts) expect(await readRootLogin(host)).toBe("permitrootlogin no\n");
-        },
-      );
+      test("keeps the hardening of a removed host or module, but revokes a removed port", async () => {
+        const [kept, removed] = lab.hosts;
+        const project = createProject(runner);
+        const apply = async (hosts: Record<string, LabHost>, steps: string) => {
+          await project.configure(circuit(hosts), { steps });
+          if (runner.isPlain) await project.run(["get"]);
+          return (await project.converge()).output;
+        };
+        await apply({ kept, removed }, hardening());
+        expect(await apply({ kept }, hardening("", "443"))).not.toContain("weakens");
+        expect(await listRules(removed)).toBe("tcp dport 22 tcp dport 443 tcp dport 80 drop");
+        expect(await listRules(kept)).toBe("tcp dport 22 tcp dport 443 drop");
+        await apply({ kept }, 'step "other" {\nassert { condition = true }\n}\n');
+        expect(await listRules(kept)).toBe("tcp dport 22 tcp dport 443 drop");
+        for (const host of lab.hosts) expect(await readRootLogin(host)).toBe("permitrootlogin no\n");
+      });
 
-      test("warns before it removes the hardening of a host", exhaustive, async () => {
+      test("warns before it removes the hardening of a host", async () => {
         const [kept, removed] = lab.hosts;
         const project = createProject(runner);
         const steps = hardening("keep_on_removal = false");

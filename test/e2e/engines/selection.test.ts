@@ -1,8 +1,4 @@
-/**
- * Checks that `conn3x -engine` either selects the same instances as the embedded engine or refuses to run.
- *
- * @module-tag exhaustive
- */
+/** Checks that `conn3x -engine` either selects the same instances as the embedded engine or refuses to run. */
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -45,9 +45,7 @@ describeLab("docs/guides/opentofu.md", () => {
   test("contains shell blocks", () => expect(blocks.length).toBeGreaterThan(4));
 
   for (const engine of findEngines()) {
-    // `tofu.test.ts` covers the workflow that the guide describes.
     test(`works as written with ${engine.name} ${engine.version}`, {
-      tags: ["exhaustive"],
       timeout: 180_000,
     }, async () => {
       const [host] = lab.hosts;

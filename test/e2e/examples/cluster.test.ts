@@ -16,7 +16,6 @@ import type { LabHost } from "../../support/lab/host.ts";
 import { builtProgram } from "../../support/program.ts";
 import { createLabProject, type LabProject, repositoryRoot } from "../circuits/lab-project.ts";
 
-const exhaustive = { tags: ["exhaustive"] };
 const engines = [
   { title: "the embedded engine", options: [] },
   ...findEngines().map(({ program }) => ({ title: `-engine=${program}`, options: [`-engine=${program}`] })),
@@ -93,74 +92,67 @@ describeLab("a cluster behind HAProxy", { timeout: 3_000_000 }, () => {
   }
 
   describe.each(engines)("with $title", ({ options }) => {
-    test(
-      "serves every request while it is deployed, repaired, patched and resized",
-      options.length > 0 ? exhaustive : {},
-      async () => {
-        const project = createProject("cluster");
-        const apply = (status = 0) => project.run(status, "apply", "-auto-approve", ...options);
-        configure(project, 1, [1, 2], 2);
-        await apply();
-        const stopBrowsing = browse(`http://${balancer().address}/`);
+    test("serves every request while it is deployed, repaired, patched and resized", async () => {
+      const project = createProject("cluster");
+      const apply = (status = 0) => project.run(status, "apply", "-auto-approve", ...options);
+      configure(project, 1, [1, 2], 2);
+      await apply();
+      const stopBrowsing = browse(`http://${balancer().address}/`);
 
-        configure(project, 2, [1, 2], 2);
-        await apply();
-        await expectInService(2);
+      configure(project, 2, [1, 2], 2);
+      await apply();
+      await expectInService(2);
 
-        // An unfinished request keeps a connection to each server open, so the drain of release 3 times out.
-        const connections = Array.from({ length: 16 }, () =>
-          connect(80, balancer().address).on("error", () => undefined),
-        );
-        await Promise.all([web(1), web(2)].map((host) => host.must("mkfifo /srv/shop/2/slow")));
-        for (const connection of connections) connection.write("GET /slow HTTP/1.0\r\n\r\n");
-        configure(project, 3, [1, 2], 2);
-        expect(await apply(1)).toContain("shop/web1 still has connections");
-        expect(await readServers()).toMatchObject({ "shop/web1": "DRAIN" });
-        for (const connection of connections) connection.resetAndDestroy();
-        await Promise.all(
-          [web(1), web(2)].map((host) =>
-            host.must("exec 3<>/srv/shop/2/slow; sleep 0.2; rm /srv/shop/2/slow"),
-          ),
-        );
-        configure(project, 2);
-        await project.run(2, "drift", ...options);
-        await apply();
-        await expectInService(2);
+      // An unfinished request keeps a connection to each server open, so the drain of release 3 times out.
+      const connections = Array.from({ length: 16 }, () =>
+        connect(80, balancer().address).on("error", () => undefined),
+      );
+      await Promise.all([web(1), web(2)].map((host) => host.must("mkfifo /srv/shop/2/slow")));
+      for (const connection of connections) connection.write("GET /slow HTTP/1.0\r\n\r\n");
+      configure(project, 3, [1, 2], 2);
+      expect(await apply(1)).toContain("shop/web1 still has connections");
+      expect(await readServers()).toMatchObject({ "shop/web1": "DRAIN" });
+      for (const connection of connections) connection.resetAndDestroy();
+      await Promise.all(
+        [web(1), web(2)].map((host) => host.must("exec 3<>/srv/shop/2/slow; sleep 0.2; rm /srv/shop/2/slow")),
+      );
+      configure(project, 2);
+      await project.run(2, "drift", ...options);
+      await apply();
+      await expectInService(2);
 
-        await web(2).must("echo '# edited' >>/etc/systemd/system/shop.service");
-        await apply();
-        expect(await web(2).must("cat /etc/systemd/system/shop.service")).not.toContain("edited");
-        await expectInService(2);
+      await web(2).must("echo '# edited' >>/etc/systemd/system/shop.service");
+      await apply();
+      expect(await web(2).must("cat /etc/systemd/system/shop.service")).not.toContain("edited");
+      await expectInService(2);
 
-        const readBootIds = () =>
-          Promise.all([web(1), web(2)].map((host) => host.must("cat /proc/sys/kernel/random/boot_id")));
-        for (const host of [web(1), web(2)])
-          await host.must("apt-get -qq install conn3x-lib=1.0 >/dev/null && touch /run/reboot-required");
-        const bootIds = await readBootIds();
-        await project.run(0, "procedure", "patch", "-auto-approve");
-        expect((await readBootIds()).filter((id) => bootIds.includes(id))).toEqual([]);
-        for (const host of [web(1), web(2)])
-          expect(await host.must("dpkg-query -W conn3x-lib")).toBe("conn3x-lib\t2.0\n");
-        await expectInService(2);
+      const readBootIds = () =>
+        Promise.all([web(1), web(2)].map((host) => host.must("cat /proc/sys/kernel/random/boot_id")));
+      for (const host of [web(1), web(2)])
+        await host.must("apt-get -qq install conn3x-lib=1.0 >/dev/null && touch /run/reboot-required");
+      const bootIds = await readBootIds();
+      await project.run(0, "procedure", "patch", "-auto-approve");
+      expect((await readBootIds()).filter((id) => bootIds.includes(id))).toEqual([]);
+      for (const host of [web(1), web(2)])
+        expect(await host.must("dpkg-query -W conn3x-lib")).toBe("conn3x-lib\t2.0\n");
+      await expectInService(2);
 
-        configure(project, 2, [1, 2, 3]);
-        await apply();
-        await expectInService(2, [1, 2, 3]);
-        configure(project, 2, [2, 3]);
-        await apply();
-        await expectInService(2, [2, 3]);
-        expect((await web(1).exec("systemctl is-active shop")).stdout).toBe("inactive\n");
+      configure(project, 2, [1, 2, 3]);
+      await apply();
+      await expectInService(2, [1, 2, 3]);
+      configure(project, 2, [2, 3]);
+      await apply();
+      await expectInService(2, [2, 3]);
+      expect((await web(1).exec("systemctl is-active shop")).stdout).toBe("inactive\n");
 
-        const responses = await stopBrowsing();
-        expect(responses.filter((response) => !/^shop [12] on web[123]$/.test(response))).toEqual([]);
-        expect(responses).toEqual(expect.arrayContaining(["shop 2 on web1", "shop 2 on web2"]));
-        await project.run(0, "destroy", "-auto-approve", ...options);
-      },
-    );
+      const responses = await stopBrowsing();
+      expect(responses.filter((response) => !/^shop [12] on web[123]$/.test(response))).toEqual([]);
+      expect(responses).toEqual(expect.arrayContaining(["shop 2 on web1", "shop 2 on web2"]));
+      await project.run(0, "destroy", "-auto-approve", ...options);
+    });
 
     test.each(["fails", "is killed"])(
       "returns every host to service after a run %s at each action",
-      exhaustive,
       async (fault) => {
         const project = createProject("cluster");
         for (const host of lab.hosts)
@@ -222,7 +214,7 @@ describeLab("a cluster behind HAProxy", { timeout: 3_000_000 }, () => {
     );
   });
 
-  test("guides/deploy.md", exhaustive, async () => {
+  test("guides/deploy.md", async () => {
     const project = createProject();
     const statuses = [0, 0, 1, 2, 0];
     const addresses: Record<string, LabHost> = { 2: balancer(), 5: web(1), 6: web(2) };

@@ -123,8 +123,7 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
 }
 
 for (const count of [1, 8] as const) {
-  const tags = count > 1 ? ["exhaustive"] : [];
-  describeLab(`apply killed at any moment, ${count} ${count === 1 ? "host" : "hosts"}`, { tags }, () => {
+  describeLab(`apply killed at any moment, ${count} ${count === 1 ? "host" : "hosts"}`, () => {
     const lab = labHosts(count);
     const directory = mkdtempSync(join(tmpdir(), "conn3x-killed-"));
     afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -146,10 +145,7 @@ for (const count of [1, 8] as const) {
       await rounds.expectNothing();
     });
 
-    // `killed-kinds.test.ts` also destroys the objects of a killed first apply.
-    test("destroy removes the objects that a killed first apply created", {
-      tags: ["exhaustive"],
-    }, async () => {
+    test("destroy removes the objects that a killed first apply created", async () => {
       rounds.next();
       const whole = await timed(() => rounds.done("apply", "-auto-approve"));
       await rounds.done("destroy", "-auto-approve");
@@ -167,7 +163,7 @@ for (const count of [1, 8] as const) {
   });
 }
 
-describeLab("another engine runs after a killed apply", { tags: ["exhaustive"] }, () => {
+describeLab("another engine runs after a killed apply", () => {
   const lab = labHosts(1);
   const engine = findEngines().find(({ name }) => name === "tofu");
   const provider = mkdtempSync(join(tmpdir(), "conn3x-provider-"));
@@ -220,7 +216,7 @@ describeLab("another engine runs after a killed apply", { tags: ["exhaustive"] }
   );
 });
 
-describeLab("a full disk on the controller", { tags: ["exhaustive"] }, () => {
+describeLab("a full disk on the controller", () => {
   const lab = labHosts(2);
   const disk = mkdtempSync(join(tmpdir(), "conn3x-disk-"));
   const rounds = createRounds(join(disk, "fleet"), () => lab);

@@ -1,8 +1,6 @@
 /**
  * Checks that an apply waits for processes that an interrupted run left on the host, so that a step never runs twice
  * concurrently.
- *
- * @module-tag exhaustive
  */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

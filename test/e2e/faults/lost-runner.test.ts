@@ -86,23 +86,19 @@ method "aes_gcm" "test" {\nkeys = key_provider.pbkdf2.test\n}
 state {\nmethod = method.aes_gcm.test\nenforced = true\n}
 }`;
 
-const longTest = { tags: ["exhaustive"], timeout: 3_600_000 };
+const longTest = { timeout: 3_600_000 };
 const [tofu] = findEngines();
 
 /** The moment at which each host has completed some commands, but not the handler. */
 const midway: KillMoment = { after: /^apply_complete$/, count: 12, delay: 0 };
 
-/** @param options the options of the shortest test */
-function defineKillTests(
-  createState: () => Promise<SharedState>,
-  options: { readonly tags?: string[] },
-): void {
+function defineKillTests(createState: () => Promise<SharedState>): void {
   const createEncryptedState = async (): Promise<SharedState> => {
     const { settings, env } = await createState();
     return { settings: `${settings}\n${encryption}`, env };
   };
 
-  test("recover from 3 kills", { ...options, timeout: 300_000 }, async () => {
+  test("recover from 3 kills", { timeout: 300_000 }, async () => {
     expect(await runKills(await createState(), 3)).toEqual([]);
   });
 
@@ -152,7 +148,7 @@ describeLab("runners that lose their disks", () => {
       env: { PG_CONN_STR: server.connection },
     });
 
-    defineKillTests(createState, {});
+    defineKillTests(createState);
 
     test("repeat commands and leave objects behind if the journal is local", longTest, async () => {
       const state = await createState("skip_table_creation = true");
@@ -191,13 +187,10 @@ describeLab("runners that lose their disks", () => {
       return server.close;
     }, 120_000);
 
-    defineKillTests(
-      async () => {
-        stateCount++;
-        const { block } = await server.createBucket();
-        return { settings: `backend "s3" {\n${block}\nsecret_key = "${s3Keys.secret_key}"\n}`, env: {} };
-      },
-      { tags: ["exhaustive"] },
-    );
+    defineKillTests(async () => {
+      stateCount++;
+      const { block } = await server.createBucket();
+      return { settings: `backend "s3" {\n${block}\nsecret_key = "${s3Keys.secret_key}"\n}`, env: {} };
+    });
   });
 });

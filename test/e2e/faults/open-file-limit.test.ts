@@ -1,8 +1,4 @@
-/**
- * Checks that connections are queued instead of failing when there are more hosts than the open file limit allows.
- *
- * @module-tag exhaustive
- */
+/** Checks that connections are queued instead of failing when there are more hosts than the open file limit allows. */
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

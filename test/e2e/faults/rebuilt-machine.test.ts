@@ -1,8 +1,6 @@
 /**
  * Checks with each engine that a machine rebuilt with the same address and host key is configured from scratch,
  * including commands and handlers.
- *
- * @module-tag exhaustive
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

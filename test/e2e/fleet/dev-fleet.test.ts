@@ -33,7 +33,7 @@ const [startLine, blocks, clientLines] = [...section.matchAll(/^```\w+\n(.*?)^``
 ) as [string, string, string];
 
 const user = { uid: 65534, gid: 65534 };
-const exhaustive = { tags: ["exhaustive"], timeout: 400_000 };
+const longTest = { timeout: 400_000 };
 
 let root: string;
 
@@ -115,7 +115,7 @@ describeLab("conn3x dev-fleet", () => {
 
     test(
       "applies the guide's configuration, listens only on loopback, and keeps the state",
-      exhaustive,
+      longTest,
       async () => {
         const home = createHome({ key: readFileSync(lab.lab.keyFile, "utf8") });
         const fleet = await startFleet(home);
@@ -172,28 +172,33 @@ describeLab("conn3x dev-fleet", () => {
       },
     );
 
-    test("reports a server that dies and stops the others, and its workers require encryption", {
-      timeout: exhaustive.timeout,
-    }, async () => {
-      const home = createHome();
-      const fleet = await startFleet(home);
-      const startWorker = `${clientLines.split("\n")[0]}; cd ~/.local/state/conn3x/dev-fleet/worker
+    test(
+      "reports a server that dies and stops the others, and its workers require encryption",
+      longTest,
+      async () => {
+        const home = createHome();
+        const fleet = await startFleet(home);
+        const startWorker = `${clientLines.split("\n")[0]}; cd ~/.local/state/conn3x/dev-fleet/worker
         TF_ENCRYPTION=$(echo "$TF_ENCRYPTION" | grep -v "$DROP") conn3x worker -allowed-signers=../allowed_signers`;
-      for (const [Drop, advice] of [
-        [".", 'key_provider "pbkdf2"'],
-        ["enforced", 'Add "enforced = true"'],
-      ] as const)
-        expect(await startScript(home, startWorker, { DROP: Drop }).exited).toMatchObject({
+        for (const [Drop, advice] of [
+          [".", 'key_provider "pbkdf2"'],
+          ["enforced", 'Add "enforced = true"'],
+        ] as const)
+          expect(await startScript(home, startWorker, { DROP: Drop }).exited).toMatchObject({
+            status: 1,
+            output: expect.stringContaining(advice),
+          });
+        process.kill(
+          listProcesses(home).find(({ command }) => command.includes("start-dev"))!.pid,
+          "SIGKILL",
+        );
+        expect(await fleet.exited).toMatchObject({
           status: 1,
-          output: expect.stringContaining(advice),
+          output: expect.stringContaining("temporal has ended with SIGKILL"),
         });
-      process.kill(listProcesses(home).find(({ command }) => command.includes("start-dev"))!.pid, "SIGKILL");
-      expect(await fleet.exited).toMatchObject({
-        status: 1,
-        output: expect.stringContaining("temporal has ended with SIGKILL"),
-      });
-      expect(listProcesses(home)).toEqual([]);
-    });
+        expect(listProcesses(home)).toEqual([]);
+      },
+    );
 
     test("reports an occupied port, a shared directory, all missing programs, and root", async () => {
       const [occupied, first, second] = [

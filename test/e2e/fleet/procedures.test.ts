@@ -96,10 +96,7 @@ describeLab("procedures on workers", () => {
       expect(await run("state pull")).not.toContain("patch");
     });
 
-    test("run the finally steps after a second person has approved and cancelled", {
-      ...options,
-      tags: ["exhaustive"],
-    }, async () => {
+    test("run the finally steps after a second person has approved and cancelled", options, async () => {
       const { run, startWorker, getKey } = await prepare();
       const worker = await startWorker(["-require-second-approver", "-concurrency=3"]);
       const id = /conn3x runs approve (\w+)/.exec(await run(patch, 1))![1];

@@ -14,7 +14,7 @@ import {
 } from "./twin-fixture.ts";
 import { patiently } from "./worker-fixture.ts";
 
-const exhaustive = { tags: ["exhaustive"], timeout: 300_000 };
+const longTest = { timeout: 300_000 };
 
 const notify = "notify = [handler.restart]";
 const restart = step("restart", "service", 'name = "lab-web" ; action = "restart"', "", "handler");
@@ -90,7 +90,7 @@ describeLab("a sharded run", () => {
       expect(await inspect("cat /srv/members; ls -d /srv/pool")).toEqual(["", "", ""]);
     });
 
-    test("when objects move between steps", exhaustive, async () => {
+    test("when objects move between steps", longTest, async () => {
       const { write, apply, run, inspect } = await createTwins(servers);
       const user = step("user", "user", 'name = "alice"');
       const key = (name: string) => step(name, "authorized_key", `user = "alice" ; key = "${keyData} a"`);
@@ -155,7 +155,7 @@ describeLab("a sharded run", () => {
       await run("destroy -auto-approve");
     });
 
-    test("with failures, drift, selections and JSON output", exhaustive, async () => {
+    test("with failures, drift, selections and JSON output", longTest, async () => {
       const { write, apply, run, inspect, forBoth } = await createTwins(servers);
       write(
         circuit(
@@ -181,7 +181,7 @@ describeLab("a sharded run", () => {
       await inspect(`rm /srv/mended; ${listTree("/srv/failures")}`);
     });
 
-    test("with an unreachable host", exhaustive, async () => {
+    test("with an unreachable host", longTest, async () => {
       const { write, apply, run, forBoth } = await createTwins(servers);
       const render = (version: string, more = "") =>
         circuit("web", more + file("one", "/srv/unreachable", version) + barrier("wait", version));
@@ -197,7 +197,7 @@ describeLab("a sharded run", () => {
       await run("destroy -auto-approve");
     });
 
-    test("with modules, a ready-made circuit, import and moved", exhaustive, async () => {
+    test("with modules, a ready-made circuit, import and moved", longTest, async () => {
       const { write, apply, run, inspect } = await createTwins(servers);
       const nginx = `module "nginx" {
         source = "conn3x//nginx"
@@ -263,7 +263,7 @@ describeLab("a sharded run", () => {
       expect(output).not.toContain("hunter22");
     });
 
-    test("when the key needs a passphrase", exhaustive, async () => {
+    test("when the key needs a passphrase", longTest, async () => {
       const { write, start, forBoth } = await createTwins(servers);
       write(circuit("web", barrier("one") + barrier("two")).replace("local.key_file", '"./locked"'));
       const prompts = await forBoth(async (twin) => {
@@ -282,7 +282,7 @@ describeLab("a sharded run", () => {
       expect(prompts).toEqual([1, 1]);
     });
 
-    test("after Ctrl-C", exhaustive, async () => {
+    test("after Ctrl-C", longTest, async () => {
       const { write, start, forBoth, inspect, apply, compareStates } = await createTwins(servers);
       write(
         circuit(
@@ -304,7 +304,7 @@ describeLab("a sharded run", () => {
       expect((await inspect("cat /run/lab-web/served"))[0]).toBe("interrupted");
     });
 
-    test("when steps follow a reboot", exhaustive, async () => {
+    test("when steps follow a reboot", longTest, async () => {
       const { write, apply, inspect } = await createTwins(servers);
       write(
         circuit(

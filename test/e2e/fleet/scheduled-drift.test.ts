@@ -12,7 +12,7 @@ import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 import { createWorkerFixture, hasFleetServers, useFleetServers } from "./worker-fixture.ts";
 
 const secret = "correct-horse-battery";
-const exhaustive = { tags: ["exhaustive"], timeout: 900_000 };
+const longTest = { timeout: 900_000 };
 /** Each attempt starts the CLI, so attempts are rare. */
 const slowly = { timeout: 200_000, interval: 2000 };
 
@@ -106,7 +106,7 @@ describeLab("scheduled drift checks", () => {
 
     test(
       "follow applies and moves, and report a schedule that an apply has not renewed",
-      exhaustive,
+      longTest,
       async () => {
         const { run, startWorker, check, replace } = await prepare();
         await Promise.all([startWorker(), run("apply -auto-approve -local")]);
@@ -150,7 +150,7 @@ describeLab("scheduled drift checks", () => {
 
     test(
       "show the other zones if one has no worker, and stop when their key is revoked",
-      exhaustive,
+      longTest,
       async () => {
         const [first, second] = lab.hosts.map(({ name }) => name);
         const { root, run, startWorker, check, replace } = await prepare((circuit) =>
@@ -184,7 +184,7 @@ describeLab("scheduled drift checks", () => {
 
     test(
       "skip a running apply, whose record a worker completes after its client is killed",
-      exhaustive,
+      longTest,
       async () => {
         const { run, startWorker, readCheck, replace, check } = await prepare();
         await Promise.all([startWorker(["-concurrency=2"]), run("apply -auto-approve -local")]);
@@ -215,7 +215,7 @@ describeLab("scheduled drift checks", () => {
       },
     );
 
-    test("free their worker if they are abandoned while a guard hangs", exhaustive, async () => {
+    test("free their worker if they are abandoned while a guard hangs", longTest, async () => {
       const guard =
         "if [ -e /srv/open ]; then touch /srv/waiting; while [ -e /srv/open ]; do sleep 1; done; fi";
       const { run, startWorker } = await prepare((circuit) =>
@@ -235,7 +235,7 @@ describeLab("scheduled drift checks", () => {
       await run(`plan -limit=${lab.hosts[1]!.name}`);
     });
 
-    test("work in an encrypted workspace, where a second person approves the apply", exhaustive, async () => {
+    test("work in an encrypted workspace, where a second person approves the apply", longTest, async () => {
       const { run: runWith, startWorker, getKey } = await prepare();
       const encryption = `key_provider "pbkdf2" "main" {\npassphrase = "${secret}"\niterations = 200000\n}
         method "aes_gcm" "main" {\nkeys = key_provider.pbkdf2.main\n}

@@ -66,7 +66,7 @@ async function startProxy(directory: string, target: string): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-describe.skipIf(!hasFleetServers)("the connection to Temporal", { tags: ["exhaustive"] }, () => {
+describe.skipIf(!hasFleetServers)("the connection to Temporal", () => {
   const servers = useFleetServers();
   const output = 'output "answer" {\n  value = 42\n}\n';
 

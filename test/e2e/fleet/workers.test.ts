@@ -14,7 +14,7 @@ import {
 
 const secret = "correct-horse-battery";
 const apply = `apply -auto-approve -var=token=${secret}`;
-const exhaustive = { tags: ["exhaustive"], timeout: 240_000 };
+const longTest = { timeout: 240_000 };
 
 const renderCommand = (name: string, more = ""): string => `
   step "${name}" {
@@ -85,7 +85,7 @@ describeLab("workers", () => {
 
     test(
       "continue the apply of a killed worker without repeating a command or losing a handler",
-      exhaustive,
+      longTest,
       async () => {
         const { run, startWorker } = await prepare();
         const [killed, survivor] = await Promise.all([startWorker(), startWorker()]);
@@ -119,7 +119,7 @@ describeLab("workers", () => {
 
     test(
       "wait for a second person, and let another client pause, resume and follow the run",
-      exhaustive,
+      longTest,
       async () => {
         const { run, startWorker, listRuns, getKey } = await prepare();
         await startWorker(["-require-second-approver", "-concurrency=2"]);
@@ -157,7 +157,7 @@ describeLab("workers", () => {
       },
     );
 
-    test("finish their activities after SIGTERM, and the run outlives its client", exhaustive, async () => {
+    test("finish their activities after SIGTERM, and the run outlives its client", longTest, async () => {
       const { run, startWorker, listRuns } = await prepare();
       const worker = await startWorker(["-concurrency=2", "-no-exec"]);
       expect((await worker.request("/healthz")).status).toBe(200);
@@ -181,7 +181,7 @@ describeLab("workers", () => {
 
     test(
       "let running commands finish when a run is cancelled, and release its shards",
-      exhaustive,
+      longTest,
       async () => {
         const { run, startWorker, listRuns } = await prepare();
         const worker = await startWorker(["-concurrency=2"]);
@@ -200,7 +200,7 @@ describeLab("workers", () => {
       },
     );
 
-    test("wait for a further approval after the canary batch", exhaustive, async () => {
+    test("wait for a further approval after the canary batch", longTest, async () => {
       const { run, startWorker, listRuns, getKey } = await prepare("rollout {\n batch = 1\n}\n");
       await Promise.all([startWorker(), openGates()]);
       expect(await run(`${apply} -confirm-canary -local`, 1)).toContain("needs workers");

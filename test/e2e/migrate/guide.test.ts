@@ -35,7 +35,7 @@ async function snapshotHost(host: LabHost): Promise<Snapshot> {
   );
 }
 
-describeLab("the guide for Ansible users", { timeout: 600_000, tags: ["exhaustive"] }, () => {
+describeLab("the guide for Ansible users", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
 
   test.skipIf(ansiblePlaybook === undefined)(

@@ -13,7 +13,7 @@ const fixture = join(import.meta.dirname, "modules");
 const ansible = findTestProgram("ansible-playbook");
 const lab = labHosts(2);
 
-describeLab("translated modules", { tags: ["exhaustive"], timeout: 900_000 }, () => {
+describeLab("translated modules", { timeout: 900_000 }, () => {
   test.skipIf(ansible === undefined)(
     "adopt Ansible's host, and give a bare host the same state",
     async () => {

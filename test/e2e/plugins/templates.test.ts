@@ -27,7 +27,6 @@ const programs = Object.keys(kinds).map((name) => `conn3x-resource-${name}`);
 const typescriptPackage = "conn3x-kind-motd";
 const environment = { CONN3X_PLUGINS: "allow", PYTHON: "/usr/bin/python3", GOPROXY: "off", NO_COLOR: "1" };
 const timeout = 600_000;
-const exhaustive = { tags: ["exhaustive"], timeout };
 let directory: string;
 
 /** Runs a program in the test directory, asserts its exit status and returns its output. */
@@ -149,7 +148,7 @@ describeLab("kinds from the templates", () => {
 
   test.each(withTitles(findEngines()))(
     "plain %s loads the kinds through the provider",
-    exhaustive,
+    { timeout },
     async (_, engine) => {
       await resetStateAndHost();
       await conn3x("compile");
@@ -160,23 +159,19 @@ describeLab("kinds from the templates", () => {
     },
   );
 
-  test(
-    "a changed plugin program requires init -upgrade, which makes saved plans stale",
-    exhaustive,
-    async () => {
-      await resetStateAndHost();
-      await conn3x("plan -out=saved");
-      const engine = `-engine=${findEngines()[0]!.program}`;
-      await conn3x(`plan ${engine} -out=theirs`);
-      appendFileSync(join(directory, ".conn3x/plugins/conn3x-resource-image"), "Another build.\n");
-      expect(await conn3x("apply saved", 1)).toContain(
-        "conn3x-resource-image does not match conn3x.lock.json",
-      );
-      await conn3x("init -upgrade");
-      expect(await conn3x("apply saved", 1)).toContain("Saved plan is stale");
-      expect(await conn3x(`apply ${engine} theirs`, 1)).toContain("Saved plan is stale");
-    },
-  );
+  test("a changed plugin program requires init -upgrade, which makes saved plans stale", {
+    timeout,
+  }, async () => {
+    await resetStateAndHost();
+    await conn3x("plan -out=saved");
+    const engine = `-engine=${findEngines()[0]!.program}`;
+    await conn3x(`plan ${engine} -out=theirs`);
+    appendFileSync(join(directory, ".conn3x/plugins/conn3x-resource-image"), "Another build.\n");
+    expect(await conn3x("apply saved", 1)).toContain("conn3x-resource-image does not match conn3x.lock.json");
+    await conn3x("init -upgrade");
+    expect(await conn3x("apply saved", 1)).toContain("Saved plan is stale");
+    expect(await conn3x(`apply ${engine} theirs`, 1)).toContain("Saved plan is stale");
+  });
 
   test("the TypeScript kind plans no changes for drift in an ignored setting", { timeout }, async () => {
     await resetStateAndHost();
@@ -190,7 +185,7 @@ describeLab("kinds from the templates", () => {
     await conn3x("plan -detailed-exitcode");
   });
 
-  test("imports an existing object", exhaustive, async () => {
+  test("imports an existing object", { timeout }, async () => {
     await resetStateAndHost();
     await onHost("mkfifo -m 644 /srv/jobs");
     configure(4096, 'import {\nto = conn3x_pipe.web__pipe["web1"]\nid = "web/web1:/srv/jobs"\n}');
@@ -212,30 +207,28 @@ describeLab("kinds from the templates", () => {
     expect(await run("npm", ["--prefix", typescriptPackage, "test"])).toMatch(/Tests +\d+ passed/);
   });
 
-  test.each(programs)("%s passes its own tests and the conformance suite", exhaustive, async (program) => {
+  test.each(programs)("%s passes its own tests and the conformance suite", { timeout }, async (program) => {
     await run("make", ["-C", program, "test"]);
     expect(await conn3x(`plugin test ${program}/${program} -silence=1s`)).toContain(" 0 failed, 0 skipped");
   });
 
-  test(
-    "the conformance suite detects a query that writes, unstable responses and malformed output treated as absence",
-    exhaustive,
-    async () => {
-      await conn3x("plugin new liar -language=python");
-      const file = join(directory, "conn3x-resource-liar/kind.py");
-      const lying = readFileSync(file, "utf8")
-        .replace("in %s; do", 'in %s; do echo >>"$p.seen"')
-        .replace('description="A named pipe."', 'description=str(__import__("os").getpid())')
-        .replace('unreadable="is not accessible"', "absent=True");
-      writeFileSync(file, lying);
-      await run("make", ["-C", "conn3x-resource-liar"]);
-      const output = await conn3x("plugin test conn3x-resource-liar/conn3x-resource-liar -silence=1s", 1);
-      for (const failure of [
-        /FAIL .*does not change the host/,
-        /FAIL .*the same responses/,
-        /FAIL .*the host's output is malformed/,
-      ])
-        expect(output).toMatch(failure);
-    },
-  );
+  test("the conformance suite detects a query that writes, unstable responses and malformed output treated as absence", {
+    timeout,
+  }, async () => {
+    await conn3x("plugin new liar -language=python");
+    const file = join(directory, "conn3x-resource-liar/kind.py");
+    const lying = readFileSync(file, "utf8")
+      .replace("in %s; do", 'in %s; do echo >>"$p.seen"')
+      .replace('description="A named pipe."', 'description=str(__import__("os").getpid())')
+      .replace('unreadable="is not accessible"', "absent=True");
+    writeFileSync(file, lying);
+    await run("make", ["-C", "conn3x-resource-liar"]);
+    const output = await conn3x("plugin test conn3x-resource-liar/conn3x-resource-liar -silence=1s", 1);
+    for (const failure of [
+      /FAIL .*does not change the host/,
+      /FAIL .*the same responses/,
+      /FAIL .*the host's output is malformed/,
+    ])
+      expect(output).toMatch(failure);
+  });
 });

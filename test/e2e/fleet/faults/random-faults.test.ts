@@ -85,20 +85,14 @@ describeLab("a fleet", () => {
       ),
     );
 
-    test("in random faults", { tags: ["exhaustive"], timeout: 3_600_000 }, () =>
-      check(generateCases(runCount, seed), laneCount),
-    );
+    test("in random faults", { timeout: 3_600_000 }, () => check(generateCases(runCount, seed), laneCount));
 
-    test.skipIf(weed === undefined)(
-      "with the s3 backend",
-      { tags: ["exhaustive"], timeout: 900_000 },
-      async () => {
-        const server = await startS3Server(weed!);
-        onTestFinished(server.close);
-        const createBackend = async () =>
-          `backend "s3" {\n${(await server.createBucket()).block}\nsecret_key = "${s3Keys.secret_key}"\n}`;
-        await check(generateCases(4, seed, ["kill worker", "pause worker"]), 2, createBackend);
-      },
-    );
+    test.skipIf(weed === undefined)("with the s3 backend", { timeout: 900_000 }, async () => {
+      const server = await startS3Server(weed!);
+      onTestFinished(server.close);
+      const createBackend = async () =>
+        `backend "s3" {\n${(await server.createBucket()).block}\nsecret_key = "${s3Keys.secret_key}"\n}`;
+      await check(generateCases(4, seed, ["kill worker", "pause worker"]), 2, createBackend);
+    });
   });
 });
