@@ -126,6 +126,57 @@ printf '#!/bin/sh\\ntouch /tmp/ran\\n' >/opt/theirs; chmod 755 /opt/theirs; chow
       expect(found).not.toHaveProperty("added");
     });
 
+    test("adopts a manually created container, and recreates it when its tag, options or triggers change", async () => {
+      await must(
+        `${engine} tag localhost/web:1 moving; ${engine} create --name found -e A=b -p 127.0.0.1:90-91:90-91/udp -v /etc/:/e:ro moving`,
+      );
+      const settings = {
+        engine,
+        name: "found",
+        image: "moving",
+        running: false,
+        environment: { A: "b" },
+        ports: ["127.0.0.1:90-91:90-91/udp"],
+        volumes: ["/etc:/e:ro"],
+      };
+      const id = await idOf("found");
+      const adopted = await settled("container", settings);
+      expect(await idOf("found")).toBe(id);
+      await must(`${engine} tag localhost/web:2 moving`);
+      const updated = await made("container", settings, await driver("container").read(adopted));
+      await must(`${engine} container inspect found | grep VERSION=2`);
+      const hardened = await made("container", { ...settings, options: ["--read-only"] }, updated);
+      const before = await idOf("found");
+      await made("container", { ...settings, options: ["--read-only"], triggers: { config: "b" } }, hardened);
+      expect(await idOf("found")).not.toBe(before);
+      await must(`${engine} container inspect found | grep 'ReadonlyRootfs": true'`);
+    });
+
+    test("keeps anonymous volumes when a replacement was killed between its two renames", async () => {
+      const volumeOf = (name: string) =>
+        must(`${engine} container inspect --format '{{(index .Mounts 0).Name}}' ${name}`);
+      await must(`for age in old new; do ${engine} create --name killed.conn3x-$age ${base.image}; done`);
+      const volume = await volumeOf("killed.conn3x-old");
+      await made("container", { ...base, name: "killed", running: false });
+      expect(await volumeOf("killed")).toBe(volume);
+      expect(await must(`${engine} ps -a --filter name=killed --format '{{.Names}}'`)).toBe("killed");
+    });
+
+    test("the plan reports a missing network and a missing bind mount source", async () => {
+      await must(`${engine} network create intranet`);
+      await refused("container", { ...base, name: "new", networks: ["intrnet"] }, 'Did you mean "intranet"?');
+      await refused(
+        "container",
+        { ...base, name: "new", volumes: ["/etc/nothing.conf:/a"] },
+        'The file or directory "/etc/nothing.conf" in volumes does not exist',
+      );
+    });
+  });
+
+  // The paths are checked before the engine runs, so one engine is enough.
+  describe("host paths", () => {
+    const engine = "docker";
+    const base = { engine, image: "localhost/web:1" };
     const binding = (path: string) => ({ ...base, running: false, volumes: [`${path}:/data`] });
     const boundVolume = (path: string) => ({ engine, options: { type: "none", o: "bind", device: path } });
     const userPaths =
@@ -171,52 +222,6 @@ printf '#!/bin/sh\\ntouch /tmp/ran\\n' >/opt/theirs; chmod 755 /opt/theirs; chow
       const attempt = await apply(kind, { ...settings, name: "replaceable" });
       expect(problem(attempt)).toMatch(/other users can modify.*allow_replaceable_paths/s);
       await must(`! ${engine} ${kind.replace("container_", "")} inspect replaceable`);
-    });
-
-    test("adopts a manually created container, and recreates it when its tag, options or triggers change", async () => {
-      await must(
-        `${engine} tag localhost/web:1 moving; ${engine} create --name found -e A=b -p 127.0.0.1:90-91:90-91/udp -v /etc/:/e:ro moving`,
-      );
-      const settings = {
-        engine,
-        name: "found",
-        image: "moving",
-        running: false,
-        environment: { A: "b" },
-        ports: ["127.0.0.1:90-91:90-91/udp"],
-        volumes: ["/etc:/e:ro"],
-      };
-      const id = await idOf("found");
-      const adopted = await settled("container", settings);
-      expect(await idOf("found")).toBe(id);
-      await must(`${engine} tag localhost/web:2 moving`);
-      const updated = await made("container", settings, await driver("container").read(adopted));
-      await must(`${engine} container inspect found | grep VERSION=2`);
-      const hardened = await made("container", { ...settings, options: ["--read-only"] }, updated);
-      const before = await idOf("found");
-      await made("container", { ...settings, options: ["--read-only"], triggers: { config: "b" } }, hardened);
-      expect(await idOf("found")).not.toBe(before);
-      await must(`${engine} container inspect found | grep 'ReadonlyRootfs": true'`);
-    });
-
-    test("keeps anonymous volumes when a replacement was killed between its two renames", async () => {
-      const volumeOf = (name: string) =>
-        must(`${engine} container inspect --format '{{(index .Mounts 0).Name}}' ${name}`);
-      await must(`for age in old new; do ${engine} create --name killed.conn3x-$age ${base.image}; done`);
-      const volume = await volumeOf("killed.conn3x-old");
-      await made("container", { ...base, name: "killed", running: false });
-      expect(await volumeOf("killed")).toBe(volume);
-      expect(await must(`${engine} ps -a --filter name=killed --format '{{.Names}}'`)).toBe("killed");
-    });
-
-    test("the plan reports a missing network and a missing bind mount source", async () => {
-      await must(`${engine} network create intranet`);
-      await refused("container", { ...base, name: "new", networks: ["intrnet"] }, 'Did you mean "intranet"?');
-      await refused(
-        "container",
-        { ...base, name: "new", volumes: ["/etc/nothing.conf:/a"] },
-        'The file or directory "/etc/nothing.conf" in volumes does not exist',
-      );
     });
   });
 

@@ -295,9 +295,11 @@ systemctl daemon-reload`);
     });
 
     test("waits for the package manager lock and reports its holder on timeout", async () => {
-      const busy = host().exec("apt-get -o DPkg::Pre-Invoke::='sleep 6' -qy install tree");
-      await new Promise((resolve) => setTimeout(resolve, 1500));
+      const hold = "touch /run/locked; until [ -e /run/release ]; do sleep 0.1; done; sleep 2";
+      const busy = host().exec(`apt-get -o DPkg::Pre-Invoke::='${hold}' -qy install tree`);
+      await host().must("until [ -e /run/locked ]; do sleep 0.1; done");
       const impatient = await apply("package", { name: "conn3x-lib", lock_timeout: 1 });
+      await host().must("touch /run/release");
       expect(problem(impatient)).toMatch(
         /another process holds the package manager lock[\s\S]*held by process \d+ \(apt-get\)/,
       );

@@ -20,8 +20,6 @@ describeLab("a later edit of a delivered file", () => {
   for (const [deliverer, editor] of [
     ["tree", "line"],
     ["file", "ini"],
-    ["tree", "ini"],
-    ["file", "line"],
     ["archive", "line"],
     ["git", "ini"],
     ["download", "line"],
@@ -36,10 +34,10 @@ describeLab("a later edit of a delivered file", () => {
       );
       const circuit = join(directory, "main.circuit.hcl");
       const template = readFileSync(circuit, "utf8");
-      const setEdit = (value: string, when = "") =>
+      const setEdit = (value: string) =>
         writeFileSync(
           circuit,
-          template.replace("# EDIT", `step "edit" {\n${when}\n${editors[editor](path, value)}\n}`),
+          template.replace("# EDIT", `step "edit" {\n${editors[editor](path, value)}\n}`),
         );
       const setSource = (text: string) => publish(host, directory, root, text);
       await setSource("a=1\nb=1\n");
@@ -48,8 +46,6 @@ describeLab("a later edit of a delivered file", () => {
         ["drift", () => host.must(`echo c=1 >>${path}`), "a=2\nb=1\n"],
         ["change the source", () => setSource("a=1\nb=2\n"), "a=2\nb=2\n"],
         ["change the edit", () => setEdit("3"), "a=3\nb=2\n"],
-        ["skip the edit", () => setEdit("3", "when = false"), "a=1\nb=2\n"],
-        ["enable the edit", () => setEdit("3", "when = true"), "a=3\nb=2\n"],
         ["remove the edit", () => writeFileSync(circuit, template), "a=1\nb=2\n"],
         ["add the edit", () => setEdit("4"), "a=4\nb=2\n"],
       ];

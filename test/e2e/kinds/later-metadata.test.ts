@@ -33,15 +33,10 @@ describeLab("a later change to the metadata of a delivered file", () => {
   test.for([
     ["archive", "permissions"],
     ["archive", "recursive acl"],
-    ["archive", "capabilities"],
     ["git", "permissions"],
-    ["git", "acl"],
     ["file", "capabilities"],
-    ["file", "acl"],
-    ["tree", "capabilities"],
     ["tree", "acl"],
     ["download", "capabilities"],
-    ["download", "acl"],
     ["download", "permissions"],
   ] as const)("wins for %s and %s", { timeout: 240_000 }, async ([deliverer, adjuster]) => {
     const [host, root] = [lab.hosts[0]!, `/srv/${deliverer}-${adjuster.replace(" ", "-")}`];

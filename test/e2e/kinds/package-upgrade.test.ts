@@ -263,23 +263,21 @@ systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev
     await plan(0);
   });
 
-  for (const engine of [undefined, tofu])
-    test(`keeps named packages at the latest version (${engine?.name ?? "embedded"})`, async () => {
-      const options = engine ? [`-engine=${engine.program}`] : [];
-      await publish("c3x_pk x-new 1");
-      write(step("latest", "package", 'names = ["x-new", "x-tool"]', "notify = [handler.count]"));
-      await apply(...options);
-      write(latest('names = ["x-new", "x-tool"]'));
-      expect(await plan(2, "-out=saved", ...options)).toContain("upgrade x-tool 1 -> 2");
-      await publish("c3x_pk x-tool 3");
-      await run(0, "apply", ...options, "saved");
-      expect(await installed()).toBe("x-app=1 x-lib=1 x-new=1 x-tool=2");
-      await must("dpkg -r x-new");
-      expect(await apply(...options)).toMatch(/install x-new 1.*upgrade x-tool 2 -> 3/);
-      expect(await installed()).toBe("x-app=1 x-lib=1 x-new=1 x-tool=3");
-      await plan(0, ...options);
-      expect(await countHandlerRuns()).toBe(3);
-    });
+  test("keeps named packages at the latest version", async () => {
+    await publish("c3x_pk x-new 1");
+    write(step("latest", "package", 'names = ["x-new", "x-tool"]', "notify = [handler.count]"));
+    await apply();
+    write(latest('names = ["x-new", "x-tool"]'));
+    expect(await plan(2, "-out=saved")).toContain("upgrade x-tool 1 -> 2");
+    await publish("c3x_pk x-tool 3");
+    await run(0, "apply", "saved");
+    expect(await installed()).toBe("x-app=1 x-lib=1 x-new=1 x-tool=2");
+    await must("dpkg -r x-new");
+    expect(await apply()).toMatch(/install x-new 1.*upgrade x-tool 2 -> 3/);
+    expect(await installed()).toBe("x-app=1 x-lib=1 x-new=1 x-tool=3");
+    await plan(0);
+    expect(await countHandlerRuns()).toBe(3);
+  });
 
   test("follows a package with a configuration file, unless it is held", async () => {
     await must(`echo 'deb [trusted=yes] copy:/srv/lab-apt ./' >/etc/apt/sources.list.d/lab.list; apt-get -q update

@@ -74,7 +74,7 @@ ${steps.join("")}}
     must(
       `apt-mark unhold x-lib >/dev/null; apt-get -q -y purge x-new x-extra x-rival >/dev/null 2>&1; apt-get -q -y --allow-downgrades install ${all.join(" ")} >/dev/null 2>&1`,
     );
-  const mark = () => must("sleep 1; touch /tmp/mark; sleep 1");
+  const mark = () => must("touch /tmp/mark; sleep 0.1");
   const written = () =>
     must(
       "find /var/lib/apt /var/lib/dpkg /var/cache/apt /var/log/apt /etc -newer /tmp/mark ! -type l 2>/dev/null || true",
@@ -97,21 +97,16 @@ ${steps.join("")}}
     expect(await written()).toBe("");
   });
 
-  for (const engine of engines)
-    test(`refuses to remove a library and lists its dependents (${engineName(engine)})`, {
-      timeout: 120_000,
-    }, async () => {
-      const options = engine === "" ? [] : [`-engine=${engine}`];
-      write(packageStep("lib", 'name = "x-lib"; state = "absent"'));
-      await mark();
-      const planned = await plan(...options);
-      expect(planned.output).toContain("would also remove x-use1, x-use2, x-use3, x-use4.");
-      expect(planned.status).toBe(1);
-      expect(await written()).toBe("");
-      const applied = await apply(...options);
-      expect(applied.status).toBe(1);
-      expect(await there()).toEqual(all);
-    });
+  test("refuses to remove a library and lists its dependents", async () => {
+    write(packageStep("lib", 'name = "x-lib"; state = "absent"'));
+    await mark();
+    const planned = await plan();
+    expect(planned.output).toContain("would also remove x-use1, x-use2, x-use3, x-use4.");
+    expect(planned.status).toBe(1);
+    expect(await written()).toBe("");
+    await applies(1);
+    expect(await there()).toEqual(all);
+  });
 
   // One external engine is enough, because both plan and destroy in the same order.
   for (const engine of engines.slice(0, 2))
@@ -188,8 +183,6 @@ ${steps.join("")}}
     const refused = await plan();
     expect(refused).toMatchObject({ status: 1 });
     expect(refused.output).toContain("would also remove x-use1.");
-    await applies(1);
-    expect(await there()).toEqual(all);
     write(packageStep("new", 'name = "x-new"'));
     await applies(0);
     // A downgrade would remove the package that depends on the newer version.

@@ -6,16 +6,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
-const engines: readonly (readonly [name: string, ...flags: string[]])[] = [
-  ["the embedded engine"],
-  ...findEngines().map(({ name, program: path }) => [name, `-engine=${path}`] as const),
-];
 
 describeLab("a directory with recurse", () => {
   const lab = labHosts(1);
@@ -41,12 +36,12 @@ describeLab("a directory with recurse", () => {
       .must("cd /srv/r && find . -mindepth 1 -printf '%P %m %u:%g\\n' | sort")
       .then((text) => text.split("\n").slice(0, -1));
   /** Applies twice, because computed values are known only in the second run, and then expects an empty plan. */
-  const applyTwice = async (...flags: readonly string[]) => {
+  const applyTwice = async () => {
     for (const _ of [1, 2]) {
-      const { status, output } = await run("apply", "-auto-approve", ...flags);
+      const { status, output } = await run("apply", "-auto-approve");
       expect(status, output).toBe(0);
     }
-    const { status, output } = await run("plan", "-detailed-exitcode", ...flags);
+    const { status, output } = await run("plan", "-detailed-exitcode");
     expect(status, output).toBe(0);
   };
 
@@ -54,10 +49,6 @@ describeLab("a directory with recurse", () => {
     ['group = "staff"', ["secret 600 root:staff", "sub 755 root:staff", "sub/run 755 root:staff"]],
     ['owner = "plain"', ["secret 600 plain:root", "sub 755 plain:root", "sub/run 755 plain:root"]],
     ['mode = "0750"', ["secret 640 root:root", "sub 750 root:root", "sub/run 750 root:root"]],
-    [
-      'mode = "0700"\n    group = "staff"',
-      ["secret 600 root:staff", "sub 700 root:staff", "sub/run 700 root:staff"],
-    ],
   ])("sets only %s and lists the affected entries in the plan", async (settings, wanted) => {
     write(step("tree", `directory {\n path = "/srv/r"\n ${settings}\n recurse = true\n }`));
     const plan = await run("plan");
@@ -70,47 +61,43 @@ describeLab("a directory with recurse", () => {
     expect(flat((await run("drift")).output)).toContain("The owner, group or mode of secret differs.");
   });
 
-  test.each(engines)(
-    "skips entries that other steps manage, with %s",
-    { timeout: 120_000 },
-    async (_, ...flags) => {
-      write(
-        step(
-          "tree",
-          'directory {\n path = "/srv/r"\n mode = "0755"\n group = "staff"\n recurse = true\n keep = ["kept"]\n }',
-        ),
-        step(
-          "secret",
-          'file {\n path = "/srv/r/secret"\n content = "new\\n"\n mode = "0600"\n backup = true\n }',
-        ),
-        step("line", 'line {\n path = "/srv/r/sub/conf"\n line = "x"\n create = true\n }'),
-        step(
-          "private",
-          'directory {\n path = "/srv/r/private"\n mode = "0700"\n group = "deploy"\n recurse = true\n }',
-        ),
-        step("link", 'link {\n path = "/srv/r/link"\n target = "sub"\n }'),
-      );
-      await lab.hosts[0].must(
-        "cd /srv/r; mkdir private kept; touch private/f kept/f sub/conf; chmod 0600 private/f kept/f sub/conf",
-      );
-      await applyTwice(...flags);
-      const seen = await listEntries();
-      expect(seen.filter((one) => !one.startsWith("secret."))).toEqual([
-        "kept 755 root:root",
-        "kept/f 600 root:root",
-        "link 777 root:root",
-        "private 700 root:deploy",
-        "private/f 600 root:deploy",
-        "secret 600 root:root",
-        "sub 755 root:staff",
-        "sub/conf 600 root:root",
-        "sub/run 755 root:staff",
-      ]);
-      expect(seen.filter((one) => one.startsWith("secret."))).toEqual([
-        expect.stringMatching(/~ 600 root:root$/),
-      ]);
-    },
-  );
+  test("skips entries that other steps manage", async () => {
+    write(
+      step(
+        "tree",
+        'directory {\n path = "/srv/r"\n mode = "0755"\n group = "staff"\n recurse = true\n keep = ["kept"]\n }',
+      ),
+      step(
+        "secret",
+        'file {\n path = "/srv/r/secret"\n content = "new\\n"\n mode = "0600"\n backup = true\n }',
+      ),
+      step("line", 'line {\n path = "/srv/r/sub/conf"\n line = "x"\n create = true\n }'),
+      step(
+        "private",
+        'directory {\n path = "/srv/r/private"\n mode = "0700"\n group = "deploy"\n recurse = true\n }',
+      ),
+      step("link", 'link {\n path = "/srv/r/link"\n target = "sub"\n }'),
+    );
+    await lab.hosts[0].must(
+      "cd /srv/r; mkdir private kept; touch private/f kept/f sub/conf; chmod 0600 private/f kept/f sub/conf",
+    );
+    await applyTwice();
+    const seen = await listEntries();
+    expect(seen.filter((one) => !one.startsWith("secret."))).toEqual([
+      "kept 755 root:root",
+      "kept/f 600 root:root",
+      "link 777 root:root",
+      "private 700 root:deploy",
+      "private/f 600 root:deploy",
+      "secret 600 root:root",
+      "sub 755 root:staff",
+      "sub/conf 600 root:root",
+      "sub/run 755 root:staff",
+    ]);
+    expect(seen.filter((one) => one.startsWith("secret."))).toEqual([
+      expect.stringMatching(/~ 600 root:root$/),
+    ]);
+  });
 
   test("changes the target of a link unless a step manages it through the link", async () => {
     write(

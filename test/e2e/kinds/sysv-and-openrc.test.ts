@@ -126,15 +126,16 @@ ${renderHostBlocks(lab.lab, lab.hosts)}
           : "ls /etc/runlevels/default | grep -c web; true",
       );
 
-    test.each(["rc", "rcS", "rcK"])("a plan does not run /etc/init.d/%s", async (name) => {
-      await put(`/etc/init.d/${name}`, "#!/bin/sh\ntouch /run/runlevel-changed");
-      write("one");
-      const file = join(directory, "main.circuit.hcl");
-      writeFileSync(file, readFileSync(file, "utf8").replace('name = "web"', `name = "${name}"`));
-      const { output } = await run("plan");
-      expect(output).toContain(name);
-      expect(await host().must(`rm /etc/init.d/${name}; ls /run`)).not.toContain("runlevel-changed");
-    });
+    if (init === "sysv")
+      test.each(["rc", "rcS", "rcK"])("a plan does not run /etc/init.d/%s", async (name) => {
+        await put(`/etc/init.d/${name}`, "#!/bin/sh\ntouch /run/runlevel-changed");
+        write("one");
+        const file = join(directory, "main.circuit.hcl");
+        writeFileSync(file, readFileSync(file, "utf8").replace('name = "web"', `name = "${name}"`));
+        const { output } = await run("plan");
+        expect(output).toContain(name);
+        expect(await host().must(`rm /etc/init.d/${name}; ls /run`)).not.toContain("runlevel-changed");
+      });
 
     test("starts the service and enables it at boot", async () => {
       write("one");

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
+import { step } from "../diagnostics/diagnostic-cases.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
@@ -21,7 +22,6 @@ describeLab("wait_for with http", () => {
     return program.run(directory, ["apply", "-auto-approve"]);
   };
   const flat = (text: string) => text.replace(/\s+/g, " ");
-  const install = (name: string) => `  step "${name}" {\n    package {\n      name = "${name}"\n    }\n  }\n`;
 
   test("fails immediately if the host has no HTTP client", async () => {
     await lab.hosts[0].must("mv /usr/bin/wget /usr/bin/wget.away 2>/dev/null; ! command -v curl");
@@ -33,9 +33,10 @@ describeLab("wait_for with http", () => {
   });
 
   test("waits for a server that an earlier step starts", async () => {
+    const serve = "echo ok >/srv/index.html && systemd-run -q -p Type=forking busybox httpd -h /srv";
     const { status, output } = await apply(
       'http = "http://localhost/"\n      timeout = 30',
-      install("nginx-light") + install("curl"),
+      step("client", "package", 'name = "curl"') + step("server", "command", `run = "${serve}"`),
     );
     expect(status, output).toBe(0);
   }, 60_000);

@@ -2,14 +2,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { beforeEach, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { followPage } from "../../integration/cli/follow-page.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createLabProject } from "../circuits/lab-project.ts";
 
 describeLab("guides", { timeout: 600_000 }, () => {
   const lab = labHosts(3);
-  beforeEach(() => Promise.all(lab.hosts.map((host) => host.reset())).then(() => undefined));
 
   /** Runs a page, in which the given addresses stand for the lab's hosts. */
   async function follow(page: string, addresses: readonly string[]) {
@@ -39,6 +38,7 @@ describeLab("guides", { timeout: 600_000 }, () => {
 
   test("PostgreSQL reads the entries of a block in the order of the list, also after edits and drift", async () => {
     const [host] = lab.hosts;
+    await host.reset();
     await host.must(
       "apt-get install -y --no-install-recommends nftables postgresql && systemctl start postgresql@15-main",
     );

@@ -83,8 +83,9 @@ export function defineDataLossPlanTests(lab: ReturnType<typeof labHosts>, row: R
       test(`plain ${engine.name} warns of the data loss for every cause`, async () => {
         const plain = await openPlain();
         await host().must(row.fill);
-        for (const [cause, steps] of Object.entries(causes))
-          expect(await plain(steps, "plan"), cause).toContain(dataLoss);
+        // The previous test covers `when`.
+        for (const cause of ["removal", "absent", "replacement"] as const)
+          expect(await plain(causes[cause], "plan"), cause).toContain(dataLoss);
         // Follow the advice in the error about an object that is still declared.
         await plain(step("first", row).replace('"delete"', '"keep"'), "apply -auto-approve");
         expect(await plain(alternativeSteps([row], "second"), "apply -auto-approve")).not.toContain(dataLoss);

@@ -160,9 +160,6 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("echo $(cat version lib/deep/version lib/deep/.env)")).toBe("1 1 theirs");
   };
 
-  test("discard reverts edits and overwrites no ignored file", () =>
-    keepsIgnoredFiles("discard", [".env", "lib/.env"]));
-
   test.for(["refuse", "discard"])("local_changes = %s overwrites no ignored file at any depth", (policy) =>
     keepsIgnoredFiles(policy, [".env", "cache/data", "lib/deep/.env"]),
   );

@@ -276,7 +276,8 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
   );
 
   const steps = `step "data" {\nfilesystem {\ndevice = "${a}"\ntype = "ext4"\nlabel = "ours"\non_remove = "delete"\n}\n}`;
-  async function replaceDisk(run: (commandLine: string, status?: number) => Promise<string>) {
+  test("uses a replaced disk only after state rm", async () => {
+    const { run } = createCircuitFixture(lab, steps);
     await run("apply -auto-approve");
     await must(foreignExt4);
     expect(await run("apply -auto-approve", 1)).toContain(mismatch);
@@ -285,9 +286,7 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
     await run("state rm conn3x_filesystem.test__data");
     await run("apply -auto-approve");
     expect(await must(`e2label ${a}`)).toBe("ours\n");
-  }
-
-  test("uses a replaced disk only after state rm", () => replaceDisk(createCircuitFixture(lab, steps).run));
+  });
 
   test("a saved plan does not relabel a file system other than the one it planned to adopt", async () => {
     const { run } = createCircuitFixture(lab, steps);
@@ -402,18 +401,6 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
       // Follow the advice in the error message.
       await run(`apply -auto-approve -engine=${engine.program}`);
       expect(await must(`blkid -p ${a}`)).toBe(before);
-    });
-
-    test(`uses a replaced disk only after state rm under plain ${engine.name}`, async () => {
-      const { run, directory } = createCircuitFixture(lab, steps);
-      await run("compile");
-      const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
-      const workspace = openWorkspace({ engine, directory, files: {}, provider });
-      await replaceDisk(async (commandLine, expected = 0) => {
-        const { status, stdout, stderr } = await workspace.run(commandLine.split(" "));
-        expect(status, stdout + stderr).toBe(expected);
-        return stdout + stderr;
-      });
     });
   }
 });

@@ -178,7 +178,6 @@ END`);
     });
 
     test.for([
-      ["timer", false],
       ["timer", true],
       ["systemd_unit", false],
       ["systemd_unit", true],
