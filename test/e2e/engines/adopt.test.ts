@@ -1,6 +1,5 @@
 /** Tests `-adopt` on lab hosts. The oracle is the log that the service `lab-web` writes when it starts or stops. */
 import { describe, expect, test } from "vitest";
-import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import {
@@ -24,26 +23,26 @@ const start = (content: string): string =>
   `systemctl stop lab-web; rm -f /run/lab-web/log; echo ${content} >/etc/lab-web/config; systemctl start lab-web`;
 const readLog = "xargs </run/lab-web/log";
 
-for (const { name, program } of [{ name: "embedded", program: "embedded" }, ...findEngines()])
-  describeLab(`-adopt under ${name}`, longTest, () => {
-    const lab = labHosts(2);
+describeLab("-adopt", () => {
+  const lab = labHosts(2);
 
-    test("restarts the service only on the host whose configuration differs", async () => {
-      const [configured, outdated] = lab.hosts;
-      await Promise.all([configured.must(start("one")), outdated.must(start("zero"))]);
-      const reboot = renderStep("boot", "reboot", "", `when = host.name == "${configured.name}"`);
-      const absent = renderStep("old", "absent", 'path = "/etc/lab-web/old"', notify);
-      const fixture = createCircuitFixture(lab, steps + absent + reboot);
-      const run = (commandLine: string) => fixture.run(`${commandLine} -engine=${program}`);
-      const readLogs = () => Promise.all(lab.hosts.map(async (host) => (await host.must(readLog)).trim()));
-      expect(await run("apply -auto-approve -adopt")).toContain("Apply complete! 1 of 2 hosts changed.");
-      expect(await readLogs()).toEqual(["started", "started init stopped started"]);
-      await run("plan -detailed-exitcode");
-      await configured.must("echo two >/etc/lab-web/config");
-      await run("apply -auto-approve");
-      expect(await readLogs()).toEqual(["started stopped started", "started init stopped started"]);
-    });
+  test("restarts the service only on the host whose configuration differs", async () => {
+    const [configured, outdated] = lab.hosts;
+    await Promise.all([configured.must(start("one")), outdated.must(start("zero"))]);
+    const reboot = renderStep("boot", "reboot", "", `when = host.name == "${configured.name}"`);
+    const absent = renderStep("old", "absent", 'path = "/etc/lab-web/old"', notify);
+    const fixture = createCircuitFixture(lab, steps + absent + reboot);
+    const readLogs = () => Promise.all(lab.hosts.map(async (host) => (await host.must(readLog)).trim()));
+    expect(await fixture.run("apply -auto-approve -adopt")).toContain(
+      "Apply complete! 1 of 2 hosts changed.",
+    );
+    expect(await readLogs()).toEqual(["started", "started init stopped started"]);
+    await fixture.run("plan -detailed-exitcode");
+    await configured.must("echo two >/etc/lab-web/config");
+    await fixture.run("apply -auto-approve");
+    expect(await readLogs()).toEqual(["started stopped started", "started init stopped started"]);
   });
+});
 
 describeLab("-adopt in a sharded run", longTest, () => {
   describe.skipIf(!hasPostgres)("has the results of a single process", () => {

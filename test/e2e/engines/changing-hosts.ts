@@ -7,6 +7,7 @@ import { expect, onTestFinished } from "vitest";
 import { type Engine, findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import type { LabHost } from "../../support/lab/host.ts";
+import type { Lab } from "../../support/lab/lab.ts";
 import { conn3xWithEnvironment } from "../conn3x.ts";
 
 const dist = join(import.meta.dirname, "../../../dist");
@@ -21,15 +22,25 @@ export interface Runner {
   readonly usesModule?: boolean;
 }
 
-/** Lists the embedded engine, and each external engine both directly and through Conn3x. */
-export const listRunners = (): readonly Runner[] => [
-  { title: "the embedded engine" },
-  ...findEngines().flatMap((engine) => [
-    { title: `plain ${engine.name}`, engine, isPlain: true },
-    { title: `plain ${engine.name} with a module`, engine, isPlain: true, usesModule: true },
-    { title: `conn3x -engine=${engine.name}`, engine },
-  ]),
-];
+/** `plain` and `module` run an external engine directly, and `cli` runs it through `conn3x -engine`. */
+type RunnerMode = "embedded" | "plain" | "module" | "cli";
+
+/** Lists the runners of the given modes for each installed engine. */
+export function listRunners(...modes: readonly RunnerMode[]): readonly Runner[] {
+  const engines = findEngines();
+  const runners: Record<RunnerMode, readonly Runner[]> = {
+    embedded: [{ title: "the embedded engine" }],
+    plain: engines.map((engine) => ({ title: `plain ${engine.name}`, engine, isPlain: true })),
+    module: engines.map((engine) => ({
+      title: `plain ${engine.name} with a module`,
+      engine,
+      isPlain: true,
+      usesModule: true,
+    })),
+    cli: engines.map((engine) => ({ title: `conn3x -engine=${engine.name}`, engine })),
+  };
+  return modes.flatMap((mode) => runners[mode]);
+}
 
 export interface RunOutcome {
   readonly status: number;
@@ -153,3 +164,25 @@ export async function replaceDuringApply<T>(
   if (!hasEnded) await replace().finally(() => writeFileSync(join(directory, "replaced"), ""));
   return apply;
 }
+
+/** Renders the `ssh` block of a circuit. */
+export const renderLogin = (lab: Lab, { user = "deploy", key = lab.keyFile } = {}) => `
+  ssh {
+    user             = "${user}"
+    private_key_file = "${key}"
+    known_hosts_file = "${lab.knownHostsFile}"
+    agent            = false
+    become           = true
+    connect_timeout  = 5
+  }`;
+
+/** Renders a `hosts` argument with the single host `web`. */
+export const renderHost = ({ address }: LabHost, more = "") =>
+  `hosts = { web = { address = "${address}"${more} } }`;
+
+/** Reads the configuration file, the account and the recorded runs of the command and the handler. */
+export const inspect = async (host: LabHost) =>
+  (await host.exec("cat /srv/app/config; id -un app; cat /srv/log")).stdout;
+
+/** The result of {@link inspect} after the standard steps have been applied once. */
+export const configured = "workers = 4\napp\nmigrated\nreloaded\n";

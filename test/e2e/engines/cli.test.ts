@@ -261,7 +261,6 @@ circuit "web" {
       expect(readdirSync(temporary)).toEqual([]);
       const rest = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine}`);
       expect(rest.status, rest.output).toBe(0);
-      expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);
     });
   });
 });

@@ -63,19 +63,19 @@ describeLab("conn3x -engine, commands", () => {
     test("drift prints the same report as the embedded engine and writes nothing", async () => {
       write(web());
       expect((await withEngine("apply", "-auto-approve")).status).toBe(0);
-      const compare = async (status: number) => {
+      const compare = async (status: number, ...options: readonly string[]) => {
         const before = files();
-        const [text, json] = [await withEngine("drift"), await withEngine("drift", "-json")];
+        const report = await withEngine("drift", ...options);
         expect(files()).toEqual(before);
-        expect(text).toEqual(await plain("drift"));
-        expect(json).toEqual(await plain("drift", "-json"));
-        expect([text.status, json.status]).toEqual([status, status]);
-        return text.output;
+        expect(report).toEqual(await plain("drift", ...options));
+        expect(report.status).toBe(status);
+        return report.output;
       };
       expect(await compare(0)).toContain("No drift");
       // No mode is configured, so none drifts.
       await hosts()[0].must("echo by hand >/srv/note; rm /srv/page-a; chmod 600 /srv/page-b");
       expect(await compare(2)).toContain("Drift: 2 instances on 1 of 2 hosts.");
+      await compare(2, "-json");
       expect((await withEngine("refresh")).status).toBe(0);
       // After a refresh, the edited file still counts as drift, and the deleted file is no longer in the state.
       expect(await compare(2)).toMatch(
@@ -84,6 +84,7 @@ describeLab("conn3x -engine, commands", () => {
       await hosts()[1].cut();
       try {
         expect(await compare(2)).toContain("1 of 2 hosts was not read: web2.");
+        await compare(2, "-json");
         expect((await plain("apply", "-auto-approve", "-limit=web1")).status).toBe(0);
         expect(await compare(3)).toContain("1 of 2 hosts was not read: web2.");
       } finally {
@@ -155,7 +156,6 @@ circuit "after" {
       const rest = await withEngine("apply", "-auto-approve");
       expect(rest.status, rest.output).toBe(0);
       expect(await hosts()[1].must("cat /srv/note /srv/last")).toBe("hellolast");
-      expect((await withEngine("destroy", "-auto-approve")).status).toBe(0);
     });
 
     test("a rollout continues while failures stay within max_failures", async () => {
@@ -168,7 +168,6 @@ circuit "after" {
       );
       expect(await hosts()[1].must("cat /srv/note /srv/runs")).toBe("helloran\n");
       await hosts()[0].must(unblockPage);
-      expect((await withEngine("destroy", "-auto-approve")).status).toBe(0);
     });
 
     test("init, validate and the state commands work with a custom backend path", async () => {

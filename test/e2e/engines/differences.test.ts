@@ -57,6 +57,10 @@ ${steps}
       expect((await conn3x(directory, "compile")).status).toBe(0);
       return openWorkspace({ engine, directory, files: {}, provider });
     };
+    const succeed = async (command: "apply" | "destroy", ...words: readonly string[]): Promise<void> => {
+      const { status, output } = await conn3x(directory, command, "-auto-approve", ...words);
+      expect(status, output).toBe(0);
+    };
 
     test("standalone, -target includes the earlier steps on every host", async () => {
       const { plan } = await compiled(file("first") + file("second"));
@@ -74,18 +78,18 @@ ${steps}
     });
 
     test("standalone, reports an unreachable host once", async () => {
-      const { apply, run, destroy } = await compiled(file("first") + file("second"));
+      const { apply, run } = await compiled(file("first") + file("second"));
       expect((await apply()).status).toBe(0);
       await lab.hosts[1]!.cut();
       try {
         const { stdout } = await run(["plan", "-json", "-input=false"]);
         expect(stdout.match(/"summary":"Host is unreachable"/g)).toHaveLength(1);
-        const ours = await conn3x(directory, "plan", `-engine=${engine.program}`);
-        expect(ours.output.match(/Host is unreachable/g)).toHaveLength(1);
+        const planned = await conn3x(directory, "plan", `-engine=${engine.program}`);
+        expect(planned.output.match(/Host is unreachable/g)).toHaveLength(1);
       } finally {
         await lab.hosts[1]!.mend();
       }
-      expect((await destroy()).status).toBe(0);
+      await succeed("destroy");
     });
 
     test("warns about settings that only the embedded engine supports, and ignores them", async () => {
@@ -234,11 +238,11 @@ ${file("after")}`);
     test("standalone, deletes an object even if another address now manages it", async () => {
       const { apply } = await compiled(file("old", "shared"));
       expect((await apply()).status).toBe(0);
-      const { plan, apply: applyAgain, destroy } = await compiled(file("young", "shared"));
+      const { plan, apply: applyAgain } = await compiled(file("young", "shared"));
       expect(findPlannedAction((await plan()).plan, 'conn3x_file.web__old["web1"]')).toBe("delete");
       const applied = await applyAgain();
       expect(applied.stdout).toContain("2 destroyed");
-      expect((await destroy()).status).toBe(0);
+      await succeed("destroy");
       await Promise.all(lab.hosts.map((host) => host.must("rm -f /srv/shared")));
     });
 
@@ -266,43 +270,39 @@ ${file("after")}`);
         .sort()
         .map((line) => line.replace(/^\d+ /, ""));
     };
-    const ours = async (command: "apply" | "destroy", ...words: readonly string[]): Promise<void> => {
-      const { status, output } = await conn3x(directory, command, "-auto-approve", ...words);
-      expect(status, output).toBe(0);
-    };
     const stepAfterStep = ["first", "first", "second", "second"];
     const [one, two] = ["web1", "web2"];
 
     test("standalone, ignores rollout batches and applies to all hosts at once", async () => {
-      const { apply, destroy } = await compiled(
+      const { apply } = await compiled(
         `  rollout {\n    batch = 1\n  }\n${noted("first", 2)}${noted("second")}`,
       );
       expect((await apply()).status).toBe(0);
       expect((await inOrder()).map((line) => line.split(" ")[0])).toEqual(stepAfterStep);
-      expect((await destroy()).status).toBe(0);
-      await ours("apply", `-engine=${engine.program}`);
+      await succeed("destroy");
+      await succeed("apply", `-engine=${engine.program}`);
       expect(await inOrder()).toEqual([`first ${one}`, `second ${one}`, `first ${two}`, `second ${two}`]);
-      await ours("destroy", `-engine=${engine.program}`);
+      await succeed("destroy");
     });
 
     test("ignores ordering by host and applies one step at a time", async () => {
-      const { apply, destroy } = await compiled(`  order = "host"\n${noted("first", 2)}${noted("second")}`);
+      const { apply } = await compiled(`  order = "host"\n${noted("first", 2)}${noted("second")}`);
       expect((await apply()).status).toBe(0);
       expect((await inOrder()).map((line) => line.split(" ")[0])).toEqual(stepAfterStep);
-      expect((await destroy()).status).toBe(0);
-      await ours("apply", `-engine=${engine.program}`);
+      await succeed("destroy");
+      await succeed("apply", `-engine=${engine.program}`);
       expect((await inOrder()).map((line) => line.split(" ")[0])).toEqual(stepAfterStep);
-      await ours("destroy", `-engine=${engine.program}`);
-      await ours("apply");
+      await succeed("destroy");
+      await succeed("apply");
       expect(await inOrder()).toEqual([`first ${two}`, `second ${two}`, `first ${one}`, `second ${one}`]);
-      await ours("destroy");
+      await succeed("destroy");
     });
 
     test("an engine cannot lock the state while another engine is applying", async () => {
       const slow = `
   step "slow" {
     command {
-      run = "touch /run/began; sleep 8"
+      run = "touch /run/began; until [ -e /run/open ]; do sleep 0.1; done"
     }
   }
 `;
@@ -311,7 +311,7 @@ ${file("after")}`);
         [[], [`-engine=${engine.program}`]],
         [[`-engine=${engine.program}`], []],
       ] as const) {
-        await Promise.all(lab.hosts.map((host) => host.must("rm -f /run/began")));
+        await Promise.all(lab.hosts.map((host) => host.must("rm -f /run/began /run/open")));
         const working = conn3x(directory, "apply", "-auto-approve", ...works);
         await until(
           "the command runs",
@@ -319,10 +319,11 @@ ${file("after")}`);
           async () => (await lab.hosts[0]!.exec("test -e /run/began")).status === 0,
         );
         const locked = await conn3x(directory, "plan", ...looks);
+        await Promise.all(lab.hosts.map((host) => host.must("touch /run/open")));
         expect(locked.status).toBe(1);
         expect(locked.output).toMatch(/lock/i);
         expect((await working).status).toBe(0);
-        expect((await conn3x(directory, "destroy", "-auto-approve", ...works)).status).toBe(0);
+        expect((await conn3x(directory, "destroy", "-auto-approve")).status).toBe(0);
       }
     });
   });

@@ -13,7 +13,7 @@ import { maskRevisions, readComparableState } from "./comparable-state.ts";
 import { type ScenarioPhase, type ShortScenario, shortScenarios } from "./short-scenarios.ts";
 
 describeLab("conn3x -engine, short scenarios", () => {
-  const lab = labHosts(3);
+  const lab = labHosts(2);
   const engines = findEngines();
   const circuit = (story: ShortScenario, scene: ScenarioPhase): string =>
     renderCircuit(story, scene).replace(/\bWEB(\d)\b/g, (_, host) => lab.hosts[Number(host) - 1]!.address);

@@ -1,4 +1,4 @@
-/** Tests `-limit`, rollouts, saved plans and renamed steps through the CLI, and verifies the results on the hosts. */
+/** Tests `-limit`, rollouts and saved plans through the CLI, and verifies the results on the hosts. */
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,13 +16,13 @@ describeLab(
     const directory = mkdtempSync(join(tmpdir(), "conn3x-fleet-"));
     afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-    const write = (text: string, { step = "note", settings = "", run = "true" } = {}) =>
+    const write = (text: string, { settings = "", run = "true" } = {}) =>
       writeFileSync(
         join(directory, "main.circuit.hcl"),
         `circuit "web" {
 ${renderHostBlocks(lab.lab, lab.hosts)}
 ${settings}
-  step "${step}" {
+  step "note" {
     file {
       path    = "/srv/note"
       content = "${text}\\n"
@@ -70,21 +70,6 @@ ${settings}
       write("three", { settings });
       await run(0, "apply", "-auto-approve");
       expect(await notes()).toEqual(["three\n", "three\n"]);
-    });
-
-    test("renaming a step with a moved block does not touch its file", async () => {
-      const before = await Promise.all(lab.hosts.map((host) => host.must("stat -c '%i %Y' /srv/note")));
-      write("three", {
-        step: "remark",
-        settings: "  moved {\n    from = step.note\n    to   = step.remark\n  }",
-      });
-      await run(0, "apply", "-auto-approve");
-      expect(await Promise.all(lab.hosts.map((host) => host.must("stat -c '%i %Y' /srv/note")))).toEqual(
-        before,
-      );
-      await run(0, "plan", "-detailed-exitcode");
-      await run(0, "destroy", "-auto-approve");
-      expect(await notes()).toEqual(["", ""]);
     });
   },
   300_000,

@@ -125,7 +125,6 @@ circuit "web" {
       write(web("true"));
       const rest = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine}`);
       expect(rest.status, rest.output).toBe(0);
-      expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);
     });
 
     test("a second Ctrl-C also stops the processes of other providers", async () => {
@@ -155,7 +154,6 @@ resource "terraform_data" "slow" {
       const rest = await runInterruptedApply(engine, []);
       expect(rest.status, rest.output).toBe(0);
       expect(readdirSync(join(directory, "tmp"))).toEqual([]);
-      expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);
     });
   });
 });

@@ -147,7 +147,7 @@ circuit "${circuit}" {
           });
           expect(await snapshotHost()).toBe(before);
           expect(await program.run(directory, ["plan", "-detailed-exitcode"])).toMatchObject({ status: 0 });
-          await program.run(directory, ["destroy", "-auto-approve", ...options]);
+          await program.run(directory, ["destroy", "-auto-approve"]);
         } finally {
           rmSync(directory, { recursive: true, force: true });
         }

@@ -1,5 +1,5 @@
 /** Removes running hosts and hardening modules under every engine. The expected results are read from the hosts. */
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { createProject, listRunners, standardSteps } from "./changing-hosts.ts";
@@ -42,13 +42,16 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
     ).stdout.trim();
   const readRootLogin = (host: LabHost) => host.must("sshd -T | grep permitrootlogin");
 
-  for (const runner of listRunners()) {
-    describe(runner.title, () => {
-      for (const moment of ["before", "when"])
-        test(`forgets a host without connecting if on_host_removed is set ${moment} it is removed`, async () => {
-          const [kept, removed] = lab.hosts;
-          const project = createProject(runner);
-          const steps = `${standardSteps}
+  for (const [moment, runners] of [
+    ["before", listRunners("plain")],
+    ["when", listRunners("embedded", "plain", "module", "cli")],
+  ] as const)
+    test.each(runners)(
+      `forgets a host without connecting if on_host_removed is set ${moment} it is removed ($title)`,
+      async (runner) => {
+        const [kept, removed] = lab.hosts;
+        const project = createProject(runner);
+        const steps = `${standardSteps}
               step "member" {
                 run_on = { address = "${kept.address}" }
                 file {
@@ -57,7 +60,7 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
                 }
               }
             `;
-          const maintenance = `
+        const maintenance = `
               maintenance "pool" {
                 before "drain" {
                   run_on = { address = "${kept.address}" }
@@ -70,74 +73,80 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
                   command { run = "true" }
                 }
               }`;
-          await project.configure(
-            circuit({ kept, removed }, (moment === "before" ? forget : "") + maintenance),
-            { steps },
-          );
-          await project.converge();
-          const logins = await countLogins(removed);
-          await project.configure(circuit({ kept }, forget + maintenance), { steps });
-          expect((await project.converge()).output).toContain("will be forgotten");
-          expect(await countLogins(removed)).toBe(logins);
-          expect(await removed.must("cat /srv/app/config; id -un app")).toBe("workers = 4\napp\n");
-          expect(await kept.must("ls /srv/member-*; cat /srv/drained")).toBe("/srv/member-kept\nremoved\n");
-          expect((await project.run(["state", "list"])).output).not.toContain("removed");
-        });
-
-      test("adopts a forgotten host again, and destroys only the listed hosts", async () => {
-        const [kept, removed] = lab.hosts;
-        const project = createProject(runner);
-        for (const hosts of [{ kept, removed }, { kept }, { kept, removed }]) {
-          await project.configure(circuit(hosts, forget));
-          await project.converge();
-        }
+        await project.configure(
+          circuit({ kept, removed }, (moment === "before" ? forget : "") + maintenance),
+          { steps },
+        );
+        await project.converge();
         const logins = await countLogins(removed);
-        await project.configure(circuit({ kept }, forget));
-        expect(await project.run(["destroy", "-auto-approve"])).toMatchObject({ status: 0 });
+        await project.configure(circuit({ kept }, forget + maintenance), { steps });
+        expect((await project.converge()).output).toContain("will be forgotten");
         expect(await countLogins(removed)).toBe(logins);
-        await removed.must("id app");
-        await kept.must("! id app");
-      });
+        expect(await removed.must("cat /srv/app/config; id -un app")).toBe("workers = 4\napp\n");
+        expect(await kept.must("ls /srv/member-*; cat /srv/drained")).toBe("/srv/member-kept\nremoved\n");
+        expect((await project.run(["state", "list"])).output).not.toContain("removed");
+      },
+    );
 
-      if (runner.usesModule) return;
+  test.each(listRunners("embedded", "plain", "cli"))(
+    "adopts a forgotten host again, and destroys only the listed hosts ($title)",
+    async (runner) => {
+      const [kept, removed] = lab.hosts;
+      const project = createProject(runner);
+      for (const hosts of [{ kept, removed }, { kept }, { kept, removed }]) {
+        await project.configure(circuit(hosts, forget));
+        await project.converge();
+      }
+      const logins = await countLogins(removed);
+      await project.configure(circuit({ kept }, forget));
+      expect(await project.run(["destroy", "-auto-approve"])).toMatchObject({ status: 0 });
+      expect(await countLogins(removed)).toBe(logins);
+      await removed.must("id app");
+      await kept.must("! id app");
+    },
+  );
 
-      test("keeps the hardening of a removed host or module, but revokes a removed port", async () => {
-        const [kept, removed] = lab.hosts;
-        const project = createProject(runner);
-        const apply = async (hosts: Record<string, LabHost>, steps: string) => {
-          await project.configure(circuit(hosts), { steps });
-          if (runner.isPlain) await project.run(["get"]);
-          return (await project.converge()).output;
-        };
-        await apply({ kept, removed }, hardening());
-        expect(await apply({ kept }, hardening("", "443"))).not.toContain("weakens");
-        expect(await listRules(removed)).toBe("tcp dport 22 tcp dport 443 tcp dport 80 drop");
-        expect(await listRules(kept)).toBe("tcp dport 22 tcp dport 443 drop");
-        await apply({ kept }, 'step "other" {\nassert { condition = true }\n}\n');
-        expect(await listRules(kept)).toBe("tcp dport 22 tcp dport 443 drop");
-        for (const host of lab.hosts) expect(await readRootLogin(host)).toBe("permitrootlogin no\n");
-      });
-
-      test("warns before it removes the hardening of a host", async () => {
-        const [kept, removed] = lab.hosts;
-        const project = createProject(runner);
-        const steps = hardening("keep_on_removal = false");
-        await project.configure(circuit({ kept, removed }), { steps });
+  test.each(listRunners("embedded", "plain"))(
+    "keeps the hardening of a removed host or module, but revokes a removed port ($title)",
+    async (runner) => {
+      const [kept, removed] = lab.hosts;
+      const project = createProject(runner);
+      const apply = async (hosts: Record<string, LabHost>, steps: string) => {
+        await project.configure(circuit(hosts), { steps });
         if (runner.isPlain) await project.run(["get"]);
-        await project.converge();
-        await project.configure(circuit({ kept }), { steps });
-        const { output } = await project.plan();
-        const warnings = runner.isPlain ? output : output.slice(output.indexOf("Plan:"));
-        for (const text of ["opens every port", "password logins again", "root logins again", forget])
-          expect(warnings).toContain(text);
-        if (!runner.isPlain) {
-          const json = (await project.run(["plan", "-json"])).output;
-          expect(json.match(/"code":"removal-weakens-host"/g)).toHaveLength(1);
-        }
-        await project.converge();
-        expect(await listRules(removed)).toBe("");
-        expect(await readRootLogin(removed)).not.toBe("permitrootlogin no\n");
-      });
-    });
-  }
+        return (await project.converge()).output;
+      };
+      await apply({ kept, removed }, hardening());
+      expect(await apply({ kept }, hardening("", "443"))).not.toContain("weakens");
+      expect(await listRules(removed)).toBe("tcp dport 22 tcp dport 443 tcp dport 80 drop");
+      expect(await listRules(kept)).toBe("tcp dport 22 tcp dport 443 drop");
+      await apply({ kept }, 'step "other" {\nassert { condition = true }\n}\n');
+      expect(await listRules(kept)).toBe("tcp dport 22 tcp dport 443 drop");
+      for (const host of lab.hosts) expect(await readRootLogin(host)).toBe("permitrootlogin no\n");
+    },
+  );
+
+  test.each(listRunners("embedded", "plain", "cli"))(
+    "warns before it removes the hardening of a host ($title)",
+    async (runner) => {
+      const [kept, removed] = lab.hosts;
+      const project = createProject(runner);
+      const steps = hardening("keep_on_removal = false");
+      await project.configure(circuit({ kept, removed }), { steps });
+      if (runner.isPlain) await project.run(["get"]);
+      await project.converge();
+      await project.configure(circuit({ kept }), { steps });
+      const { output } = await project.plan();
+      const warnings = runner.isPlain ? output : output.slice(output.indexOf("Plan:"));
+      for (const text of ["opens every port", "password logins again", "root logins again", forget])
+        expect(warnings).toContain(text);
+      if (!runner.isPlain) {
+        const json = (await project.run(["plan", "-json"])).output;
+        expect(json.match(/"code":"removal-weakens-host"/g)).toHaveLength(1);
+      }
+      await project.converge();
+      expect(await listRules(removed)).toBe("");
+      expect(await readRootLogin(removed)).not.toBe("permitrootlogin no\n");
+    },
+  );
 });

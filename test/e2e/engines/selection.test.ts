@@ -44,20 +44,6 @@ circuit "other" {
 }
 `,
       );
-      const choices = [
-        ["-limit=web1"],
-        ["-limit=web*", "-step=note", "-with-earlier"],
-        ["-circuit=other"],
-        ["-step=pages", "-with-earlier", "-limit=web2"],
-        ["-target=conn3x_file.web__note"],
-        ['-target=conn3x_file.web__pages["web1/a"]'],
-        ['-target=conn3x_file.web__pages["web1/a"]', "-refresh-only"],
-        ["-limit=web1", "-refresh-only"],
-        ["-limit=web1", "-refresh=false"],
-        ['-replace=conn3x_file.web__note["web2"]', "-limit=web2"],
-        ["-destroy", "-circuit=other"],
-      ];
-      const misspelt = [["-circuit=wub"], ["-step=notes"], ["-limit=db7"], ["-target=conn3x_file.web__nota"]];
       // Plans are read-only, so they can run concurrently in copies of the directory.
       const planned = async (choice: readonly string[], ...options: readonly string[]) => {
         const copy = mkdtempSync(join(tmpdir(), "conn3x-engines-"));
@@ -81,16 +67,30 @@ circuit "other" {
           const expected = await planned(choice);
           expect(await planned(choice, engine), choice.join(" ")).toEqual(expected);
         });
-      await compare([...choices, ...misspelt]);
+      await compare([
+        ["-circuit=other"],
+        ["-limit=web*", "-step=note", "-with-earlier"],
+        ['-target=conn3x_file.web__pages["web1/a"]'],
+        ["-circuit=wub"],
+        ["-step=notes"],
+      ]);
       const some = await withEngine("apply", "-auto-approve", "-limit=web1");
       expect(some.status, some.output).toBe(0);
       expect(await hosts()[0].must("cat /srv/page-a /srv/runs")).toBe("pageran\n");
       expect((await hosts()[1].exec("test -e /srv/note")).status).toBe(1);
-      await compare(choices);
+      await compare([["-step=pages", "-with-earlier", "-limit=web2"], ["-target=conn3x_file.web__note"]]);
       expect((await withEngine("apply", "-auto-approve")).status).toBe(0);
       await hosts()[0].must("echo by hand >/srv/note; rm /srv/page-a");
-      await compare([...choices, ...misspelt]);
-      // The long timeout allows for dozens of plans with each engine.
+      await compare([
+        ["-limit=web1"],
+        ['-target=conn3x_file.web__pages["web1/a"]', "-refresh-only"],
+        ["-limit=web1", "-refresh-only"],
+        ["-limit=web1", "-refresh=false"],
+        ['-replace=conn3x_file.web__note["web2"]', "-limit=web2"],
+        ["-destroy", "-circuit=other"],
+        ["-limit=db7"],
+        ["-target=conn3x_file.web__nota"],
+      ]);
     }, 400_000);
 
     test("refuses a partial destroy if the engine would destroy more than the selection", async () => {

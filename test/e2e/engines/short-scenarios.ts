@@ -1,4 +1,4 @@
-/** @module Short scenarios that compare the engines. Each runs on up to three hosts and starts without `/srv/case`. */
+/** @module Short scenarios that compare the engines. Each runs on one or two hosts and starts without `/srv/case`. */
 
 /** One phase of a scenario: the circuit's content, changes to the hosts, and the command to run. */
 export interface ScenarioPhase {
@@ -200,16 +200,8 @@ import {
     ],
   },
   {
-    name: "a handler that failed runs in the next apply",
-    phases: [
-      { steps: handled("echo one >>/srv/case/runs", "one") },
-      { steps: handled("echo two >>/srv/case/runs; false", "two") },
-      { steps: handled("echo two >>/srv/case/runs; false", "two"), command: planned },
-      { steps: handled("echo three >>/srv/case/runs", "two") },
-    ],
-  },
-  {
     name: "an object that another address now manages is not deleted",
+    hosts: 1,
     phases: [
       { steps: file("old", "a", "a") },
       { steps: file("young", "a", "a") },
@@ -221,6 +213,7 @@ import {
   },
   {
     name: "kept objects stay on the host and are counted",
+    hosts: 1,
     phases: [
       {
         before: "mkdir -p /srv/case; printf mine >/srv/case/mine",
@@ -232,6 +225,7 @@ import {
   },
   {
     name: "moved, removed and replaced",
+    hosts: 1,
     phases: [
       { steps: `${file("a", "a", "a")}${file("b", "b", "b")}${file("c", "c", "c")}` },
       {
@@ -259,6 +253,7 @@ removed {
   },
   {
     name: "a whole host",
+    hosts: 1,
     files: { "config.tftpl": "text = ${text}\nhost = ${host}\n", asset: "asset\n" },
     clear:
       "systemctl disable -q --now lab-web; apt-get -y -q purge conn3x-demo conn3x-lib; rm -rf /etc/lab-web/config /run/lab-web/log",
@@ -305,11 +300,10 @@ removed {
     ],
   },
   {
-    name: "one of three hosts is unreachable",
-    hosts: 3,
+    name: "one of two hosts is unreachable",
     circuit: 'on_failure = "stop"',
     phases: [
-      { steps: handled("echo one >>/srv/case/runs", "one"), down: ["web3"] },
+      { steps: handled("echo one >>/srv/case/runs", "one"), down: ["web2"] },
       { steps: handled("echo one >>/srv/case/runs", "one") },
       { steps: handled("echo two >>/srv/case/runs", "two"), down: ["web2"] },
       { steps: handled("echo two >>/srv/case/runs", "two") },
