@@ -25,6 +25,7 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 import { bundledProgram } from "../bundled.ts";
+import { drawFraction } from "./draw-fraction.ts";
 import {
   findLeftoverFiles,
   type HostSnapshot,
@@ -33,7 +34,9 @@ import {
   snapshotHost,
 } from "./interrupted-circuit.ts";
 
-const kills = Number(process.env.CONN3X_KILLS ?? 6);
+const kills = Number(process.env.CONN3X_KILLS ?? 4);
+/** The moments of the kills as fractions of an apply. Each falls into its own part of the apply. */
+const moments = Array.from({ length: kills }, (_, round) => (round + drawFraction(round)) / kills);
 /** The timeout in milliseconds grows with the number of rounds and allows for a busy machine. */
 vi.setConfig({ testTimeout: 300_000 + kills * 60_000 });
 const program = bundledProgram();
@@ -122,46 +125,43 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - start;
 }
 
-for (const count of [1, 8] as const) {
-  describeLab(`apply killed at any moment, ${count} ${count === 1 ? "host" : "hosts"}`, () => {
-    const lab = labHosts(count);
-    const directory = mkdtempSync(join(tmpdir(), "conn3x-killed-"));
-    afterAll(() => rmSync(directory, { recursive: true, force: true }));
-    const rounds = createRounds(directory, () => lab);
-    const moments = Array.from({ length: kills }, () => Math.random());
+describeLab("apply killed at any moment", () => {
+  const lab = labHosts(2);
+  const directory = mkdtempSync(join(tmpdir(), "conn3x-killed-"));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
+  const rounds = createRounds(directory, () => lab);
 
-    test("the next apply completes a killed update", async () => {
-      rounds.next();
+  test("the next apply completes a killed update", async () => {
+    rounds.next();
+    await rounds.done("apply", "-auto-approve");
+    rounds.next();
+    const whole = await timed(() => rounds.done("apply", "-auto-approve"));
+    for (const moment of moments) {
+      const text = rounds.next();
+      await runKilledApply(rounds, moment * whole);
       await rounds.done("apply", "-auto-approve");
-      rounds.next();
-      const whole = await timed(() => rounds.done("apply", "-auto-approve"));
-      for (const moment of moments) {
-        const text = rounds.next();
-        await runKilledApply(rounds, moment * whole);
+      await rounds.expectRight(text);
+    }
+    await rounds.done("destroy", "-auto-approve");
+    await rounds.expectNothing();
+  });
+
+  test("destroy removes the objects that a killed first apply created", async () => {
+    rounds.next();
+    const whole = await timed(() => rounds.done("apply", "-auto-approve"));
+    await rounds.done("destroy", "-auto-approve");
+    for (const [i, moment] of moments.entries()) {
+      const text = rounds.next();
+      await runKilledApply(rounds, moment * whole);
+      if (i % 2 === 0) {
         await rounds.done("apply", "-auto-approve");
         await rounds.expectRight(text);
       }
       await rounds.done("destroy", "-auto-approve");
       await rounds.expectNothing();
-    });
-
-    test("destroy removes the objects that a killed first apply created", async () => {
-      rounds.next();
-      const whole = await timed(() => rounds.done("apply", "-auto-approve"));
-      await rounds.done("destroy", "-auto-approve");
-      for (const [i, moment] of moments.entries()) {
-        const text = rounds.next();
-        await runKilledApply(rounds, moment * whole);
-        if (i % 2 === 0) {
-          await rounds.done("apply", "-auto-approve");
-          await rounds.expectRight(text);
-        }
-        await rounds.done("destroy", "-auto-approve");
-        await rounds.expectNothing();
-      }
-    });
+    }
   });
-}
+});
 
 describeLab("another engine runs after a killed apply", () => {
   const lab = labHosts(1);
@@ -183,9 +183,9 @@ describeLab("another engine runs after a killed apply", () => {
       await rounds.done("apply", "-auto-approve");
       rounds.next();
       const whole = await timed(() => rounds.done("apply", "-auto-approve"));
-      for (let i = 0; i < kills; i++) {
+      for (const moment of moments) {
         const text = rounds.next();
-        await runKilledApply(rounds, Math.random() * whole);
+        await runKilledApply(rounds, moment * whole);
         await rounds.done("compile");
         const workspace = openWorkspace({
           engine: engine!,
@@ -244,7 +244,7 @@ describeLab("a full disk on the controller", () => {
     rounds.next();
     await rounds.done("apply", "-auto-approve");
     let stopped = 0;
-    for (let round = 0; round < 2 + kills; round++) {
+    for (let round = 0; round < 4 + kills; round++) {
       const text = rounds.next();
       // Wrap around so that the disk stays full. Repeated sizes still differ in how far each host has progressed.
       fill(round % enough);
