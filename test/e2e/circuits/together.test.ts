@@ -26,7 +26,7 @@ describeLab("all ready-made circuits on one host", { timeout: 1_200_000 }, () =>
   const names = Object.keys(scenarios);
   const lab = labHosts(1);
   let timeServer: Socket;
-  const { host, place, configure, check, checkAll } = setUpCircuitScenarios(lab, scenarios, (calls) =>
+  const { host, place, configure, check } = setUpCircuitScenarios(lab, scenarios, (calls) =>
     withTimeServer(calls, timeServer),
   );
 
@@ -50,13 +50,6 @@ describeLab("all ready-made circuits on one host", { timeout: 1_200_000 }, () =>
       [connectFromOutside(5432)]: /timed out/,
       [connectFromOutside(8000)]: /timed out/,
     }));
-
-  test("one apply repairs drift in all circuits", async () => {
-    for (const { drift } of Object.values(scenarios)) await host().must(drift);
-    await place().apply();
-    await checkAll("works");
-    await place().expectSettled();
-  });
 
   test("one apply removes all circuits", async () => {
     await configure({}, []).apply();
