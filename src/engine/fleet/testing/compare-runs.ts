@@ -4,23 +4,23 @@
  */
 import { join } from "node:path";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import { loadConfiguration } from "../../../compiler/source/load-configuration.ts";
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../../testing/memory-hosts.ts";
 import { memoryProject, thingStep, unitHandler } from "../../testing/memory-project.ts";
-import { createMemoryData } from "../testing/memory-storage.ts";
+import { createMemoryData } from "./memory-storage.ts";
 import {
   describeResult,
   type RunResult,
   runSharded,
   runUnsharded,
   type TestRunOptions,
-} from "../testing/sharded-run.ts";
+} from "./sharded-run.ts";
 
 const webHosts = ["w0", "w1", "w2", "w3", "w4"];
 const machines = [...webHosts, "db0", "db1", "lb"];
 
-const layouts = [
+export const layouts = [
   [["db0", "db1", "lb"], webHosts],
   [
     ["db0", "w0", "w3"],
@@ -97,7 +97,8 @@ const round = fc.record({
   ),
 });
 
-const story = fc.record({
+/** Generates a configuration, a layout of shards and a series of runs with faults. */
+export const story = fc.record({
   layout: fc.constantFrom(...layouts),
   used: fc.subarray(Object.keys(features), { minLength: 2, maxLength: 5 }),
   rollout: mostly(
@@ -112,8 +113,8 @@ const story = fc.record({
   rounds: fc.array(round, { minLength: 3, maxLength: 3 }),
 });
 
-type Story = typeof story extends fc.Arbitrary<infer T> ? T : never;
-type Round = Story["rounds"][number];
+export type Story = typeof story extends fc.Arbitrary<infer T> ? T : never;
+export type Round = Story["rounds"][number];
 
 function writeCircuits(
   { used, rollout, policy, hasOutput }: Story,
@@ -177,11 +178,24 @@ function withoutTotals(result: RunResult): RunResult {
   return { ...result, plan: { ...result.plan!, coverage: { ...coverage, hosts, steps } } };
 }
 
-async function compareRuns(one: Story, seen: Set<string>): Promise<void> {
+/** Returns a round that applies the whole configuration without faults. */
+export const healthy = (v: Round["v"]): Round => ({
+  v,
+  omitted: [],
+  removedHosts: [],
+  faults: [],
+  options: {},
+});
+
+/**
+ * Asserts that shards and one process agree in each round of a story, and in a healthy round before and after them.
+ * @returns the result of the single process for each of these rounds
+ */
+export async function compareRuns(one: Story): Promise<readonly RunResult[]> {
   const { directory, write } = memoryProject([]);
   const [single, sharded] = [memoryHosts(machines), memoryHosts(machines)];
   const data = createMemoryData();
-  const healthy = (v: Round["v"]): Round => ({ v, omitted: [], removedHosts: [], faults: [], options: {} });
+  const results: RunResult[] = [];
   let hasRemoved = false;
   for (const [i, next] of [healthy("a"), ...one.rounds, healthy("b")].entries()) {
     write(writeCircuits(one, next));
@@ -207,56 +221,7 @@ async function compareRuns(one: Story, seen: Set<string>): Promise<void> {
       ...takeChanges(single, one),
     });
     expect(data.reservations.size).toBe(0);
-    for (const { decision } of expected.plan?.changes ?? []) seen.add(decision.action);
-    if (expected.outcome?.failed.length) seen.add("failure");
-    if (expected.plan?.rollouts) seen.add("rollout");
+    results.push(expected);
   }
+  return results;
 }
-
-const check = (parameters: Pick<fc.Parameters<unknown>, "numRuns" | "seed">) => async () => {
-  const seen = new Set<string>();
-  await fc.assert(
-    fc.asyncProperty(story, (one) => compareRuns(one, seen)),
-    { ...parameters, endOnFailure: true },
-  );
-  expect([...seen].sort()).toEqual(["create", "delete", "failure", "none", "replace", "rollout", "update"]);
-};
-
-test(
-  "gives the same plans, outcomes, states and changes as one process",
-  { timeout: 120_000 },
-  check({ numRuns: 12, seed: 1 }),
-);
-
-test(
-  "agrees for many more configurations",
-  { tags: ["exhaustive"], timeout: 1_800_000 },
-  check({ numRuns: 400 }),
-);
-
-test("keeps a database if the deletion of its dependant in another shard fails", async () => {
-  const faults: Round["faults"] = [{ machine: "w0", fault: "drop" }];
-  const destroy: Round = { v: "a", omitted: [], removedHosts: [], faults, options: { mode: "destroy" } };
-  const seen = new Set<string>();
-  await compareRuns(
-    { layout: layouts[0]!, used: [], rollout: "", policy: "", hasOutput: false, rounds: [destroy] },
-    seen,
-  );
-  expect(seen).toContain("failure");
-});
-
-test("lists removed steps in the order of one process, whichever shards store them", async () => {
-  const base: Round = { v: "a", omitted: [], removedHosts: ["w0"], faults: [], options: {} };
-  const refresh: Round = { ...base, omitted: ["runOnceRevision"], options: { mode: "refresh-only" } };
-  await compareRuns(
-    {
-      layout: layouts[1]!,
-      used: ["runOnceRevision"],
-      rollout: "",
-      policy: "",
-      hasOutput: false,
-      rounds: [base, refresh],
-    },
-    new Set(),
-  );
-});

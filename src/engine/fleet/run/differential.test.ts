@@ -1,0 +1,31 @@
+/** @module Cases in which a sharded run once differed from a single process. */
+import { expect, test } from "vitest";
+import { compareRuns, healthy, layouts, type Round } from "../testing/compare-runs.ts";
+
+const plain = { layout: layouts[1]!, used: [], rollout: "", policy: "", hasOutput: false };
+
+test("keeps a database if the deletion of its dependant in another shard fails", async () => {
+  const destroy: Round = {
+    ...healthy("a"),
+    faults: [{ machine: "w0", fault: "drop" }],
+    options: { mode: "destroy" },
+  };
+  const [, destroyed] = await compareRuns({ ...plain, layout: layouts[0]!, rounds: [destroy] });
+  expect(destroyed!.outcome!.failed).toHaveLength(1);
+});
+
+test("lists removed steps in the order of one process, whichever shards store them", async () => {
+  const base: Round = { ...healthy("a"), removedHosts: ["w0"] };
+  const refresh: Round = { ...base, omitted: ["runOnceRevision"], options: { mode: "refresh-only" } };
+  await compareRuns({ ...plain, used: ["runOnceRevision"], rounds: [base, refresh] });
+});
+
+test("reports no conflict with the outdated settings of unselected instances", async () => {
+  // After the first of these rounds, only w1 has stored the new content of the shared object.
+  const rounds = [{ limit: ["w1"] }, { step: ["first"] }].map((selection) => ({
+    ...healthy("b"),
+    options: { selection },
+  }));
+  const results = await compareRuns({ ...plain, used: ["sharedObject"], rounds });
+  expect(results.flatMap(({ diagnostics }) => diagnostics)).toEqual([]);
+});
