@@ -25,6 +25,5 @@ const isRoot = process.getuid?.() === 0;
 ownershipSuite(
   stage,
   ownershipCases.filter(({ lab, needsRoot }) => lab !== true && (isRoot || needsRoot !== true)),
-  [],
   true,
 );

@@ -67,10 +67,6 @@ export interface OwnershipCase {
    * the host.
    */
   readonly done?: (root: string) => string;
-  /**
-   * Whether to skip the test of the `warn` mode. Use it for kinds with slow tools if another case covers the same code.
-   */
-  readonly ignoreOnly?: boolean;
   /** Whether the case needs a lab host. */
   readonly lab?: boolean;
   /** Whether the case needs root. */

@@ -15,15 +15,13 @@ import type { OwnershipCase } from "./kind-contract.ts";
 /**
  * Defines the ownership tests for the given cases.
  * @param stage returns the host, and is only called inside tests
- * @param repeatTags the Vitest tags of the tests whose code another test covers: the `warn` mode, which the core
- * implements for all kinds, and the cases that set `ignoreOnly`
- * @param checksAdoption whether to also adopt each object with a new instance
+ * @param checksCore whether to also test the `warn` mode and the adoption of each object, which the core implements for
+ * all kinds
  */
 export function ownershipSuite(
   stage: () => ContractHost,
   cases: readonly OwnershipCase[],
-  repeatTags: string[] = [],
-  checksAdoption = false,
+  checksCore = false,
 ): void {
   let provider: Provider;
   beforeAll(() => {
@@ -33,8 +31,8 @@ export function ownershipSuite(
 
   describe.each(cases.map((row) => [`${row.type}: ${row.setting}`, row] as const))("%s", (_, row) => {
     const { type, setting } = row;
-    test("ignore", { tags: row.ignoreOnly ? repeatTags : [] }, () => check("ignore", { ignore: [setting] }));
-    if (!row.ignoreOnly) test("warn", { tags: repeatTags }, () => check("warn", { mode: "warn" }));
+    test("ignore", () => check("ignore", { ignore: [setting] }));
+    if (checksCore) test("warn", () => check("warn", { mode: "warn" }));
 
     async function check(mode: "ignore" | "warn", drift: PlainObject): Promise<void> {
       const root = await stage().makeRoot();
@@ -76,8 +74,7 @@ export function ownershipSuite(
       expect((await warnings(after, edited)) > 0).toBe(mode === "warn");
 
       // A new instance adopts the object, unless it must be absent or the external change has deleted it.
-      const canAdopt =
-        checksAdoption && mode === "ignore" && hasObject && row.settings(root).state !== "absent";
+      const canAdopt = checksCore && mode === "ignore" && hasObject && row.settings(root).state !== "absent";
       if (canAdopt && (await driver.plan(undefined, edited)).decision.found !== undefined) {
         const adopted = await driver.apply(undefined, edited);
         expect(adopted.diagnostics).toEqual([]);

@@ -7,7 +7,6 @@ import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
 import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
 import { demoUnits } from "./demo-units.ts";
 import { lifecycleCases } from "./kinds.ts";
-import { allRepeated } from "./suites/repeat-tags.ts";
 import { openWireProvider } from "./wire-provider.ts";
 
 // Each kind starts its own provider process, which takes time.
@@ -19,8 +18,8 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(bundled.directory, { recursive: true, force: true }));
 
+// Every case also runs in-process. All kinds share the protocol, so the other kinds only check the encoding of their values.
 defineContractTests(useDemoHost({ units: demoUnits }), lifecycleCases, {
   open: () => openWireProvider(bundled.program),
-  // Every case also runs in-process. The protocol is the same for all kinds, so three of them run all tests here.
-  getTags: ({ type }) => (/^conn3x_(file|line|command)$/.test(type) ? { kind: [], core: [] } : allRepeated),
+  isRepeated: ({ type }) => !/^conn3x_(file|line|command)$/.test(type),
 });

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { describe } from "vitest";
 import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
 import { labCases } from "../contract/kinds.ts";
-import { allRepeated } from "../contract/suites/repeat-tags.ts";
 import { openWireProvider } from "../contract/wire-provider.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { labContractSuite } from "./lab-contract.ts";
@@ -19,6 +18,6 @@ describeLab("kinds", () => {
   describe("over the plugin protocol", () =>
     defineContractTests(stage, overWire, {
       open: () => openWireProvider(program),
-      getTags: () => allRepeated,
+      isRepeated: () => true,
     }));
 });

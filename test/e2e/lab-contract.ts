@@ -4,12 +4,12 @@
 import { join, relative } from "node:path";
 import { describe, test } from "vitest";
 import type { ContractHost } from "../../src/sdk/testing/fixture.ts";
+import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
 import { unsupportedKinds } from "../contract/host-matrix.ts";
 import { contracts, labCases, lifecycleCases, ownershipCases } from "../contract/kinds.ts";
 import { ownershipSuite } from "../contract/ownership-suite.ts";
 import { adoptionSuite } from "../contract/suites/adoption-suite.ts";
 import { fullSuite } from "../contract/suites/full-suite.ts";
-import { allRepeated, onlyCoreRepeated } from "../contract/suites/repeat-tags.ts";
 import { unsupportedSuite } from "../contract/suites/unsupported-suite.ts";
 import { findEngines } from "../engines/engine.ts";
 import { checkGeneratedConfiguration } from "../engines/generated-configuration.ts";
@@ -20,7 +20,7 @@ const provider = { directory: join(import.meta.dirname, "../../dist/provider") }
 
 /**
  * Runs the contract cases of the kinds whose `labTest` is the calling file, on the first lab host. A kind without
- * lab-specific cases runs its general cases. `npm run test:matrix` selects these tests by their titles.
+ * lab-specific cases runs its general cases. `scripts/ci/jobs.mjs` selects these tests by their titles.
  *
  * @param file the caller's `import.meta.filename`
  * @returns a function that returns the host, for use in further suites
@@ -58,24 +58,24 @@ export function labContractSuite(lab: TestHosts, file: string): () => ContractHo
     ...labCases,
   ];
   const engines = selectedProfile() === defaultProfile ? findEngines() : [];
+  // The general cases run in full on the demo host, and the lab's own cases on the default profile.
+  const isRepeated = (row: LifecycleCase) => selectedProfile() !== defaultProfile || !labCases.includes(row);
   describe("contract", () => {
-    fullSuite(stage, lives.filter(runsHere), ["exhaustive"], {
-      // The general cases also run on the demo host.
-      getTags: (row) => (labCases.includes(row) ? onlyCoreRepeated : allRepeated),
-      defineImportTests(row, subject) {
-        for (const engine of engines) {
-          const tags = row.type === "conn3x_sudoers" && engine.name === "tofu" ? [] : ["exhaustive"];
-          test(`${engine.name} generates its configuration`, { tags }, async () =>
-            checkGeneratedConfiguration(subject(), engine, provider),
-          );
-        }
+    fullSuite(stage, lives.filter(runsHere), {
+      isRepeated,
+      defineImportTests(subject) {
+        for (const engine of engines)
+          test(`${engine.name} generates its configuration`, () =>
+            checkGeneratedConfiguration(subject(), engine, provider));
       },
     });
-    adoptionSuite(stage, lives.filter(runsHere), ["exhaustive"]);
+    adoptionSuite(
+      stage,
+      lives.filter((row) => runsHere(row) && !isRepeated(row)),
+    );
     ownershipSuite(
       stage,
       ownershipCases.filter((row) => runsHere(row) && (row.lab === true || row.needsRoot === true)),
-      ["exhaustive"],
     );
     unsupportedSuite(stage, unsupported, lives);
   });

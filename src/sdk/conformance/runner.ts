@@ -32,9 +32,8 @@ let current = newSuite("");
 export const beforeAll = (hook: TestCallback): void => void current.before.push(hook);
 export const afterAll = (hook: TestCallback): void => void current.after.unshift(hook);
 
-/** Defines a test. Vitest's options, such as tags, may precede the body and are ignored. */
-export function test(name: string, ...rest: [TestCallback] | [options: object, TestCallback]): void {
-  current.members.push({ name, body: rest.length === 1 ? rest[0] : rest[1] });
+export function test(name: string, body: TestCallback): void {
+  current.members.push({ name, body });
 }
 test.skipIf = (skips: unknown) => (skips ? (name: string) => void current.members.push({ name }) : test);
 

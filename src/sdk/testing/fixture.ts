@@ -21,14 +21,6 @@ export const getAttribute = (value: Value, name: string) =>
 
 export type ContractTestFixture = ReturnType<typeof createFixture>;
 
-/** The Vitest tags of a case's tests. The test of the full lifecycle never has tags. */
-export interface ContractTestTags {
-  /** The tags of the tests whose result depends on the kind's own code. */
-  readonly kind: string[];
-  /** The tags of the tests that check behaviour of the core, which is the same for all kinds. */
-  readonly core: string[];
-}
-
 /**
  * Creates the fixture for a test case. Call this function inside `describe`, because it registers a hook that prepares
  * the host. The fixture's functions work only inside tests.
@@ -37,7 +29,6 @@ export function createFixture(
   row: LifecycleCase,
   stage: () => ContractHost,
   provider: () => ProviderUnderTest,
-  tags: ContractTestTags = { kind: [], core: [] },
 ) {
   let root: string;
   beforeAll(async () => {
@@ -50,7 +41,6 @@ export function createFixture(
     row,
     stage,
     provider,
-    tags,
     settings,
     driver,
     root: () => root,

@@ -8,13 +8,7 @@ import { schemaType } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { type ProviderUnderTest, type StoredInstance, toContractProvider } from "./engine-simulator.ts";
-import {
-  type ContractHost,
-  type ContractTestFixture,
-  type ContractTestTags,
-  createFixture,
-  getAttribute,
-} from "./fixture.ts";
+import { type ContractHost, type ContractTestFixture, createFixture, getAttribute } from "./fixture.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";
 import {
   defineConfigurationTests,
@@ -33,10 +27,10 @@ function openInProcess(): ProviderUnderTest {
 export interface ContractTestOptions {
   /** Creates the provider, which defaults to an in-process provider. */
   readonly open?: () => ProviderUnderTest | Promise<ProviderUnderTest>;
-  /** Defines additional tests for a case, which run while its object exists on the host. */
+  /** Defines additional tests for a case, which run after the others. */
   readonly defineExtraTests?: (fixture: ContractTestFixture) => void;
-  /** Returns the tags of a case's tests. By default, the tests have no tags. */
-  readonly getTags?: (row: LifecycleCase) => ContractTestTags;
+  /** Returns whether another suite runs all tests of a case, so that only its life cycle is repeated here. */
+  readonly isRepeated?: (row: LifecycleCase) => boolean;
 }
 
 /**
@@ -48,7 +42,7 @@ export interface ContractTestOptions {
 export function defineContractTests(
   getHost: () => ContractHost,
   cases: readonly LifecycleCase[],
-  { open = openInProcess, defineExtraTests, getTags }: ContractTestOptions = {},
+  { open = openInProcess, defineExtraTests, isRepeated }: ContractTestOptions = {},
 ): void {
   let provider: ProviderUnderTest;
   beforeAll(async () => {
@@ -61,13 +55,15 @@ export function defineContractTests(
     (_, row) => {
       // A read is deferred if a change that was planned earlier in the same run can affect it.
       beforeAll(() => provider.startRun?.());
-      const fixture = createFixture(row, getHost, () => provider, getTags?.(row));
+      const fixture = createFixture(row, getHost, () => provider);
       defineFullLifecycleTest(fixture);
-      defineExternalChangeTests(fixture);
-      defineUnknownValueTests(fixture);
-      defineConfigurationTests(fixture);
-      defineReplacementTests(fixture);
-      defineFailureTests(fixture);
+      if (!isRepeated?.(row)) {
+        defineExternalChangeTests(fixture);
+        defineUnknownValueTests(fixture);
+        defineConfigurationTests(fixture);
+        defineReplacementTests(fixture);
+        defineFailureTests(fixture);
+      }
       defineExtraTests?.(fixture);
     },
   );
@@ -132,41 +128,32 @@ function defineExternalChangeTests(fixture: ContractTestFixture): void {
   const { row, stage, root, settings, isProven, provable, driver, created, expectReason } = fixture;
 
   const { drift, vanish } = row;
-  test.skipIf(drift === undefined)(
-    "clears the recorded drift after reverting it",
-    { tags: fixture.tags.core },
-    async () => {
-      const initial = await created();
-      await stage().shell(drift!.script(root()));
-      const drifted = await driver().read(initial);
-      await driver().apply(initial, settings());
-      // The apply above started from a state with no recorded drift, but still repaired the object because an apply
-      // re-reads the host first. Now cause the drift again and repair it from the refreshed state.
-      await stage().shell(drift!.script(root()));
-      const again = await driver().read(drifted);
-      expectReason((await driver().plan(again, settings())).decision, "drift");
-      await driver().apply(again, settings());
-      const back = await driver().read(again);
-      expect((await driver().plan(back, settings())).decision.action).toBe("none");
-      expect(back.private).toEqual(initial.private);
-    },
-  );
+  test.skipIf(drift === undefined)("clears the recorded drift after reverting it", async () => {
+    const initial = await created();
+    await stage().shell(drift!.script(root()));
+    const drifted = await driver().read(initial);
+    await driver().apply(initial, settings());
+    // The apply above started from a state with no recorded drift, but still repaired the object because an apply
+    // re-reads the host first. Now cause the drift again and repair it from the refreshed state.
+    await stage().shell(drift!.script(root()));
+    const again = await driver().read(drifted);
+    expectReason((await driver().plan(again, settings())).decision, "drift");
+    await driver().apply(again, settings());
+    const back = await driver().read(again);
+    expect((await driver().plan(back, settings())).decision.action).toBe("none");
+    expect(back.private).toEqual(initial.private);
+  });
 
-  test.skipIf(vanish === undefined)(
-    "recreates an object that was deleted from the host",
-    { tags: fixture.tags.kind },
-    async () => {
-      const initial = await created();
-      expect(await stage().shell(vanish!(root()))).toBe(0);
-      expect(isNull((await driver().read(initial)).state)).toBe(true);
-      await created();
-      expect(await isProven()).toBe(provable);
-    },
-  );
+  test.skipIf(vanish === undefined)("recreates an object that was deleted from the host", async () => {
+    const initial = await created();
+    expect(await stage().shell(vanish!(root()))).toBe(0);
+    expect(isNull((await driver().read(initial)).state)).toBe(true);
+    await created();
+    expect(await isProven()).toBe(provable);
+  });
 
   test.skipIf(row.staysWhenRemoved)(
     "keeps an adopted object when its step is removed, unless on_remove is delete",
-    { tags: fixture.tags.kind },
     async () => {
       const initial = await created();
       const adopted = await created();

@@ -32,7 +32,7 @@ export function defineUnknownValueTests(fixture: ContractTestFixture): void {
     return [...set.map((name) => without([name])), without(set), { ...config, ssh }];
   };
 
-  test("A1, A2: plans consistently when some values are unknown", { tags: fixture.tags.kind }, async () => {
+  test("A1, A2: plans consistently when some values are unknown", async () => {
     for (const before of listUnknownVariants(settings())) {
       expect(await driver().planTwice(undefined, before, settings())).toBe("create");
       if (row.known === undefined) continue;
@@ -49,7 +49,7 @@ export function defineUnknownValueTests(fixture: ContractTestFixture): void {
     await driver().planTwice(initial, renamed, settings());
   });
 
-  test("A3: applies values that were unknown during the plan", { tags: fixture.tags.kind }, async () => {
+  test("A3: applies values that were unknown during the plan", async () => {
     const known = row.known === undefined ? {} : { [row.known]: settings()[row.known]! };
     const unknown = Object.fromEntries(
       Object.keys(row.settings(root())).map((name) => [name, new Unknown()]),
@@ -64,9 +64,7 @@ export function defineUnknownValueTests(fixture: ContractTestFixture): void {
 export function defineConfigurationTests(fixture: ContractTestFixture): void {
   const { row, stage, provider, root, settings, driver, created } = fixture;
 
-  test("E1, E4, E7, E8: returns a valid plan when settings are added or removed", {
-    tags: fixture.tags.kind,
-  }, async () => {
+  test("E1, E4, E7, E8: returns a valid plan when settings are added or removed", async () => {
     const { attributes, blocks } = provider().schema.resources.get(row.type)!;
     // `ssh_settings` cannot be combined with the `ssh` block that these plans use.
     const names = Object.keys(attributes).filter(
@@ -106,7 +104,6 @@ export function defineReplacementTests(fixture: ContractTestFixture): void {
 
   test.skipIf(row.another === undefined)(
     "E10, E11: replaces the object when its identity changes",
-    { tags: fixture.tags.kind },
     async () => {
       // Delete any object left by an earlier test, because it would be adopted instead of created.
       await stage().shell(row.vanish?.(root()) ?? "true");
@@ -150,7 +147,7 @@ export function defineReplacementTests(fixture: ContractTestFixture): void {
 export function defineFailureTests(fixture: ContractTestFixture): void {
   const { row, stage, provider, root, settings, edited, driver, created } = fixture;
 
-  test("R6: keeps the prior state when an apply fails", { tags: fixture.tags.core }, async () => {
+  test("R6: keeps the prior state when an apply fails", async () => {
     const initial = await driver().apply(undefined, settings());
     const down = { ...stage().ssh, port: 1, connect_timeout: 2 };
     const schema = provider().schema.resources.get(row.type)!;
@@ -169,7 +166,7 @@ export function defineFailureTests(fixture: ContractTestFixture): void {
     expect(changed.state).toEqual(state);
   });
 
-  test("does not change the host during a plan or refresh", { tags: fixture.tags.kind }, async () => {
+  test("does not change the host during a plan or refresh", async () => {
     const list = `ls -laiRc '${root()}'`;
     const expectHostUnchanged = async (work: () => Promise<unknown>) => {
       expect(await stage().shell(`${list} >'${root()}.before'`)).toBe(0);
@@ -181,9 +178,7 @@ export function defineFailureTests(fixture: ContractTestFixture): void {
     await expectHostUnchanged(async () => driver().plan(await driver().read(initial), edited()));
   });
 
-  test("keeps the prior state and warns when the host is unreachable", {
-    tags: fixture.tags.core,
-  }, async () => {
+  test("keeps the prior state and warns when the host is unreachable", async () => {
     const initial = await created();
     const unreachableLogin = { ...stage().ssh, port: 1, connect_timeout: 2 };
     const schema = provider().schema.resources.get(row.type)!;

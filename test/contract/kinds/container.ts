@@ -12,7 +12,6 @@ const shows = (name: string, text: string) => `docker container inspect ${name} 
 const owned = (setting: string, value: Plain, byHand: string, text: string) => ({
   setting,
   lab: true,
-  ignoreOnly: setting !== "environment",
   settings: () => ({ ...container("owned"), [setting]: value }),
   byHand: () => `docker rm owned && docker ${byHand.replace(" ", " --name owned ")}`,
   theirs: () => shows("owned", text),

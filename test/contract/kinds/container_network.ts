@@ -10,7 +10,6 @@ const recreate = (name: string, flags: string) =>
 const owned = (settings: PlainObject, flags: string, text: string) => ({
   setting: Object.keys(settings)[0]!,
   lab: true,
-  ignoreOnly: !("labels" in settings),
   settings: () => ({ ...network("owned"), ...settings }),
   byHand: () => recreate("owned", flags),
   theirs: () => shows("owned", text),

@@ -8,7 +8,6 @@ const shows = (name: string, text: string) =>
 const owned = (setting: string, value: Plain, clause: string) => ({
   setting,
   lab: true,
-  ignoreOnly: setting !== "locked",
   settings: () => ({
     name: "owned",
     ...(setting === "plugin" ? { locked: true } : { password: "hush-hush" }),

@@ -8,7 +8,6 @@ const holds = (name: string, condition: string) =>
 const owned = (setting: string, value: Plain, byHand: string, theirs: string) => ({
   setting,
   lab: true,
-  ignoreOnly: setting !== "settings",
   settings: () => ({ name: "owned", [setting]: value }),
   byHand: () => psql(byHand),
   theirs: () => holds("owned", theirs),

@@ -19,18 +19,13 @@ function startProvider(): ReturnType<typeof createProvider> {
   return provider;
 }
 
-export function adoptionSuite(
-  stage: () => ContractHost,
-  cases: readonly LifecycleCase[],
-  tags: string[] = [],
-): void {
+export function adoptionSuite(stage: () => ContractHost, cases: readonly LifecycleCase[]): void {
   const rows = cases.filter(
     ({ type, vanish }) => vanish && "on_remove" in kinds.get(type)!.schema.attributes,
   );
 
   test.each(rows.map((row) => [`${row.type} ${row.title ?? ""}`.trim(), row] as const))(
     "%s fails instead of creating a missing object that the plan adopts",
-    { tags },
     async (_, { type, prepare, settings, vanish, proof }) => {
       const { ssh, shell, makeRoot } = stage();
       const root = await makeRoot();

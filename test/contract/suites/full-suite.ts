@@ -9,19 +9,15 @@ import { type CaseFixture, createCaseFixture } from "./case-fixture.ts";
 import { checkImport } from "./check-import.ts";
 import { checkKills } from "./check-kills.ts";
 
-export interface FullSuiteOptions extends Pick<ContractTestOptions, "getTags"> {
+export interface FullSuiteOptions extends Pick<ContractTestOptions, "isRepeated"> {
   /** Defines further tests for the first case of each kind that supports import. */
-  readonly defineImportTests?: (row: LifecycleCase, subject: () => CaseFixture) => void;
+  readonly defineImportTests?: (subject: () => CaseFixture) => void;
 }
 
-/**
- * Defines the lifecycle, import and kill tests for the given cases.
- * @param tags the Vitest tags of the import and kill tests
- */
+/** Defines the lifecycle, import and kill tests for the given cases. */
 export function fullSuite(
   stage: () => ContractHost,
   cases: readonly LifecycleCase[],
-  tags: string[] = [],
   { defineImportTests, ...options }: FullSuiteOptions = {},
 ): void {
   const sessions = createSessionPool();
@@ -29,14 +25,14 @@ export function fullSuite(
   const defineExtraTests = ({ row, root }: ContractTestFixture): void => {
     const kind = kinds.get(row.type)!;
     const subject = () => createCaseFixture(stage(), sessions, row, root());
-    if (kind.role === "step" && kind.imported && row === cases.find(({ type }) => type === row.type)) {
-      defineImportTests?.(row, subject);
-      test("is imported without being replaced, and kept when it is removed", { tags }, () =>
-        checkImport(subject()),
-      );
-    }
+    const isImported =
+      kind.role === "step" && kind.imported && row === cases.find(({ type }) => type === row.type);
+    if (isImported) defineImportTests?.(subject);
+    if (options.isRepeated?.(row)) return;
+    if (isImported)
+      test("is imported without being replaced, and kept when it is removed", () => checkImport(subject()));
     // This test repeats the life cycle once per write, which takes many minutes on the emulated virtual machine.
-    test("completes or undoes a run that was killed after any write", { tags, timeout: 1_200_000 }, () =>
+    test("completes or undoes a run that was killed after any write", { timeout: 1_200_000 }, () =>
       checkKills(subject()),
     );
   };

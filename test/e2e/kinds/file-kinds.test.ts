@@ -2,7 +2,6 @@
 import { beforeAll, describe, expect } from "vitest";
 import { defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import { lifecycleCases } from "../../contract/kinds.ts";
-import { allRepeated } from "../../contract/suites/repeat-tags.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { defaultProfile, selectedProfile } from "../../support/lab/profiles.ts";
 import { labContractSuite } from "../lab-contract.ts";
@@ -23,6 +22,6 @@ describeLab("files with busybox", () => {
     defineContractTests(
       stage,
       lifecycleCases.filter(({ type }) => /^conn3x_(file|directory|link|line)$/.test(type)),
-      { getTags: () => allRepeated },
+      { isRepeated: () => true },
     ));
 });
