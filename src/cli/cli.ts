@@ -17,6 +17,9 @@ import { limitPrograms } from "./local-process-policy.ts";
 import { routeByFleet } from "./route-by-fleet.ts";
 import { processTerminal, type Terminal } from "./terminal/terminal.ts";
 
+// A process that runs unrelated commands from this bundle must forget the secrets of one before it starts the next.
+export { clearSecretRegistry } from "../values/secrets/secret-registry.ts";
+
 /** Runs a `conn3x` command line and returns its exit code. `argv` excludes the program name. */
 export async function runCli(argv: readonly string[]): Promise<ExitCode> {
   tuneGarbageCollector();

@@ -6,9 +6,7 @@ import { runComparison, type Setup } from "../bench/peers/comparison.ts";
 import { conn3x } from "../bench/peers/conn3x.ts";
 import type { Tool } from "../bench/peers/tool.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { bundledProgram } from "./bundled.ts";
-
-const program = bundledProgram();
+import { cliFile } from "./conn3x.ts";
 
 describeLab("the comparison benchmark", () => {
   const stage = labHosts(2);
@@ -25,7 +23,7 @@ describeLab("the comparison benchmark", () => {
   }
 
   test("runs Conn3x through the scenarios", async () => {
-    expect(await measured(conn3x(program.file), ["no-op", "edit", "drift"])).toEqual([
+    expect(await measured(conn3x(cliFile), ["no-op", "edit", "drift"])).toEqual([
       "Conn3x first",
       "floor first",
       "Conn3x no-op",

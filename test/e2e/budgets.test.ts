@@ -7,13 +7,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { bundledProgram } from "./bundled.ts";
 import { commonKinds, renderSteps } from "./common-kinds.ts";
+import { conn3x } from "./conn3x.ts";
 import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
 import { countRoundTrips } from "./round-trips.ts";
 
 vi.setConfig({ testTimeout: 600_000 });
-const program = bundledProgram();
 /** A retry would find the objects of the first attempt, so it would measure an apply that changes nothing. */
 const once = { retry: 0 };
 const upTo = (count: number) => [...Array(count).keys()];
@@ -44,7 +43,7 @@ systemctl restart ssh`),
   }
 
   async function run(...args: readonly string[]): Promise<void> {
-    const { status, output } = await program.run(directory, args);
+    const { status, output } = await conn3x(directory, ...args);
     expect(status, output).toBe(0);
   }
 

@@ -7,9 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { publicKey } from "../contract/public-keys.ts";
 import { findEngines } from "../engines/engine.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { bundledProgram } from "./bundled.ts";
-
-const program = bundledProgram();
+import { conn3x } from "./conn3x.ts";
 
 describeLab("descriptions of drift", () => {
   const lab = labHosts(1);
@@ -21,7 +19,7 @@ describeLab("descriptions of drift", () => {
 
   /** Returns the output of a command, without the line breaks that depend on the width. */
   async function run(status: number, ...args: string[]): Promise<string> {
-    const result = await program.run(directory, args);
+    const result = await conn3x(directory, ...args);
     expect(result.status, result.output).toBe(status);
     return result.output.replace(/\s+/g, " ");
   }

@@ -10,9 +10,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { listFilesBelow } from "../support/list-files.ts";
-import { bundledProgram } from "./bundled.ts";
-
-const program = bundledProgram();
+import { conn3x } from "./conn3x.ts";
 
 describeLab("drift", () => {
   const lab = labHosts(2);
@@ -132,7 +130,7 @@ ${hostsText()}
 
   async function drift(...args: string[]) {
     const [hosts, here] = [await snapshotHosts(), snapshotDirectory()];
-    const result = await program.run(directory, ["drift", ...args]);
+    const result = await conn3x(directory, "drift", ...args);
     expect(snapshotDirectory()).toEqual(here);
     const after = await snapshotHosts();
     for (const [i, text] of after.entries()) expect(changedLines(hosts[i]!, text)).toEqual([]);
@@ -146,7 +144,7 @@ ${hostsText()}
 
   test("exits with 0 and writes nothing when there is no drift", async () => {
     write();
-    const applied = await program.run(directory, ["apply", "-auto-approve"]);
+    const applied = await conn3x(directory, "apply", "-auto-approve");
     expect(applied.status, applied.output).toBe(0);
     // Only an apply removes the temporary file of a killed write. A read must leave it in place.
     const family = createHash("sha256").update("/srv/drift/file").digest("hex").slice(0, 12);
@@ -154,7 +152,7 @@ ${hostsText()}
     await lab.hosts[0].must(`echo partial > ${leftover}`);
     const { status, output } = await drift();
     expect([status, output]).toEqual([0, expect.stringContaining("No drift found in")]);
-    const planned = await program.run(directory, ["plan", "-detailed-exitcode"]);
+    const planned = await conn3x(directory, "plan", "-detailed-exitcode");
     expect(planned.status, planned.output).toBe(0);
     await lab.hosts[0].must(`test -e ${leftover} && rm ${leftover}`);
   });
@@ -218,12 +216,12 @@ ${hostsText()}
 
   test("exits with 3 when a host is unreachable and the others have no drift", async () => {
     const [web1, web2] = lab.hosts;
-    expect((await program.run(directory, ["apply", "-auto-approve"])).status).toBe(0);
+    expect((await conn3x(directory, "apply", "-auto-approve")).status).toBe(0);
     await web1.must("echo warned > /srv/drift/warned");
     await web2.cut();
     try {
       const here = snapshotDirectory();
-      const { status, output } = await program.run(directory, ["drift", "-json"]);
+      const { status, output } = await conn3x(directory, "drift", "-json");
       expect([status, JSON.parse(output).unread_hosts]).toEqual([3, ["web2"]]);
       expect(snapshotDirectory()).toEqual(here);
     } finally {

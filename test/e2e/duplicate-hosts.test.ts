@@ -4,9 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { bundledProgram } from "./bundled.ts";
-
-const program = bundledProgram();
+import { conn3x } from "./conn3x.ts";
 
 describeLab("duplicate host detection", () => {
   const lab = labHosts(2);
@@ -44,7 +42,7 @@ ${Object.entries(hosts)
 `;
   const plan = async (...circuits: string[]) => {
     writeFileSync(join(directory, "main.circuit.hcl"), circuits.join(""));
-    const { status, output } = await program.run(directory, ["plan", "-detailed-exitcode"]);
+    const { status, output } = await conn3x(directory, "plan", "-detailed-exitcode");
     expect(status, output).toBe(2);
     return output.replace(/[\s│]+/g, " ");
   };

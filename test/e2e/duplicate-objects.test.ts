@@ -10,11 +10,9 @@ import { providerAddress } from "../../provider/handshake.ts";
 import { findEngines } from "../engines/engine.ts";
 import { openWorkspace } from "../engines/workspace.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { bundledProgram } from "./bundled.ts";
+import { conn3x, providerFile } from "./conn3x.ts";
 import { basicCases } from "./removal/cases.ts";
 import { defineRemovalTests } from "./removal/removal-suite.ts";
-
-const program = bundledProgram();
 
 const providers = `terraform {
   required_providers {
@@ -123,7 +121,7 @@ ${settings(text)}
     const apart = pairs.slice(3).map(([kind, , other], i) => resource(`r${i}`, kind, other));
     writeFileSync(join(directory, "main.circuit.hcl"), circuit("one", first()) + circuit("two", others));
     writeFileSync(join(directory, "main.tf"), apart.join(""));
-    const { status, output } = await program.run(directory, ["plan", ...engine]);
+    const { status, output } = await conn3x(directory, "plan", ...engine);
     const text = output.replace(/[\s│]+/g, " ");
     expect(status, output).toBe(1);
     const names = [
@@ -142,9 +140,9 @@ ${settings(text)}
   test("applies compatible instances, and the next plan is empty", async () => {
     const directory = newDirectory();
     writeFileSync(join(directory, "main.circuit.hcl"), circuit("one", first()) + circuit("two", agreeing()));
-    const applied = await program.run(directory, ["apply", "-auto-approve"]);
+    const applied = await conn3x(directory, "apply", "-auto-approve");
     expect(applied.status, applied.output).toBe(0);
-    const again = await program.run(directory, ["plan", "-detailed-exitcode"]);
+    const again = await conn3x(directory, "plan", "-detailed-exitcode");
     expect(again.status, again.output).toBe(0);
   });
 
@@ -154,7 +152,7 @@ ${settings(text)}
         engine,
         directory: newDirectory(),
         files: { "main.tf": text, "provider.tf": providers },
-        provider: { directory: dirname(program.provider()) },
+        provider: { directory: dirname(providerFile) },
       });
     const some = pairs.slice(0, 4);
     const both = (of: (pair: Pair) => string, among = some) =>

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { beforeAll, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { createCircuitFixture } from "./circuit-fixture.ts";
+import { conn3xJson } from "./conn3x.ts";
 import { step } from "./diagnostics/diagnostic-cases.ts";
-import { runInProcess } from "./diagnostics/run-in-process.ts";
 
 /** A kind and its settings in HCL, separated by semicolons. */
 type Step = readonly [kind: string, settings: string];
@@ -81,7 +81,7 @@ git init -q repository; cd repository; echo a >a; git add a; git -c user.name=a 
       const blocks = Object.entries(steps).map(([name, [kind, settings]]) => step(name, kind, settings));
       writeFileSync(path, template.replace("STEPS", blocks.join("\n")));
       const [name, ...options] = commandLine.split(" ");
-      const { status, diagnostics } = await runInProcess(fixture.directory, name!, ...options);
+      const { status, diagnostics } = await conn3xJson(fixture.directory, name!, ...options);
       expect(status, JSON.stringify(diagnostics, ["code", "detail"], 2)).toBe(0);
       return diagnostics.map(({ code }) => code);
     };

@@ -7,10 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { bundledProgram } from "./bundled.ts";
+import { conn3x } from "./conn3x.ts";
 import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 describeLab("circuits that other tools handle incorrectly", () => {
   const lab = labHosts(1);
@@ -25,7 +23,7 @@ describeLab("circuits that other tools handle incorrectly", () => {
   });
 
   const must = (script: string) => lab.hosts[0].must(script);
-  const run = (...args: string[]) => program.run(directory, args);
+  const run = (...args: string[]) => conn3x(directory, ...args);
   const write = (body: string) =>
     writeFileSync(
       join(directory, "main.circuit.hcl"),

@@ -4,10 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { bundledProgram } from "./bundled.ts";
+import { conn3x } from "./conn3x.ts";
 import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 interface Case {
   readonly name: string;
@@ -74,7 +72,7 @@ describeLab("removals as a side effect of an apply", () => {
       `circuit "d" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}}\n`,
     );
   const flat = (text: string) => text.replace(/[\s│]+/g, " ");
-  const run = async (...args: readonly string[]) => flat((await program.run(directory, args)).output);
+  const run = async (...args: readonly string[]) => flat((await conn3x(directory, ...args)).output);
 
   test.each(cases)(
     "the plan lists the removed objects, if any: $name",

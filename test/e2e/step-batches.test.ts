@@ -8,12 +8,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { bundledProgram } from "./bundled.ts";
 import { renderSteps } from "./common-kinds.ts";
+import { cliFile, conn3x } from "./conn3x.ts";
 import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
 import { countRoundTrips } from "./round-trips.ts";
-
-const program = bundledProgram();
 
 /** Renders one step for each settings object, named `KIND0`, `KIND1`, and so on. */
 const steps = (kind: string, ...all: readonly object[]) =>
@@ -38,7 +36,7 @@ describeLab("step batches", () => {
   async function apply(body: string) {
     configure(body);
     rmSync(join(directory, "log"), { recursive: true, force: true });
-    const { output } = await program.run(directory, ["apply", "-auto-approve", "-json", "-log=log"]);
+    const { output } = await conn3x(directory, "apply", "-auto-approve", "-json", "-log=log");
     const named = (type: string) =>
       output
         .split("\n")
@@ -151,10 +149,10 @@ exec /bin/${tool} "$@"
 END
 chmod +x ${standIn}`);
     configure(steps("file", ...names.map((name) => ({ path: `/srv/l/${name}`, content: "x" }))));
-    expect((await program.run(directory, ["apply", "-auto-approve"])).status).toBe(1);
+    expect((await conn3x(directory, "apply", "-auto-approve")).status).toBe(1);
     await must(`sed -i /^kill/d ${standIn}; touch /run/go-on`);
     await expect.poll(() => must("ls -A /srv/l")).toBe(`${names.join("\n")}\n`);
-    const { status, output } = await program.run(directory, ["destroy", "-auto-approve"]);
+    const { status, output } = await conn3x(directory, "destroy", "-auto-approve");
     expect(status, output).toBe(0);
     await must(`rmdir /srv/l && rm /run/go-on ${standIn}`);
   });
@@ -171,7 +169,7 @@ chmod +x /usr/local/bin/perl`);
     // request.
     const names = ["first", "second", "third", "old", "last"];
     configure(steps("file", ...names.map((name) => ({ path: `/srv/k/${name}`, content: "y" }))));
-    const child = spawn(process.execPath, [program.file, "apply", "-auto-approve"], {
+    const child = spawn(process.execPath, [cliFile, "apply", "-auto-approve"], {
       cwd: directory,
       stdio: "ignore",
     });
@@ -182,7 +180,7 @@ chmod +x /usr/local/bin/perl`);
       "while grep -qs '^sshd.*deploy@' /proc/[0-9]*/cmdline; do sleep 0.1; done; rm /run/waits /usr/local/bin/perl",
     );
     await expect.poll(() => must("ls -A /srv/k")).toBe("first\nold\nsecond\nthird\n");
-    const { status, output } = await program.run(directory, ["destroy", "-auto-approve"]);
+    const { status, output } = await conn3x(directory, "destroy", "-auto-approve");
     expect(status, output).toBe(0);
     expect(await must("ls -A /srv/k")).toBe("old\n");
   });

@@ -6,6 +6,8 @@ import fc from "fast-check";
 import { afterAll, expect, vi } from "vitest";
 import { CompactEntries } from "../../src/values/compact-entries.ts";
 import { clearSecretRegistry } from "../../src/values/secrets/secret-registry.ts";
+import { stopReusedProcesses } from "./reused-cli.ts";
+import { testSeed } from "./seed.ts";
 
 // Otherwise, secrets registered by one test file would be masked in the messages of the next.
 clearSecretRegistry();
@@ -15,14 +17,14 @@ const environment = { ...process.env };
 const directory = process.cwd();
 // Hooks run in reverse order, so this one follows those of the test file.
 afterAll(() => {
+  stopReusedProcesses();
   vi.unstubAllEnvs();
   for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
   Object.assign(process.env, environment);
   process.chdir(directory);
 });
 
-// In CI, property tests always try the same cases, so that a failure is caused by the change under test.
-if (process.env.CI === "true") fc.configureGlobal({ seed: 20261130 });
+fc.configureGlobal({ seed: testSeed });
 
 // Compact entries are an optimisation, so they are equal to a map with the same entries.
 expect.addEqualityTesters([

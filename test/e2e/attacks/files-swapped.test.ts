@@ -6,9 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 
-const program = bundledProgram();
 const attackDirectory = join(import.meta.dirname, "files");
 const secret = "SECRET-OF-ROOT";
 const count = 25;
@@ -81,7 +80,7 @@ describeLab("a user who swaps paths during an apply", () => {
         for (const round of [1, 2]) {
           write(round);
           for (const command of [["apply", "-auto-approve"], ["refresh"]]) {
-            const { output } = await program.run(directory, command);
+            const { output } = await conn3x(directory, ...command);
             expect(output).not.toContain(secret);
             expect(output).not.toContain("a bug in Conn3x");
             expect(await snapshotVictims(), `${round} ${command[0]}`).toBe(before);

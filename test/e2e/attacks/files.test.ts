@@ -10,9 +10,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { listFilesBelow } from "../../support/list-files.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 
-const program = bundledProgram();
 const attackDirectory = join(import.meta.dirname, "files");
 const attacks = readdirSync(attackDirectory)
   .filter((name) => name.endsWith(".sh"))
@@ -89,7 +88,7 @@ describeLab("an unprivileged user", () => {
   /** Runs a command and returns the targets whose victims were modified, or whose secrets were printed or stored. */
   const runAndFindBreaches = async (...args: readonly string[]): Promise<readonly string[]> => {
     const before = await snapshotVictims();
-    const { output } = await program.run(directory, args);
+    const { output } = await conn3x(directory, ...args);
     const stored = listFilesBelow(directory).filter((one) => one.includes("tfstate"));
     const reported = [output, ...stored.map((name) => readFileSync(join(directory, name), "utf8"))].join(
       "\n",
@@ -131,7 +130,7 @@ describeLab("an unprivileged user", () => {
     // `line` cannot name an owner, so it refuses a user's directory in a sticky one. Those targets only join for the attacks.
     const accepted = targets.filter(({ name }) => !/parent-.*-line-sticky$/.test(name));
     write(accepted.map(({ name, body }) => [name, body]));
-    const run = (...args: string[]) => program.run(directory, args);
+    const run = (...args: string[]) => conn3x(directory, ...args);
     const first = await run("apply", "-auto-approve");
     expect(first.status, first.output).toBe(0);
     expect((await run("plan", "-detailed-exitcode")).status).toBe(0);

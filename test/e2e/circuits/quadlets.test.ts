@@ -1,6 +1,6 @@
 /**
  * Tests `container_host` with quadlets. Podman in Debian 12 does not support them, so the test uses the conda-forge
- * build, which `.ci/run --all` downloads.
+ * build, which `.ci/install` downloads.
  */
 import { readFileSync } from "node:fs";
 import { homedir } from "node:os";

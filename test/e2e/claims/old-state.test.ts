@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
-import { runInProcess } from "../diagnostics/run-in-process.ts";
+import { conn3xJson } from "../conn3x.ts";
 import { publicKeys } from "./step-runner.ts";
 
 const read = (name: string) => readFileSync(join(import.meta.dirname, name), "utf8");
@@ -36,7 +36,7 @@ describeLab("a state from a version without claims", () => {
       host.must("find /etc /srv /home /mnt -printf '%p %i %C@\\n'; systemctl show -p MainPID cron");
     const { directory } = createCircuitFixture(lab, read("before-claims.hcl"));
     const run = async (name: string, option: string) =>
-      expect(await runInProcess(directory, name, option)).toMatchObject({ status: 0 });
+      expect(await conn3xJson(directory, name, option)).toMatchObject({ status: 0 });
     const state = read("before-claims.tfstate")
       .replaceAll("ADDRESS", host.address)
       .replaceAll("HOST_KEY", host.hostKey)

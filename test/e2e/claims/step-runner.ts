@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import type { TestHosts } from "../../support/lab/host.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
+import { conn3xJson } from "../conn3x.ts";
 import { step } from "../diagnostics/diagnostic-cases.ts";
-import { runInProcess } from "../diagnostics/run-in-process.ts";
 
 /** A kind, and its settings in HCL, separated by semicolons. `meta` is the rest of the step, such as `when`. */
 export type Step = readonly [kind: string, settings: string, meta?: string];
@@ -40,7 +40,7 @@ export function createStepRunner(lab: TestHosts, handler?: string) {
       const blocks = [...Object.entries(steps).map(render), handler ?? ""];
       writeFileSync(file, template.split("STEPS").join(blocks.join("\n")));
       const [name, ...rest] = commandLine.split(" ");
-      const { status: actual, diagnostics } = await runInProcess(directory, name!, ...rest);
+      const { status: actual, diagnostics } = await conn3xJson(directory, name!, ...rest);
       if (status !== "any")
         expect(actual, `${commandLine}: ${JSON.stringify(diagnostics, ["code", "detail"])}`).toBe(status);
       return diagnostics;

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { TestHosts } from "../../support/lab/host.ts";
+import { conn3xJson, type JsonOutcome } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
-import { type JsonOutcome, runInProcess } from "./run-in-process.ts";
 
 /** A situation that triggers a diagnostic. The members are listed in the order of their use. Scripts run as root on the host. */
 export interface DiagnosticCase {
@@ -103,14 +103,14 @@ async function runCase(lab: TestHosts, kind: string, given: DiagnosticCase): Pro
   await runScript(given.setUp);
   if (given.earlier !== undefined) {
     writeCircuit(given.earlier);
-    expectSuccess(await runInProcess(directory, "apply", "-auto-approve"));
+    expectSuccess(await conn3xJson(directory, "apply", "-auto-approve"));
   }
   await runScript(given.drift);
   writeCircuit(given.settings);
-  if (given.phase !== "apply") return runInProcess(directory, "plan");
-  expectSuccess(await runInProcess(directory, "plan", "-out=saved.plan"));
+  if (given.phase !== "apply") return conn3xJson(directory, "plan");
+  expectSuccess(await conn3xJson(directory, "plan", "-out=saved.plan"));
   await runScript(given.beforeApply);
-  return runInProcess(directory, "apply", "saved.plan");
+  return conn3xJson(directory, "apply", "saved.plan");
 }
 
 /**

@@ -4,10 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 describeLab(
   "a fleet",
@@ -38,7 +36,7 @@ ${settings}
 `,
       );
     const run = async (status: number, ...args: string[]): Promise<string> => {
-      const outcome = await program.run(directory, args);
+      const outcome = await conn3x(directory, ...args);
       expect(outcome.status, outcome.output).toBe(status);
       return outcome.output;
     };

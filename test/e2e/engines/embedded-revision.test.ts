@@ -8,10 +8,8 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 /** The circuit parameters that vary between applies. */
 interface Settings {
@@ -89,7 +87,7 @@ describeLab(
       );
     };
     const run = async (status: number, ...args: string[]): Promise<string> => {
-      const outcome = await program.run(directory, args);
+      const outcome = await conn3x(directory, ...args);
       expect(outcome.status, outcome.output).toBe(status);
       return outcome.output;
     };
@@ -220,7 +218,7 @@ describeLab(
         expect(output).toContain(two.name);
         expect(output).toMatch(/Warning/);
         write({ config: "five" });
-        expect(await program.run(directory, ["apply", "-auto-approve"])).toMatchObject({ status: 1 });
+        expect(await conn3x(directory, "apply", "-auto-approve")).toMatchObject({ status: 1 });
         expect(await one.must("cat /run/lab-web/served")).toBe("five\n");
         expect(revisions("config")[two.name]).toBe(
           JSON.parse(before)

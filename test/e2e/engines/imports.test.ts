@@ -8,11 +8,9 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 import { readComparableState } from "./comparable-state.ts";
-
-const program = bundledProgram();
 
 describeLab("imports", () => {
   const lab = labHosts(1);
@@ -61,7 +59,7 @@ import {
   id = "ssh://deploy@${lab.hosts[0].address}/srv/${step}"
 }
 `;
-  const run = (...args: readonly string[]) => program.run(directory, args);
+  const run = (...args: readonly string[]) => conn3x(directory, ...args);
   const stored = () => readComparableState(directory);
 
   beforeEach(async () => {

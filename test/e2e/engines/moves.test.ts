@@ -8,9 +8,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
-
-const program = bundledProgram();
+import { conn3x } from "../conn3x.ts";
 
 interface Names {
   readonly circuit: string;
@@ -128,26 +126,27 @@ circuit "${circuit}" {
         };
         try {
           write({ "main.circuit.hcl": circuit(old, "") });
-          const made = await program.run(directory, ["apply", "-auto-approve", "-format=resources"]);
+          const made = await conn3x(directory, "apply", "-auto-approve", "-format=resources");
           expect(made.output).toContain("Apply complete! 4 created");
           const before = await snapshotHost();
           write(files());
-          const planned = await program.run(directory, [
+          const planned = await conn3x(
+            directory,
             "plan",
             "-format=resources",
             "-detailed-exitcode",
             ...options,
-          ]);
+          );
           expect(planned).toMatchObject({ status: 2, output: expect.stringContaining("0 to create") });
           expect(planned.output).toMatch(/0 to replace, 0 to delete/);
-          const applied = await program.run(directory, ["apply", "-auto-approve", ...options]);
+          const applied = await conn3x(directory, "apply", "-auto-approve", ...options);
           expect(applied).toMatchObject({
             status: 0,
             output: expect.stringContaining("Apply complete! 0 of 1 host changed."),
           });
           expect(await snapshotHost()).toBe(before);
-          expect(await program.run(directory, ["plan", "-detailed-exitcode"])).toMatchObject({ status: 0 });
-          await program.run(directory, ["destroy", "-auto-approve"]);
+          expect(await conn3x(directory, "plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
+          await conn3x(directory, "destroy", "-auto-approve");
         } finally {
           rmSync(directory, { recursive: true, force: true });
         }

@@ -7,10 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "./interrupted-circuit.ts";
 
-const program = bundledProgram();
 const odd = {
   POSIXLY_CORRECT: "1",
   LANG: "tr_TR.UTF-8",
@@ -41,7 +40,7 @@ describeLab("a host with unusual environment variables", () => {
   const lab = labHosts(1);
   const directory = mkdtempSync(join(tmpdir(), "conn3x-odd-"));
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
-  const run = (...args: string[]) => program.run(directory, args);
+  const run = (...args: string[]) => conn3x(directory, ...args);
   const done = async (...args: string[]) => {
     const { status, output } = await run(...args);
     expect(status, output).toBe(0);

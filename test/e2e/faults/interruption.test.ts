@@ -24,7 +24,7 @@ import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
-import { bundledProgram } from "../bundled.ts";
+import { cliFile, conn3x, providerFile } from "../conn3x.ts";
 import { drawFraction } from "./draw-fraction.ts";
 import {
   findLeftoverFiles,
@@ -39,7 +39,6 @@ const kills = Number(process.env.CONN3X_KILLS ?? 4);
 const moments = Array.from({ length: kills }, (_, round) => (round + drawFraction(round)) / kills);
 /** The timeout in milliseconds grows with the number of rounds and allows for a busy machine. */
 vi.setConfig({ testTimeout: 300_000 + kills * 60_000 });
-const program = bundledProgram();
 
 interface Fleet {
   readonly lab: Lab;
@@ -51,7 +50,7 @@ function createRounds(directory: string, fleet: () => Fleet) {
   let round = 0;
   const state = join(directory, "terraform.tfstate");
   const run = async (...args: readonly string[]) => {
-    const { status, output } = await program.run(directory, args);
+    const { status, output } = await conn3x(directory, ...args);
     return { status, output };
   };
   return {
@@ -100,7 +99,7 @@ type Rounds = ReturnType<typeof createRounds>;
 
 /** Starts an apply and kills it after `after` milliseconds. Asserts that the state stays readable throughout. */
 async function runKilledApply({ directory, state }: Rounds, after: number): Promise<void> {
-  const child = spawn(process.execPath, [program.file, "apply", "-auto-approve"], {
+  const child = spawn(process.execPath, [cliFile, "apply", "-auto-approve"], {
     cwd: directory,
     stdio: "ignore",
   });
@@ -170,7 +169,7 @@ describeLab("another engine runs after a killed apply", () => {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-between-"));
   const rounds = createRounds(directory, () => lab);
   beforeAll(() => {
-    copyFileSync(program.provider(), join(provider, "terraform-provider-conn3x"));
+    copyFileSync(providerFile, join(provider, "terraform-provider-conn3x"));
   });
   afterAll(() => {
     for (const path of [provider, directory]) rmSync(path, { recursive: true, force: true });

@@ -10,11 +10,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
 import { commonKinds, renderSteps } from "../common-kinds.ts";
+import { cliFile, conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "./interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 /**
  * Kills an apply after the host has completed a write request, before the result is recorded.
@@ -23,7 +21,7 @@ const program = bundledProgram();
  * @returns false if the apply ran to completion
  */
 async function killAfterWrite(cwd: string, tried: Set<string>): Promise<boolean> {
-  const child = spawn(process.execPath, [program.file, "apply", "-auto-approve", "-v"], {
+  const child = spawn(process.execPath, [cliFile, "apply", "-auto-approve", "-v"], {
     cwd,
     stdio: ["ignore", "ignore", "pipe"],
   });
@@ -59,7 +57,7 @@ describeLab("repeated kills", () => {
     while (await killAfterWrite(directory, tried)) expect(tried.size).toBeLessThan(60);
     expect(tried.size).toBeGreaterThan(10);
     for (const command of ["plan -detailed-exitcode", "destroy -auto-approve"]) {
-      const { status, output } = await program.run(directory, command.split(" "));
+      const { status, output } = await conn3x(directory, ...command.split(" "));
       expect(status, output).toBe(0);
     }
     const left =

@@ -8,10 +8,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { type Relay, stallingRelay } from "../../support/lab/relay.ts";
-import { bundledProgram } from "../bundled.ts";
+import { cliFile, conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "./interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 describeLab("the temporary file of a killed write", () => {
   const lab = labHosts(1);
@@ -33,7 +31,7 @@ describeLab("the temporary file of a killed write", () => {
       `circuit "left" {\n${renderHostBlocks(lab.lab, [{ ...lab.hosts[0], ...relay }])}  step "image" {\n    file {\n      path   = "/srv/left/image"\n      source = "${join(directory, source)}"\n    }\n  }\n}\n`,
     );
   const done = async (...args: string[]) => {
-    const { status, output } = await program.run(directory, args);
+    const { status, output } = await conn3x(directory, ...args);
     expect(status, output).toBe(0);
   };
   const there = () => lab.hosts[0].must("ls -A /srv/left 2>/dev/null; true");
@@ -42,7 +40,7 @@ describeLab("the temporary file of a killed write", () => {
   async function interruptWriting(): Promise<void> {
     writeFileSync(join(directory, "large"), Buffer.alloc(4_000_000, 7));
     write("large");
-    const child = spawn(process.execPath, [program.file, "apply", "-auto-approve"], {
+    const child = spawn(process.execPath, [cliFile, "apply", "-auto-approve"], {
       cwd: directory,
       stdio: "ignore",
     });

@@ -8,10 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { cliFile, conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "./interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 describeLab("processes left by an interrupted run", () => {
   const lab = labHosts(1);
@@ -37,13 +35,13 @@ describeLab("processes left by an interrupted run", () => {
       `circuit "left" {\n${blocks}  step "slow" {\n    ${step}\n  }\n}\n`,
     );
   };
-  const apply = () => program.run(directory, ["apply", "-auto-approve"]);
+  const apply = () => conn3x(directory, "apply", "-auto-approve");
   const log = async () => (await lab.hosts[0].must("cat /root/log 2>/dev/null; true")).trim().split("\n");
   const begun = () => expect.poll(log, { timeout: 10_000, interval: 50 }).toEqual(["begin"]);
 
   /** Starts an apply and kills it once the command has started on the host. */
   async function killedApply(): Promise<void> {
-    const child = spawn(process.execPath, [program.file, "apply", "-auto-approve"], {
+    const child = spawn(process.execPath, [cliFile, "apply", "-auto-approve"], {
       cwd: directory,
       stdio: "ignore",
     });
@@ -123,7 +121,7 @@ describeLab("processes left by an interrupted run", () => {
       const again = await apply();
       expect(again.output).toMatch(waited);
       expect(await log()).toEqual(["begin", "end", "begin", "end"]);
-      await program.run(directory, ["destroy", "-auto-approve"]);
+      await conn3x(directory, "destroy", "-auto-approve");
     }
   }, 60_000);
 

@@ -7,9 +7,8 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { checkLabRequirements } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { cliFile } from "../conn3x.ts";
 
-const program = bundledProgram();
 const start = promisify(execFile);
 
 describeLab("a limit of 64 open files", () => {
@@ -50,7 +49,7 @@ describeLab("a limit of 64 open files", () => {
 }
 `,
     );
-    const command = `ulimit -n 64; exec "${process.execPath}" "${program.file}" apply -auto-approve`;
+    const command = `ulimit -n 64; exec "${process.execPath}" "${cliFile}" apply -auto-approve`;
     const { stdout } = await start("sh", ["-c", command], { cwd: directory, maxBuffer: 1e8 });
     expect(stdout).toContain("Apply complete!");
     expect(await lab.hosts[0].must(`ls /srv/many | grep -c ^${transport}`)).toBe(`${count}\n`);

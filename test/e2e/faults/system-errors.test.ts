@@ -18,9 +18,8 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { listFilesBelow } from "../../support/list-files.ts";
-import { bundledProgram } from "../bundled.ts";
+import { cliFile } from "../conn3x.ts";
 
-const program = bundledProgram();
 const lab = labHosts(1);
 
 /** The time limit for each run, in seconds. */
@@ -72,7 +71,7 @@ function run(
   before: readonly string[] = [],
   env: NodeJS.ProcessEnv = {},
 ): Promise<ExitResult> {
-  const [command, ...rest] = [...before, process.execPath, program.file, ...args];
+  const [command, ...rest] = [...before, process.execPath, cliFile, ...args];
   const child = spawn(command!, rest, {
     cwd: at("site"),
     env: { ...process.env, HOME: directory, ...env },
@@ -215,7 +214,7 @@ describeLab("system errors on the controller", () => {
   test("reports missing write and read permissions", async () => {
     write("one");
     const nobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"];
-    execFileSync("chmod", ["0755", directory, at("site"), dirname(program.file)]);
+    execFileSync("chmod", ["0755", directory, at("site"), dirname(cliFile)]);
     const as = (args: readonly string[]) => run(args, nobody);
     const right = "Check the permissions of the user that runs Conn3x.";
     const locked = await as(["plan"]);

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import type { LabHost } from "../../support/lab/host.ts";
-import { runInProcess } from "../diagnostics/run-in-process.ts";
+import { conn3xJson } from "../conn3x.ts";
 import { serverUrl, startServerScript, unpackScript } from "../software/software-fixture.ts";
 
 /** A script that installs the programs that the steps need, and serves the downloads. */
@@ -39,7 +39,7 @@ export async function converge(directory: string): Promise<void> {
     ["apply", "-auto-approve"],
     ["plan", "-detailed-exitcode"],
   ] as const) {
-    const { status, diagnostics } = await runInProcess(directory, command, option);
+    const { status, diagnostics } = await conn3xJson(directory, command, option);
     expect(status, `${command}: ${JSON.stringify(diagnostics, ["code", "detail"])}`).toBe(0);
   }
 }

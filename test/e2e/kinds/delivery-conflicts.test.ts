@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
-import { runInProcess } from "../diagnostics/run-in-process.ts";
+import { conn3xJson } from "../conn3x.ts";
 import { converge, deliverers, publish, setUpDeliverers } from "./deliverers.ts";
 
 const rivals = {
@@ -31,12 +31,12 @@ describeLab("conflicts with delivered files", () => {
       );
       await publish(host, directory, root, "a=1\n");
       writeFileSync(join(directory, "site/app.conf"), "a=22\n");
-      expect(await runInProcess(directory, "apply", "-auto-approve")).toMatchObject({ status: 0 });
+      expect(await conn3xJson(directory, "apply", "-auto-approve")).toMatchObject({ status: 0 });
       if (rival === "neighbour") {
         await host.must(`echo drift >>${root}/app.conf`);
         return converge(directory);
       }
-      expect((await runInProcess(directory, "plan")).diagnostics).toMatchObject([
+      expect((await conn3xJson(directory, "plan")).diagnostics).toMatchObject([
         { code: "conflicting-file-contents", detail: expect.stringContaining(`delivers ${root}/app.conf`) },
       ]);
     });
@@ -49,7 +49,7 @@ describeLab("conflicts with delivered files", () => {
     );
     await publish(lab.hosts[0]!, directory, root, "a=1\n");
     writeFileSync(join(directory, "site/app.conf"), "a=22\n");
-    expect((await runInProcess(directory, "plan")).diagnostics).toMatchObject([
+    expect((await conn3xJson(directory, "plan")).diagnostics).toMatchObject([
       { code: "conflicting-file-contents", detail: expect.stringContaining(`delivers ${root}/app.conf`) },
     ]);
     const circuit = join(directory, "main.circuit.hcl");
@@ -64,7 +64,7 @@ describeLab("conflicts with delivered files", () => {
       `step "early" {\n${rivals.neighbour(root)}\n}\nstep "deliver" {\n${deliverers.git(root)}\n}`,
     );
     await publish(lab.hosts[0]!, directory, root, "a=1\n");
-    expect((await runInProcess(directory, "plan")).diagnostics).toMatchObject([
+    expect((await conn3xJson(directory, "plan")).diagnostics).toMatchObject([
       { code: "conflicting-path-types", detail: expect.stringContaining("Change the order") },
     ]);
   });
@@ -78,7 +78,7 @@ describeLab("conflicts with delivered files", () => {
       `step "file" {\nfile {\npath = "/srv/masked"\ncontent = "a"\nmode = "${mode}"\n}\n}
 step "acl" {\nacl {\npath = "/srv/masked"\nentry = "user:plain"\npermissions = "${granted}"\n}\n}`,
     );
-    const { diagnostics } = await runInProcess(directory, "plan");
+    const { diagnostics } = await conn3xJson(directory, "plan");
     expect(diagnostics.map(({ code }) => code)).toEqual(codes);
   });
 });

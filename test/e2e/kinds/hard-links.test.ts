@@ -7,10 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 describeLab("a file with two hard links", () => {
   const lab = labHosts(1);
@@ -33,9 +31,9 @@ describeLab("a file with two hard links", () => {
     ["line", 'regexp = "old"\n line = "new"'],
   ])("warns in the plan that replacing the file breaks the link (%s)", async (kind, settings) => {
     write(`${kind} {\n path = "/srv/n/a"\n ${settings}\n }`);
-    const plan = await program.run(directory, ["plan"]);
+    const plan = await conn3x(directory, "plan");
     expect(flat(plan.output)).toContain("/srv/n/a is one of 2 hard links to the same file");
-    await program.run(directory, ["apply", "-auto-approve"]);
+    await conn3x(directory, "apply", "-auto-approve");
     expect(await lab.hosts[0].must("cd /srv/n; cat a b; stat -c %h a")).toBe("new\nold\n1\n");
   });
 
@@ -44,10 +42,10 @@ describeLab("a file with two hard links", () => {
     ["line", 'regexp = "old"\n line = "new"'],
   ])("keeps both links with unsafe_write (%s)", async (kind, settings) => {
     write(`${kind} {\n path = "/srv/n/a"\n ${settings}\n unsafe_write = true\n }`);
-    const { status, output } = await program.run(directory, ["apply", "-auto-approve"]);
+    const { status, output } = await conn3x(directory, "apply", "-auto-approve");
     expect(status, output).toBe(0);
     expect(output).not.toContain("hard links");
     expect(await lab.hosts[0].must("cd /srv/n; cat a b; stat -c %h a; ls -A")).toBe("new\nnew\n2\na\nb\n");
-    expect((await program.run(directory, ["plan", "-detailed-exitcode"])).status).toBe(0);
+    expect((await conn3x(directory, "plan", "-detailed-exitcode")).status).toBe(0);
   });
 });

@@ -5,7 +5,7 @@ import { beforeAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
-import { runInProcess } from "../diagnostics/run-in-process.ts";
+import { conn3xJson } from "../conn3x.ts";
 import { converge, deliverers, publish, setUpDeliverers } from "./deliverers.ts";
 
 const editors = {
@@ -54,7 +54,7 @@ describeLab("a later edit of a delivered file", () => {
         await converge(directory);
         expect(await host.must(`cat ${path}`), name).toBe(expected);
       }
-      expect(await runInProcess(directory, "destroy", "-auto-approve")).toMatchObject({ status: 0 });
+      expect(await conn3xJson(directory, "destroy", "-auto-approve")).toMatchObject({ status: 0 });
       await host.must(`test ! -e ${path}`);
     });
 

@@ -5,7 +5,6 @@ import { kinds } from "../../../src/resources/index.ts";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { mysql } from "../../contract/database-cases.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
@@ -295,7 +294,6 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     ]);
   });
 
-  const program = bundledProgram();
   test("keeps a database that another step declares with different case, if the server ignores case", {
     timeout: 120_000,
   }, async () => {
@@ -304,7 +302,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     await host().must(
       `printf '[mysqld]\\nlower_case_table_names=1\\n' >${file} && systemctl restart mariadb`,
     );
-    await expectKeptWhenRespelled(lab, program, {
+    await expectKeptWhenRespelled(lab, {
       kind: "mysql_database",
       settings: 'name = "Cased"',
       respelled: 'name = "cased"',

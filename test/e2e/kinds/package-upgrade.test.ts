@@ -6,10 +6,9 @@ import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace, type RunResult } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x, providerFile } from "../conn3x.ts";
 import { packageBuildFunctions } from "./apt-test-repository.ts";
 
-const program = bundledProgram();
 const [tofu] = findEngines();
 
 const step = (name: string, kind: string, settings = "", rest = "") =>
@@ -66,7 +65,7 @@ ${steps.includes("handler.count") ? 'handler "count" {\ncommand {\nrun = "echo >
 ${outputs}`,
     );
   const run = async (status: number, ...args: readonly string[]) => {
-    const done = await program.run(directory, args);
+    const done = await conn3x(directory, ...args);
     expect(done.status, done.output).toBe(status);
     return done.output.replace(/\s+/g, " ");
   };
@@ -118,7 +117,7 @@ ${outputs}`,
       engine: tofu!,
       directory,
       files: {},
-      provider: { directory: dirname(program.provider()) },
+      provider: { directory: dirname(providerFile) },
     });
     const succeeds = ({ status, stdout, stderr }: RunResult) => expect(status, stdout + stderr).toBe(0);
     expect((await workspace.plan()).stdout).toContain("upgrade x-tool 1 -> 2");

@@ -8,10 +8,8 @@ import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { packageBuildFunctions, testRepositoryScript } from "./apt-test-repository.ts";
-
-const program = bundledProgram();
 
 const engines = ["", ...findEngines().map((one) => one.program)];
 const engineName = (engine: string) => (engine === "" ? "embedded" : engine.split("/").at(-1));
@@ -47,7 +45,7 @@ ${steps.join("")}}
 `,
     );
   const run = async (...args: readonly string[]) => {
-    const { status, output } = await program.run(directory, args);
+    const { status, output } = await conn3x(directory, ...args);
     return { status, output: output.replace(/\s+/g, " ") };
   };
   const plan = (...options: readonly string[]) => run("plan", "-detailed-exitcode", ...options);

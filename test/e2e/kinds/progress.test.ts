@@ -6,10 +6,9 @@ import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { cliFile } from "../conn3x.ts";
 import { packageBuildFunctions } from "./apt-test-repository.ts";
 
-const program = bundledProgram();
 const [tofu] = findEngines();
 
 const hang = "until [ -e /tmp/continue ]; do sleep 0.2; done";
@@ -49,7 +48,7 @@ ssh {\nuser = "deploy"\nprivate_key_file = "${lab.lab.keyFile}"\nagent = false\n
     );
     writeFileSync(join(directory, "main.circuit.hcl"), blocks.join(""));
     await host.must("dpkg -P x-hang x-quick 2>&1; rm -f /tmp/continue");
-    const words = [process.execPath, program.file, "apply", "-auto-approve", ...options];
+    const words = [process.execPath, cliFile, "apply", "-auto-approve", ...options];
     const [file, ...args] = isTerminal
       ? ["script", "-qec", `stty cols 150 rows 30; ${words.join(" ")}`, "/dev/null"]
       : words;

@@ -8,10 +8,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
-const program = bundledProgram();
 const engines: readonly (readonly [name: string, ...flags: string[]])[] = [
   ["the embedded engine"],
   ...findEngines().map(({ name, program: path }) => [name, `-engine=${path}`] as const),
@@ -70,11 +69,11 @@ ${host}
   const flat = (text: string) => text.replace(/[\s│]+/g, " ");
 
   test("lists unmanaged entries in the plan and removes them in the first apply", async () => {
-    const plan = await program.run(directory, ["plan"]);
+    const plan = await conn3x(directory, "plan");
     expect(flat(plan.output)).toContain(
       'The following entries in /etc/app.d are not managed by any step, so "purge" will remove them: old/conf To preserve an entry, add it to "keep"',
     );
-    const { status, output } = await program.run(directory, ["apply", "-auto-approve"]);
+    const { status, output } = await conn3x(directory, "apply", "-auto-approve");
     expect(status, output).toBe(0);
     expect(await tree()).toBe(kept);
   });
@@ -86,19 +85,19 @@ ${host}
       const host = lab.hosts[0]!;
       const notes = await host.must("wc -l </run/notes");
       await host.must("mkdir /etc/app.d/by-hand; touch /etc/app.d/by-hand/x; ln -s /etc /etc/app.d/etc");
-      const drift = await program.run(directory, ["drift", ...flags]);
+      const drift = await conn3x(directory, "drift", ...flags);
       expect([drift.status, flat(drift.output)]).toEqual([
         2,
         expect.stringContaining(
           "The directory has an extra entry: by-hand/x. ~ The directory has an extra entry: etc.",
         ),
       ]);
-      const { status, output } = await program.run(directory, ["apply", "-auto-approve", ...flags]);
+      const { status, output } = await conn3x(directory, "apply", "-auto-approve", ...flags);
       expect(status, output).toBe(0);
       expect(await tree()).toBe(kept);
       await host.must("! [ -e /etc/app.d/by-hand ] && [ -s /etc/passwd ]");
       expect(Number(await host.must("wc -l </run/notes"))).toBe(Number(notes) + 1);
-      const again = await program.run(directory, ["plan", "-detailed-exitcode", ...flags]);
+      const again = await conn3x(directory, "plan", "-detailed-exitcode", ...flags);
       expect(again.status, again.output).toBe(0);
     });
 });

@@ -7,10 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 describeLab("a directory with recurse", () => {
   const lab = labHosts(1);
@@ -30,7 +28,7 @@ describeLab("a directory with recurse", () => {
       `circuit "r" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps.join("")}}\n`,
     );
   const flat = (text: string) => text.replace(/[\s│]+/g, " ");
-  const run = (...args: readonly string[]) => program.run(directory, args);
+  const run = (...args: readonly string[]) => conn3x(directory, ...args);
   const listEntries = () =>
     lab.hosts[0]
       .must("cd /srv/r && find . -mindepth 1 -printf '%P %m %u:%g\\n' | sort")

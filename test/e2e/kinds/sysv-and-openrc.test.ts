@@ -7,10 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 /** A daemon that exits immediately if its configuration is invalid. */
 const daemon = `#!/bin/sh
@@ -84,7 +82,7 @@ for (const init of ["sysv", "openrc"] as const) {
       await put("/usr/sbin/rc-update", rcUpdate);
     });
 
-    const run = (...args: string[]) => program.run(directory, args);
+    const run = (...args: string[]) => conn3x(directory, ...args);
     const done = async (...args: string[]) => {
       const { status, output } = await run(...args);
       expect(status, output).toBe(0);

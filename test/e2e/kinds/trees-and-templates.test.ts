@@ -9,10 +9,8 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { createKindFixture } from "../kind-fixture.ts";
-
-const program = bundledProgram();
 
 describeLab("trees, templates and assembled files", () => {
   const { host, ssh, made, apply, again, driver, problem, planProblems, cat } = createKindFixture();
@@ -161,7 +159,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
     writeFileSync(join(directory, "main.circuit.hcl"), text);
   };
   const run = async (status: number, ...args: string[]) => {
-    const outcome = await program.run(directory, args);
+    const outcome = await conn3x(directory, ...args);
     expect(outcome.status, outcome.output).toBe(status);
     return outcome.output;
   };

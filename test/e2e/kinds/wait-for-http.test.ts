@@ -4,11 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { step } from "../diagnostics/diagnostic-cases.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
-
-const program = bundledProgram();
 
 describeLab("wait_for with http", () => {
   const lab = labHosts(1);
@@ -19,7 +17,7 @@ describeLab("wait_for with http", () => {
       join(directory, "main.circuit.hcl"),
       `circuit "http" {\n${renderHostBlocks(lab.lab, lab.hosts)}${before}  step "answers" {\n    wait_for {\n      ${settings}\n    }\n  }\n}\n`,
     );
-    return program.run(directory, ["apply", "-auto-approve"]);
+    return conn3x(directory, "apply", "-auto-approve");
   };
   const flat = (text: string) => text.replace(/\s+/g, " ");
 

@@ -8,10 +8,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 
 const password = "hop secret 42";
-const program = bundledProgram();
 const engines = ["embedded", ...findEngines().map(({ program: path }) => path)];
 
 describeLab("through bastions", () => {
@@ -83,7 +82,7 @@ circuit "web" {
       const directory = mkdtempSync(join(tmpdir(), "conn3x-bastions-"));
       directories.push(directory);
       const write = (text: string) => writeFileSync(join(directory, "main.circuit.hcl"), text);
-      const run = (...args: string[]) => program.run(directory, [...args, `-engine=${engine}`]);
+      const run = (...args: string[]) => conn3x(directory, ...args, `-engine=${engine}`);
       const state = () => readFileSync(join(directory, "terraform.tfstate"), "utf8");
       const revision = () => /"revision": ?"([0-9a-f]{16})"/.exec(state())?.[1];
       await lab.hosts[1]!.must("rm -f /etc/through");
@@ -135,7 +134,7 @@ resource "conn3x_file" "note" {
 }
 `;
     writeFileSync(join(directory, "main.tf"), text);
-    expect(await program.run(directory, ["apply", "-auto-approve"])).toMatchObject({ status: 0 });
+    expect(await conn3x(directory, "apply", "-auto-approve")).toMatchObject({ status: 0 });
     expect(await lab.hosts[1]!.must("cat /etc/through-defaults")).toBe("x");
     expect(readFileSync(join(directory, "terraform.tfstate"), "utf8")).not.toContain(password);
   });

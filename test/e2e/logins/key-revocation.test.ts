@@ -6,11 +6,9 @@ import { beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x, providerFile } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 import { setUpSoftwareTests } from "../software/software-fixture.ts";
-
-const program = bundledProgram();
 
 describeLab("revocation of authorized keys", () => {
   const { lab, sh, apply, made, settled, converge, fails, remove, planned, driver, ssh, provider } =
@@ -202,7 +200,7 @@ step "key" {\n authorized_key {\n user = "kim"\n key = "${keys.b}"\n options = "
       join(directory, "main.circuit.hcl"),
       `circuit "c" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}}\n`,
     );
-    expect((await program.run(directory, ["plan"])).output).toContain("Error: Key is already authorized");
+    expect((await conn3x(directory, "plan")).output).toContain("Error: Key is already authorized");
   });
 
   const external = findEngines()[0]!;
@@ -219,7 +217,7 @@ step "key" {\n authorized_key {\n user = "kim"\n key = "${keys.b}"\n options = "
         join(directory, "main.circuit.hcl"),
         `circuit "c" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}}\n`,
       );
-      const { status, output } = await program.run(directory, args);
+      const { status, output } = await conn3x(directory, ...args);
       expect(status, output).toBe(0);
     }
     return { directory, runWith };
@@ -272,7 +270,7 @@ step "key" {\n authorized_key {\n user = "kim"\n key = "${keys.b}"\n options = "
 
   test(`plain ${external.name} warns before it deletes a key that an unchanged step declares`, async () => {
     const { directory, runWith } = twoSteps();
-    const provider = { directory: dirname(program.provider()) };
+    const provider = { directory: dirname(providerFile) };
     const workspace = openWorkspace({ engine: external, directory, files: {}, provider });
     async function warns(early: string, late: string): Promise<boolean> {
       await runWith(["compile"], early, late);

@@ -6,10 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 
 const password = "sudo pass 7";
-const program = bundledProgram();
 
 describeLab("a reboot through a bastion", () => {
   const lab = labHosts(2);
@@ -64,11 +63,11 @@ circuit "web" {
     writeFileSync(join(directory, "main.circuit.hcl"), circuit(ssh, name));
     const [bastion, inner] = lab.hosts;
     const before = await Promise.all([bastion.bootId(), inner.bootId()]);
-    const { status, output } = await program.run(directory, ["apply", "-auto-approve"]);
+    const { status, output } = await conn3x(directory, "apply", "-auto-approve");
     expect(status, output).toBe(0);
     const after = await Promise.all([bastion.bootId(), inner.bootId()]);
     expect([after[0] === before[0], after[1] === before[1]]).toEqual([true, false]);
     expect(await inner.must("cat /srv/after")).toBe(`${after[1]}\n`);
-    expect(await program.run(directory, ["plan", "-detailed-exitcode"])).toMatchObject({ status: 0 });
+    expect(await conn3x(directory, "plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
   });
 });

@@ -8,11 +8,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { cliFile, conn3x } from "../conn3x.ts";
 
 const becomePassword = "become word 815";
 const phrase = "key phrase 4711";
-const program = bundledProgram();
 const hasScript = spawnSync("script", ["--version"]).status === 0;
 
 /** Runs a command on a terminal and types the reply to each expected prompt, in order. */
@@ -102,7 +101,7 @@ circuit "web" {
     "%s: prompts once for all hosts and never echoes the secrets",
     async (transport) => {
       write(`transport = "${transport}"`);
-      const command = `${process.execPath} ${program.file} run -K -- id -un`;
+      const command = `${process.execPath} ${cliFile} run -K -- id -un`;
       const { status, shown } = await runOnTerminal(directory, command, [become, passphrase()]);
       expect({ status, shown }).toMatchObject({ status: 0 });
       expect(count(shown, "root")).toBe(2);
@@ -128,7 +127,7 @@ circuit "web" {
       ] as const) {
         const done = await runOnTerminal(
           directory,
-          `${process.execPath} ${program.file} ${words} -ask-become-pass`,
+          `${process.execPath} ${cliFile} ${words} -ask-become-pass`,
           [become, wrong, again],
         );
         expect(done).toMatchObject({ status });
@@ -139,10 +138,10 @@ circuit "web" {
 
   test("does not prompt without a terminal", async () => {
     write("");
-    const refused = await program.run(directory, ["plan", "-K"]);
+    const refused = await conn3x(directory, "plan", "-K");
     expect(refused).toMatchObject({ status: 1 });
     expect(refused.output).toContain("-ask-become-pass requires a terminal");
-    const unasked = await program.run(directory, ["run", "--", "id"]);
+    const unasked = await conn3x(directory, "run", "--", "id");
     expect(unasked).toMatchObject({ status: 1 });
     expect(unasked.output).toContain("is encrypted");
     expect(unasked.output).not.toContain("Enter passphrase for");
@@ -150,9 +149,9 @@ circuit "web" {
 
   test("a become password from a circuit appears in neither the state nor the output", async () => {
     write("become_password = var.word", lab.lab.keyFile);
-    const applied = await program.run(directory, ["apply", "-auto-approve"]);
+    const applied = await conn3x(directory, "apply", "-auto-approve");
     expect(applied).toMatchObject({ status: 0 });
-    const planned = await program.run(directory, ["plan", "-detailed-exitcode"]);
+    const planned = await conn3x(directory, "plan", "-detailed-exitcode");
     expect(planned).toMatchObject({ status: 0 });
     const stored = readFileSync(file("terraform.tfstate"), "utf8");
     for (const text of [applied.output, planned.output, stored]) expect(text).not.toContain(becomePassword);
@@ -162,6 +161,6 @@ circuit "web" {
         "",
       );
     }
-    expect(await program.run(directory, ["destroy", "-auto-approve"])).toMatchObject({ status: 0 });
+    expect(await conn3x(directory, "destroy", "-auto-approve")).toMatchObject({ status: 0 });
   });
 });

@@ -1,6 +1,6 @@
 /**
  * Builds the kinds that `conn3x plugin new` generates and runs them on a real host with every engine. Requires the
- * toolchains that `.ci/run` installs.
+ * toolchains that `.ci/install` installs.
  */
 import { execFile } from "node:child_process";
 import {

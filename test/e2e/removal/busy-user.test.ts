@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { conn3xJson } from "../conn3x.ts";
 import { step } from "../diagnostics/diagnostic-cases.ts";
-import { runInProcess } from "../diagnostics/run-in-process.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 describeLab("a user with running processes", () => {
@@ -19,7 +19,7 @@ describeLab("a user with running processes", () => {
       const user = step(name, "user", 'name = "shop"; on_remove = "delete"');
       const circuit = `circuit "test" {\n${renderHostBlocks(lab.lab, [host])}${user}}\n`;
       writeFileSync(join(directory, "main.circuit.hcl"), circuit);
-      const outcome = await runInProcess(directory, command, ...options);
+      const outcome = await conn3xJson(directory, command, ...options);
       expect(outcome.status).toBe(0);
       return outcome.output;
     };

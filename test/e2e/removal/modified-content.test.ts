@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
+import { conn3xJson } from "../conn3x.ts";
 import { step } from "../diagnostics/diagnostic-cases.ts";
-import { runInProcess } from "../diagnostics/run-in-process.ts";
 
 const root = "/srv/modified";
 const [keeps, loses] = [/^keeps /, /^deletes .*\(data loss\)$/];
@@ -45,7 +45,7 @@ git init -q repository; cd repository; echo a >a; git add a; git -c user.name=a 
     mkdirSync(join(directory, "source"));
     writeFileSync(join(directory, "source/a"), "a");
     const run = async (name: string, ...options: string[]) => {
-      const { status, diagnostics } = await runInProcess(directory, name, ...options);
+      const { status, diagnostics } = await conn3xJson(directory, name, ...options);
       expect(status, JSON.stringify(diagnostics, ["code", "detail"], 2)).toBe(0);
     };
     const planRemoval = async () => {

@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import type { labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
+import { providerFile } from "../conn3x.ts";
 import {
   alternativeSteps,
   oneLine,
@@ -32,11 +32,10 @@ export function defineDataLossPlanTests(lab: ReturnType<typeof labHosts>, row: R
   };
 
   describe("plans that drop a database", { timeout: 300_000 }, () => {
-    const program = bundledProgram();
     const host = () => lab.hosts[0]!;
 
     test("report the data loss for every cause and in every format", async () => {
-      const { apply, configure, run } = setUpRemovalTest(lab, program);
+      const { apply, configure, run } = setUpRemovalTest(lab);
       await apply(step("first", row));
       expect(
         await run(`plan -replace=conn3x_${row.kind}.test__first_${row.kind}["${host().name}"]`),
@@ -53,9 +52,9 @@ export function defineDataLossPlanTests(lab: ReturnType<typeof labHosts>, row: R
 
     for (const engine of findEngines()) {
       const openPlain = async () => {
-        const { directory, configure, run, apply } = setUpRemovalTest(lab, program);
+        const { directory, configure, run, apply } = setUpRemovalTest(lab);
         await apply(alternativeSteps([row], "first"));
-        const provider = { directory: dirname(program.provider()) };
+        const provider = { directory: dirname(providerFile) };
         const workspace = openWorkspace({ engine, directory, files: {}, provider });
         return async (steps: string, commandLine: string, expected = 0): Promise<string> => {
           configure(steps);

@@ -6,13 +6,11 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { psql } from "../../contract/database-cases.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
 import { postgresqlCases } from "./cases.ts";
 import { defineDataLossPlanTests } from "./plan-suite.ts";
 import { setUpRemovalTest, step } from "./removal-fixture.ts";
 import { defineRemovalTests } from "./removal-suite.ts";
 
-const program = bundledProgram();
 const database = postgresqlCases[0]!;
 
 describeLab("PostgreSQL data", () => {
@@ -31,7 +29,7 @@ ln -s /usr/lib/postgresql/*/bin/psql /usr/local/bin/`);
     defineRemovalTests(lab, postgresqlCases, flags);
 
     test("does not create a missing database that a saved plan adopts", async () => {
-      const { configure, run } = setUpRemovalTest(lab, program, flags);
+      const { configure, run } = setUpRemovalTest(lab, flags);
       await must(psql("CREATE DATABASE moving"));
       configure(step("adopting", database));
       await run("plan -out=saved");

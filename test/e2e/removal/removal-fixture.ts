@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import type { labHosts } from "../../support/lab/for-tests.ts";
-import type { BundledProgram } from "../bundled.ts";
+import { conn3x } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 /** An object that holds data which Conn3x cannot recreate. The scripts run directly on the host as root. */
@@ -52,11 +52,7 @@ export const alternativeSteps = (
  * Creates a configuration directory that is deleted when the current test finishes. Must be called inside a test.
  * @param flags options to add to each command, such as `-engine=tofu`
  */
-export function setUpRemovalTest(
-  lab: ReturnType<typeof labHosts>,
-  program: BundledProgram,
-  flags: readonly string[] = [],
-) {
+export function setUpRemovalTest(lab: ReturnType<typeof labHosts>, flags: readonly string[] = []) {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-removal-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const configure = (steps: string, circuit = "test"): void =>
@@ -67,7 +63,7 @@ export function setUpRemovalTest(
   /** Runs conn3x, asserts its exit status and returns its output as one line. */
   const run = async (commandLine: string, expected = 0): Promise<string> => {
     const [command, ...args] = commandLine.split(" ");
-    const { status, output } = await program.run(directory, [command!, ...flags, ...args]);
+    const { status, output } = await conn3x(directory, command!, ...flags, ...args);
     expect(status, output).toBe(expected);
     return oneLine(output);
   };
@@ -88,10 +84,9 @@ export function setUpRemovalTest(
  */
 export async function expectKeptWhenRespelled(
   lab: ReturnType<typeof labHosts>,
-  program: BundledProgram,
   row: RemovalCase,
 ): Promise<void> {
-  const { apply } = setUpRemovalTest(lab, program);
+  const { apply } = setUpRemovalTest(lab);
   await apply(step("old", row));
   await lab.hosts[0]!.must(row.fill);
   await apply(step("new", { ...row, settings: row.respelled ?? row.settings }));

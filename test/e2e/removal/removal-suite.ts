@@ -6,7 +6,6 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
 import { alternativeSteps, type RemovalCase, respell, setUpRemovalTest, step } from "./removal-fixture.ts";
 
 /**
@@ -19,7 +18,6 @@ export function defineRemovalTests(
   flags: readonly string[] = [],
 ): void {
   describe(`removal of ${rows.map(({ kind }) => kind).join(", ")}`, () => {
-    const program = bundledProgram();
     const host = () => lab.hosts[0]!;
     const onHost = (script: (row: RemovalCase) => string) =>
       host().must(rows.map((row) => `{ ${script(row)}\n} || { echo ${row.kind} >&2; exit 1; }`).join("\n"));
@@ -27,7 +25,7 @@ export function defineRemovalTests(
       rows.map((row) => step(name, edit(row))).join("");
 
     test("keeps the data of an object that moves between steps", { timeout: 300_000 }, async () => {
-      const { apply, configure, directory, run } = setUpRemovalTest(lab, program, flags);
+      const { apply, configure, directory, run } = setUpRemovalTest(lab, flags);
       await apply(alternativeSteps(rows, "first"));
       await onHost(({ fill }) => fill);
       const moves: readonly (readonly [steps: string, circuit?: string])[] = [

@@ -7,7 +7,6 @@ import { beforeAll, describe, expect, test } from "vitest";
 import type { Runner } from "../../engines/apply-with.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { labHosts } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { step } from "../diagnostics/diagnostic-cases.ts";
 import type { PlantedCase, PlantedGroup } from "./planted-cases.ts";
@@ -51,7 +50,6 @@ function listEngineUses(runner: Runner): readonly (readonly [title: string, use:
 /** Defines a test for each group and each of its runners. Call it inside `describeLab`. */
 export function definePlantedTests(...runs: readonly (readonly [PlantedGroup, ...Runner[]])[]): void {
   const lab = labHosts(1);
-  const conn3x = bundledProgram();
   const must = (script: string) => lab.hosts[0].must(`set -e\n${script}`);
   const canary = "printf Can4ry-file >/tmp/canary; rm /tmp/canary; /bin/true Can4ry-argument";
 
@@ -71,7 +69,7 @@ while grep -q '^TracerPid:.0$' /proc/$pid/status; do sleep 0.05; done`);
       group.cases.map(renderCase).join("") +
       step("canary", "command", `run = "${canary.replaceAll(";", " &&")}"`);
     const { directory } = createCircuitFixture(lab, steps, variable);
-    const { evidence, compile, run } = traceProject(directory, conn3x, use);
+    const { evidence, compile, run } = traceProject(directory, use);
     const [first, second] = [generateSecrets(group), generateSecrets(group)];
     const runHooks = (hook: "prepare" | "proof", secrets: typeof first) =>
       must(group.cases.map((one) => one[hook]?.((name) => secrets[getKey(one, name)]!) ?? "").join("\n"));

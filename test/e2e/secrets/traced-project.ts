@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { providerAddress } from "../../../provider/handshake.ts";
-import type { BundledProgram } from "../bundled.ts";
+import { cliFile, providerFile } from "../conn3x.ts";
 import { collectFiles, type Evidence } from "./secret-traces.ts";
 
 /** The options with which strace records every argument list, and every write together with the path of its file. */
@@ -34,13 +34,13 @@ export interface EngineUse {
 }
 
 /** Prepares a configuration directory for traced commands. Call it inside a test. */
-export function traceProject(directory: string, conn3x: BundledProgram, { program, isDirect }: EngineUse) {
+export function traceProject(directory: string, { program, isDirect }: EngineUse) {
   const evidence: Evidence = new Map();
   const trace = `${directory}.trace`;
   onTestFinished(() => rmSync(trace, { force: true }));
   const home = join(directory, ".home");
   mkdirSync(home);
-  const override = `"${providerAddress}" = "${dirname(conn3x.provider())}"`;
+  const override = `"${providerAddress}" = "${dirname(providerFile)}"`;
   writeFileSync(join(home, "tfrc"), `provider_installation {\ndev_overrides {\n${override}\n}\n}\n`);
   const environment = {
     ...process.env,
@@ -75,7 +75,7 @@ export function traceProject(directory: string, conn3x: BundledProgram, { progra
   }
 
   const runConn3x = (args: readonly string[], variables: NodeJS.ProcessEnv) =>
-    runTraced([process.execPath, conn3x.file, ...args], variables);
+    runTraced([process.execPath, cliFile, ...args], variables);
   return {
     evidence,
     compile: () => runConn3x(["compile"], {}),

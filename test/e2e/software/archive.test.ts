@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
 import {
@@ -254,9 +253,8 @@ install -o plain /srv/www/app-1.tar /var/tmp/own.tar; sha256sum /var/tmp/own.tar
 
   labContractSuite(lab, import.meta.filename);
 
-  const program = bundledProgram();
   test("keeps the files that another step declares through a symbolic link", () =>
-    expectKeptWhenRespelled(lab, program, {
+    expectKeptWhenRespelled(lab, {
       kind: "archive",
       settings: 'path = "/opt/respelled"\nhost_source = "/srv/www/app-2.tar"',
       respelled: 'path = "/srv/opt-link/respelled"\nhost_source = "/srv/www/app-2.tar"',

@@ -1,7 +1,6 @@
 /** Tests `git` with repositories on the same host. */
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
 import { installScript, makePgpKey, setUpSoftwareTests } from "./software-fixture.ts";
@@ -237,14 +236,13 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
 
   labContractSuite(lab, import.meta.filename);
 
-  const program = bundledProgram();
   test.each([
     ["git", `url = "${url}"`],
     ["tree", `source = "${import.meta.dirname}/../removal"`],
   ])(
     "keeps the directory of a %s that another step declares through a symbolic link",
     (kind, source) =>
-      expectKeptWhenRespelled(lab, program, {
+      expectKeptWhenRespelled(lab, {
         kind,
         settings: `path = "/opt/respelled-${kind}"\n${source}`,
         respelled: `path = "/srv/opt-link/respelled-${kind}"\n${source}`,

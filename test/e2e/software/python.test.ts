@@ -3,7 +3,6 @@ import { beforeAll, expect, test } from "vitest";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
 import { installScript, setUpSoftwareTests } from "./software-fixture.ts";
@@ -227,11 +226,10 @@ printf '[global]\\nretries = 0\\n' >/opt/linked/pip.conf`);
 
   labContractSuite(lab, import.meta.filename);
 
-  const program = bundledProgram();
   test(
     "keeps an environment that another step declares through a symbolic link",
     () =>
-      expectKeptWhenRespelled(lab, program, {
+      expectKeptWhenRespelled(lab, {
         kind: "python_environment",
         settings: 'path = "/opt/respelled"',
         respelled: 'path = "/srv/opt-link/respelled"',

@@ -11,7 +11,6 @@ import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { attachDevice } from "../../support/lab/loop-devices.ts";
-import { bundledProgram } from "../bundled.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
 import { setUpSystemTests } from "./system-fixture.ts";
@@ -247,7 +246,6 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
     ]);
   });
 
-  const program = bundledProgram();
   const tmpfs = 'source = "tmpfs"\ntype = "tmpfs"';
   test.each([
     ["mount", "/opt/m1", "/srv/link/m1", tmpfs, "touch /opt/m1/data", "test -e /opt/m1/data"],
@@ -264,7 +262,7 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
     "keeps the %s %s when another step declares it as %s",
     async (kind, path, other, rest, fill, hasData) => {
       await must("ln -sfn /opt /srv/link");
-      await expectKeptWhenRespelled(lab, program, {
+      await expectKeptWhenRespelled(lab, {
         kind,
         settings: `path = "${path}"\n${rest}`,
         respelled: `path = "${other}"\n${rest}`,

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../../support/lab/for-tests.ts";
-import { bundledProgram } from "../../bundled.ts";
+import { conn3x } from "../../conn3x.ts";
 import { attacker } from "./table/attack.ts";
 
 /** The total number of objects under attack. Set `CONN3X_ATTACKS=5000` for a longer run. */
@@ -91,8 +91,6 @@ const targets: readonly Target[] = [
 /** The number of objects for each target. */
 const rounds = Math.ceil(objects / targets.length);
 
-const program = bundledProgram();
-
 describeLab("paths that are swapped during a run", () => {
   const lab = labHosts(1);
   const directory = mkdtempSync(join(tmpdir(), "conn3x-swapped-"));
@@ -160,7 +158,7 @@ done`,
     const output: string[] = [];
     try {
       for (const command of ["apply", "apply", "destroy"]) {
-        const ran = await program.run(directory, [command, "-auto-approve"]);
+        const ran = await conn3x(directory, command, "-auto-approve");
         expect(ran.status, ran.output).toBeLessThan(3);
         // Most objects are rejected because they are swapped at that moment, but some must succeed.
         if (output.length === 0)

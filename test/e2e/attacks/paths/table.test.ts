@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../../support/lab/for-tests.ts";
-import { bundledProgram } from "../../bundled.ts";
+import { conn3x } from "../../conn3x.ts";
 import { bindMount } from "./bind-mount.ts";
 import { danglingLink } from "./dangling-link.ts";
 import { finalLink } from "./final-link.ts";
@@ -56,8 +56,6 @@ const importable = cells.filter(
     [finalLink, parentLink, grandparentLink, hardLink, movedObject, renamedDirectory].includes(attack),
 );
 
-const program = bundledProgram();
-
 describeLab("attacks by an unprivileged user", () => {
   const lab = labHosts(1);
   const directories: string[] = [];
@@ -94,7 +92,7 @@ describeLab("attacks by an unprivileged user", () => {
     await restoreProtectedFiles(host, cells);
     await runAttacks(host, cells);
     const before: FileSnapshot = await snapshotProtectedFiles(host);
-    const { output, status } = await program.run(directory, args);
+    const { output, status } = await conn3x(directory, ...args);
     expect(status, output).toBeLessThan(3);
     return reportBreaches(
       name,
@@ -113,7 +111,7 @@ describeLab("attacks by an unprivileged user", () => {
     const [host] = lab.hosts;
     await resetDirectories(host, cells);
     const directory = newDirectory();
-    const made = await program.run(directory, ["apply", "-auto-approve", "-format=resources"]);
+    const made = await conn3x(directory, "apply", "-auto-approve", "-format=resources");
     expect(made.output).toContain(`Apply complete! ${cells.length} created`);
     const won: Record<string, readonly string[]> = {};
     for (const command of [["drift"], ["refresh"], ["apply", "-auto-approve"], ["destroy", "-auto-approve"]])
@@ -130,12 +128,13 @@ describeLab("attacks by an unprivileged user", () => {
     const won: string[] = [];
     for (const cell of importable) {
       const id = `ssh://${getLoginUser(cell)}@${host.address}${cell.object}`;
-      const { output } = await program.run(directory, [
+      const { output } = await conn3x(
+        directory,
         "import",
         `-state=${cell.id}.tfstate`,
         getResourceAddress(cell),
         id,
-      ]);
+      );
       won.push(
         ...reportBreaches(
           "import",
