@@ -81,7 +81,7 @@ export function findKindCodes() {
 const isSuite = ({ callee, arguments: [, options] }) =>
   ["describe", "describeLab", "describeVm"].includes(callee.name) &&
   (options.type === "ArrowFunctionExpression" ||
-    options.properties?.every(({ key }) => key?.name === "tags"));
+    options.properties?.every(({ key }) => key?.name === "timeout"));
 
 /**
  * Returns the cases that a list of statements always registers.

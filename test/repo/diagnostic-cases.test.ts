@@ -80,7 +80,7 @@ describe("a diagnostic case", () => {
 
   test.each([
     ["in a lab suite", inLab(call)],
-    ["in a nested suite with tags", inLab(`describe("b", { tags: ["exhaustive"] }, () => { ${call} });`)],
+    ["in a nested suite with options", inLab(`describe("b", { timeout: 1000 }, () => { ${call} });`)],
     ["on the virtual machine", `describeVm("a", () => { describe("b", () => { ${define} ${call} }); });`],
   ])("counts %s", (_, text) => {
     expect(findCases(text)).toEqual([{ kind: "line", code: "a-b" }]);

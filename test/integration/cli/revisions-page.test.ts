@@ -34,7 +34,7 @@ interface Stored {
   }[];
 }
 
-test("matches the documented revisions", { tags: ["exhaustive"], timeout: 120_000 }, async () => {
+test("matches the documented revisions", { timeout: 120_000 }, async () => {
   const program = await bundleProgram();
   const cwd = mkdtempSync(join(tmpdir(), "conn3x-revisions-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));

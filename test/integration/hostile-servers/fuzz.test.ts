@@ -2,7 +2,7 @@
  * Fuzzes the client with a server that randomly corrupts its packets and shell output after the login. Every request
  * must promptly succeed or fail with an error for that host, and other hosts must not be affected.
  *
- * CONN3X_FUZZ_ROUNDS sets the number of rounds. CONN3X_FUZZ_SEED reuses the seed of an earlier run.
+ * CONN3X_FUZZ_ROUNDS sets the number of rounds.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
@@ -11,14 +11,12 @@ import { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import type { Session } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
+import { testSeed as seed } from "../../support/seed.ts";
 import { type Attacker, type Channel, startHostileServer, type Victim } from "./hostile-server.ts";
 import { createRandom, mutatedPackets, mutatedText, type Random } from "./mutations.ts";
 import { data, extendedData } from "./packets.ts";
 
 const rounds = Number(process.env.CONN3X_FUZZ_ROUNDS ?? 2000);
-const seed = Number(
-  process.env.CONN3X_FUZZ_SEED ?? (process.env.CI === "true" ? 20261130 : Date.now() % 2 ** 31),
-);
 /** The maximum number of requests on one connection. */
 const perConnection = 5;
 /** The number of concurrent connections. */

@@ -328,7 +328,7 @@ test.for<[string, Record<string, string>, string]>([
     },
     "too many other variables",
   ],
-])("stops the exponential expansion of %s", { tags: ["exhaustive"] }, async ([, files, message]) => {
+])("stops the exponential expansion of %s", async ([, files, message]) => {
   const { stdout, stderr } = await createProject(files).run("migrate", "ansible", "site.yml");
   expect(`${stdout}${stderr}`.replace(/[\s│]+/g, " ")).toContain(message);
 });

@@ -11,8 +11,6 @@ import { startProxyServer } from "../../../src/platform/http/testing/proxy-serve
 import { useModuleProject, versionModule } from "./module-project.ts";
 import { privateLogin, publish, startModuleServer, writeFiles } from "./module-server.ts";
 
-const rare = { tags: ["exhaustive"] };
-
 describe("downloads", () => {
   const project = useModuleProject();
   const url = (path: string) => `https://${project.server.host}/${path}`;
@@ -64,7 +62,7 @@ describe("downloads", () => {
     expect(project.server.requests.at(-1)?.url).toBe("/download?token=s3cret%20a");
   });
 
-  test("sends the login from .netrc only to its own machine", rare, async () => {
+  test("sends the login from .netrc only to its own machine", async () => {
     const { host, routes } = project.server;
     const other = await startModuleServer(project.served);
     const [user, password] = privateLogin.split(":");
@@ -83,7 +81,7 @@ describe("downloads", () => {
     expect(other.requests).toEqual([{ url: "/private/lib.tgz", login: "" }]);
   });
 
-  test("downloads through the proxy in HTTPS_PROXY", rare, async () => {
+  test("downloads through the proxy in HTTPS_PROXY", async () => {
     pack("lib.zip", "one");
     const request = "req -x509 -newkey rsa:2048 -nodes -keyout - -subj /CN=modules.test".split(" ");
     const pem = execFileSync("openssl", request, { encoding: "utf8", stdio: "pipe" });
@@ -98,7 +96,7 @@ describe("downloads", () => {
     expect(await project.run(0, "plan")).toContain('version = "one"');
   });
 
-  test("verifies the server's certificate through a proxy", rare, async () => {
+  test("verifies the server's certificate through a proxy", async () => {
     const proxy = await startProxyServer();
     // Conn3x never uses a proxy for localhost, and the certificate has no other name.
     const env = { HTTPS_PROXY: proxy.url };
@@ -109,7 +107,7 @@ describe("downloads", () => {
     expect(proxy.requests).toEqual([`CONNECT ${project.server.host.replace("localhost", "modules.test")}`]);
   });
 
-  test("refuses a redirect to HTTP and an untrusted certificate", rare, async () => {
+  test("refuses a redirect to HTTP and an untrusted certificate", async () => {
     project.server.routes.set("/lib.zip", (_, response) =>
       response.writeHead(302, { location: "http://127.0.0.1:1/lib.zip" }).end(),
     );
@@ -118,7 +116,7 @@ describe("downloads", () => {
     expect(await project.run(1, "init", { env: { NODE_EXTRA_CA_CERTS: "" } })).toContain("self-signed");
   });
 
-  test("follows X-Terraform-Get and its meta tag, but not to a local repository", rare, async () => {
+  test("follows X-Terraform-Get and its meta tag, but not to a local repository", async () => {
     const { routes } = project.server;
     const commit = publish(join(project.served, "lib.git"), versionModule("one", "web"));
     const point = (path: string, source: string) =>
@@ -210,7 +208,7 @@ symlink("up", "d/root/../x"); symlink("absolute", "/etc/passwd")`,
       await expect(extract(format, build(format, statements))).rejects.toThrow("more than 50000 files");
     });
 
-    test("rejects a decompression bomb", rare, async () => {
+    test("rejects a decompression bomb", async () => {
       const archive = build(format, 'add("zeros", bytes(257 * 2**20))');
       await expect(extract(format, archive)).rejects.toThrow("larger than 256 MiB");
     });

@@ -8,7 +8,6 @@ import { useModuleProject, versionModule } from "./module-project.ts";
 import { git, privateLogin, publish, startModuleServer, writeFiles } from "./module-server.ts";
 
 const project = useModuleProject();
-const rare = { tags: ["exhaustive"] };
 const repository = (name = "lib") => join(project.served, `${name}.git`);
 const remote = (name = "lib") => `git::https://${project.server.host}/${name}.git`;
 const installed = (path = "") => join(project.directory, ".conn3x/modules", path);
@@ -54,7 +53,7 @@ test("does not print the password in a malformed proxy address", async () => {
   expect(output).not.toContain("hunter22");
 });
 
-test("downloads each package once, including those of nested modules and procedures", rare, async () => {
+test("downloads each package once, including those of nested modules and procedures", async () => {
   publish(repository("base"), versionModule("base"));
   publish(repository("tasks"), {
     "main.circuit.hcl": 'circuit "t" {\n step "s" {\n command {\n run = "true"\n }\n }\n}\n',
@@ -78,26 +77,22 @@ test("downloads each package once, including those of nested modules and procedu
   expect(existsSync(installed("task"))).toBe(false);
 });
 
-test(
-  "keeps path.module when the ref changes, and does not pin the new ref with -lockfile=readonly",
-  rare,
-  async () => {
-    publish(repository(), versionModule("one ${path.module}"));
-    publish(repository(), versionModule("two ${path.module}"), "v2");
-    project.call(`${remote()}?ref=v1`);
-    await project.run(0, "init");
-    const before = project.read("conn3x.lock.json");
-    project.call(`${remote()}?ref=v2`);
-    expect(await project.run(1, "apply -auto-approve")).toContain("its source has changed");
-    expect(await project.run(1, "init -lockfile=readonly")).toContain("conn3x.lock.json is out of date");
-    await project.run(1, "init -lockfile=readonly -upgrade");
-    expect(project.read("conn3x.lock.json")).toBe(before);
-    await project.run(0, "init");
-    expect(await project.run(0, "plan")).toContain('"two .conn3x/modules/m"');
-  },
-);
+test("keeps path.module when the ref changes, and does not pin the new ref with -lockfile=readonly", async () => {
+  publish(repository(), versionModule("one ${path.module}"));
+  publish(repository(), versionModule("two ${path.module}"), "v2");
+  project.call(`${remote()}?ref=v1`);
+  await project.run(0, "init");
+  const before = project.read("conn3x.lock.json");
+  project.call(`${remote()}?ref=v2`);
+  expect(await project.run(1, "apply -auto-approve")).toContain("its source has changed");
+  expect(await project.run(1, "init -lockfile=readonly")).toContain("conn3x.lock.json is out of date");
+  await project.run(1, "init -lockfile=readonly -upgrade");
+  expect(project.read("conn3x.lock.json")).toBe(before);
+  await project.run(0, "init");
+  expect(await project.run(0, "plan")).toContain('"two .conn3x/modules/m"');
+});
 
-test("keeps the pins while the configuration has a syntax error or a mistyped source", rare, async () => {
+test("keeps the pins while the configuration has a syntax error or a mistyped source", async () => {
   publish(repository(), versionModule("one"));
   project.call(remote());
   await project.run(0, "init");
@@ -109,7 +104,7 @@ test("keeps the pins while the configuration has a syntax error or a mistyped so
   }
 });
 
-test("detects edited, added and linked files, and init restores the pinned ones", rare, async () => {
+test("detects edited, added and linked files, and init restores the pinned ones", async () => {
   publish(repository(), versionModule("one"));
   project.call(remote());
   await project.run(0, "init");
@@ -152,7 +147,7 @@ test("starts no program with -no-exec and sends no request with -untrusted", asy
   expect(await project.run(0, "plan -untrusted")).toContain('version = "one"');
 });
 
-test("does not write or prune through a name in the lock file or a linked directory", rare, async () => {
+test("does not write or prune through a name in the lock file or a linked directory", async () => {
   publish(repository(), versionModule("one"));
   project.call(remote());
   await project.run(0, "init");
@@ -200,35 +195,31 @@ test("takes the password for the URL's user from a credential helper", async () 
   expect(project.server.requests.map(({ login }) => login)).not.toContain("other:wrong");
 });
 
-test("fails instead of prompting for a login", rare, async () => {
+test("fails instead of prompting for a login", async () => {
   publish(repository("private/lib"), versionModule("one"));
   project.call(remote("private/lib"));
   expect(await project.run(1, "init")).toContain("terminal prompts disabled");
 });
 
-test(
-  "withholds the login after a redirect to another server, and refuses a redirect to HTTP",
-  rare,
-  async () => {
-    const { host, routes, requests } = project.server;
-    const other = await startModuleServer(project.served);
-    const redirect = (origin: string) =>
-      routes.set("/lib.git/info/refs", (_, response) =>
-        response
-          .writeHead(302, { location: `${origin}/private/lib.git/info/refs?service=git-upload-pack` })
-          .end(),
-      );
-    project.call(remote().replace("//", "//reader:s3cret%2FPw@"));
-    redirect(`https://${other.host}`);
-    await project.run(1, "init").finally(other.close);
-    expect(new Set([...other.requests, ...requests].map(({ login }) => login))).toEqual(new Set([""]));
-    expect(other.requests).not.toEqual([]);
-    redirect(`http://${host}`);
-    expect(await project.run(1, "init")).toMatch(/Protocol "http" (not supported|is disabled)/);
-  },
-);
+test("withholds the login after a redirect to another server, and refuses a redirect to HTTP", async () => {
+  const { host, routes, requests } = project.server;
+  const other = await startModuleServer(project.served);
+  const redirect = (origin: string) =>
+    routes.set("/lib.git/info/refs", (_, response) =>
+      response
+        .writeHead(302, { location: `${origin}/private/lib.git/info/refs?service=git-upload-pack` })
+        .end(),
+    );
+  project.call(remote().replace("//", "//reader:s3cret%2FPw@"));
+  redirect(`https://${other.host}`);
+  await project.run(1, "init").finally(other.close);
+  expect(new Set([...other.requests, ...requests].map(({ login }) => login))).toEqual(new Set([""]));
+  expect(other.requests).not.toEqual([]);
+  redirect(`http://${host}`);
+  expect(await project.run(1, "init")).toMatch(/Protocol "http" (not supported|is disabled)/);
+});
 
-test("installs submodules, modes and linked files without running hooks or filters", rare, async () => {
+test("installs submodules, modes and linked files without running hooks or filters", async () => {
   const inner = publish(repository("inner"), versionModule("inner"));
   publish(repository("inner"), versionModule("later"));
   writeFiles(repository(), { "run.sh": "line\n" });
@@ -257,7 +248,7 @@ test("installs submodules, modes and linked files without running hooks or filte
 test.each([
   ["has update = none", '[submodule "s"]\npath = s\nurl = ../missing.git\nupdate = none\n', false],
   [".gitmodules does not list", "", true],
-])("skips a submodule that %s", rare, async (_, declaration, warns) => {
+])("skips a submodule that %s", async (_, declaration, warns) => {
   const commit = publish(repository(), { ...versionModule("one"), ".gitmodules": declaration });
   git(repository(), "update-index", "--add", "--cacheinfo", `160000,${commit},s`);
   git(repository(), "commit", "-qm", "submodule");
@@ -269,7 +260,6 @@ test.each([
 
 test.each(["ext::sh -c touch% /tmp/trap", "file://SERVED/inner.git", "SERVED/inner.git", "-u./trap"])(
   "refuses the submodule URL %s",
-  rare,
   async (url) => {
     const inner = publish(repository("inner"), versionModule("inner"));
     publish(repository(), {
@@ -282,14 +272,14 @@ test.each(["ext::sh -c touch% /tmp/trap", "file://SERVED/inner.git", "SERVED/inn
   },
 );
 
-test("refuses a relative source that leaves the package", rare, async () => {
+test("refuses a relative source that leaves the package", async () => {
   publish(repository(), { "main.tf": 'module "up" {\n source = "../../../local"\n}\n' });
   project.write(versionModule("local", "local"));
   project.call(remote());
   expect(await project.run(1, "init")).toContain("Module path leads outside its package");
 });
 
-test("finds a pinned commit on a server that serves only the tips of its refs", rare, async () => {
+test("finds a pinned commit on a server that serves only the tips of its refs", async () => {
   publish(repository(), versionModule("one"));
   project.call(`git::file://${repository()}?ref=main`);
   await project.run(0, "init");
@@ -307,7 +297,7 @@ test("finds a pinned commit on a server that serves only the tips of its refs", 
   );
 });
 
-test("completes concurrent inits", rare, async () => {
+test("completes concurrent inits", async () => {
   publish(repository(), { ...versionModule("one"), "a.circuit.hcl": "locals {\n a = 1\n}\n" });
   project.call(remote());
   await Promise.all([1, 2, 3, 4, 5, 6].map(() => project.run(0, "init")));
@@ -315,7 +305,7 @@ test("completes concurrent inits", rare, async () => {
   expect(await project.run(0, "plan")).toContain('version = "one"');
 });
 
-test("stops Git and changes nothing when it is interrupted", rare, async () => {
+test("stops Git and changes nothing when it is interrupted", async () => {
   publish(repository(), versionModule("one"));
   project.call(remote());
   const { routes, env } = project.server;

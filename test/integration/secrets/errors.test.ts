@@ -44,17 +44,8 @@ function expectNoSecret(cases: readonly SecretCase[]): number {
   return wrong;
 }
 
-// The counts make sure that the configurations actually produce diagnostics.
-test("errors in or near a secret never show the secret", { timeout: 240_000 }, () => {
-  // Each setting that is not sensitive has seven consecutive cases, so the sample keeps at least one of them.
-  const sample = [...generateSecretCases()].filter(
-    ({ isOrdinarySetting }, i) => !isOrdinarySetting || i % 6 === 0,
-  );
-  expect(expectNoSecret(sample)).toBeGreaterThan(1000);
-});
-
+// The count makes sure that the configurations actually produce diagnostics.
 test("errors never show a secret of any type in any setting", {
-  tags: ["exhaustive"],
   timeout: 240_000,
 }, () => {
   expect(expectNoSecret([...generateSecretCases()])).toBeGreaterThan(2500);

@@ -12,8 +12,6 @@ export const secretNumber = "70123";
 export interface SecretCase {
   readonly name: string;
   readonly text: string;
-  /** Whether the secret is in a kind's setting that is not sensitive. Most cases are. */
-  readonly isOrdinarySetting?: boolean;
 }
 
 /** Sensitive expressions of every type that evaluate successfully. */
@@ -116,7 +114,6 @@ function* generateKindCases(kind: Kind): Generator<SecretCase> {
       yield {
         name: what,
         text: member(`${kind.name} {\n${others.join("")}${name} = ${value}\n}`),
-        isOrdinarySetting: !attribute.sensitive,
       };
     }
     for (const value of attribute.sensitive ? literals : []) {

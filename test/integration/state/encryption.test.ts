@@ -150,7 +150,7 @@ const postgres = findPostgres();
 
 test.runIf(postgres)(
   "the journal and the history in a database are encrypted, and another directory recovers them",
-  { timeout, tags: ["exhaustive"] },
+  { timeout },
   async () => {
     const server = await startPostgres(postgres!);
     onTestFinished(server.close);

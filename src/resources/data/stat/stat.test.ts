@@ -33,7 +33,6 @@ test("does not open a FIFO for its checksum", () => {
 });
 
 test("gives up if a file in a shared directory becomes a FIFO before it is hashed", {
-  tags: ["exhaustive"],
   timeout: 30_000,
 }, () => {
   const root = prepareDirectory(`chmod 777 .; touch file; mkdir bin

@@ -124,7 +124,7 @@ test("sends requests for a virtual host through the proxy of the settings", asyn
   ]);
 });
 
-test("ends an endless list of objects", { tags: ["exhaustive"], timeout: 120_000 }, async () => {
+test("ends an endless list of objects", { timeout: 120_000 }, async () => {
   server.respond = () => ({
     body: `<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>${server.requests.length}</NextContinuationToken></ListBucketResult>`,
   });

@@ -1,12 +1,16 @@
 /** @module Kills a worker at each of its writes to the backend, lets another one continue, and checks the hosts. */
 
 import { describe, expect, test } from "vitest";
-import { loadConfiguration } from "../../../compiler/source/load-configuration.ts";
-import { createSessionPool, type SshdChanges } from "../../../host/ssh/index.ts";
-import { type MemoryHosts, memoryHosts, memoryKinds } from "../../testing/memory-hosts.ts";
-import { memoryProject, thingStep, unitHandler } from "../../testing/memory-project.ts";
-import { connectMemoryStorage, createMemoryData, type MemoryData } from "../testing/memory-storage.ts";
-import { runSharded, type ShardedTestRun } from "../testing/sharded-run.ts";
+import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
+import {
+  connectMemoryStorage,
+  createMemoryData,
+  type MemoryData,
+} from "../../../src/engine/fleet/testing/memory-storage.ts";
+import { runSharded, type ShardedTestRun } from "../../../src/engine/fleet/testing/sharded-run.ts";
+import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
+import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
+import { createSessionPool, type SshdChanges } from "../../../src/host/ssh/index.ts";
 
 const hosts = ["h0", "h1", "h2", "h3"];
 const layout = [
@@ -62,8 +66,9 @@ function countDrained(done: MemoryHosts["done"]): number {
   return most;
 }
 
-/** @param writes the writes at which a worker may die: all of them, or the first one after each change on a host */
-async function checkKills(writes: "all" | "after a change", stride: number): Promise<void> {
+test("never repeats a change silently, loses no handler and converges after a kill at any write", {
+  timeout: 600_000,
+}, async () => {
   const [before, after] = [await loadVersion("a"), await loadVersion("b")];
   const initial = createMemoryData();
   const fleet = memoryHosts(hosts);
@@ -71,18 +76,12 @@ async function checkKills(writes: "all" | "after a change", stride: number): Pro
   await runSharded({ ...common, configuration: before, data: initial });
   const things = new Map([...fleet.hosts].map(([name, host]) => [name, [...host.things]]));
   const results = new Set<string>();
-  for (let n = 0; ; n += stride) {
+  for (let n = 0; ; n++) {
     const data = structuredClone(initial);
     for (const [name, host] of fleet.hosts)
       for (const [thing, content] of things.get(name)!) host.things.set(thing, content);
     fleet.done.length = 0;
-    let changes = 0;
-    const followsChange = (): boolean => {
-      const earlier = changes;
-      changes = fleet.done.length;
-      return changes > earlier;
-    };
-    const { wrap, counter } = killAtWrite(data, n, () => writes === "all" || followsChange());
+    const { wrap, counter } = killAtWrite(data, n, () => true);
     const completed: string[] = [];
     const { outcome, diagnostics } = await runSharded({
       ...common,
@@ -133,7 +132,7 @@ async function checkKills(writes: "all" | "after a change", stride: number): Pro
     if (counter.writes <= n) break;
   }
   expect([...results].sort()).toEqual(["finished", "reported"]);
-}
+});
 
 test("reports incomplete results if no worker continues an interrupted stage", async () => {
   const [data, fleet] = [createMemoryData(), memoryHosts(hosts)];
@@ -300,11 +299,3 @@ test("follows a new SSH port if the worker is killed after the step, but before 
   expect(restored.length).toBeGreaterThan(1);
   expect(restored).toEqual(restored.map(() => moved));
 });
-
-test("never repeats a change silently, loses no handler and converges", { timeout: 120_000 }, () =>
-  checkKills("after a change", 3),
-);
-
-test("does so after a kill at every single write", { tags: ["exhaustive"], timeout: 1_800_000 }, () =>
-  checkKills("all", 1),
-);

@@ -4,10 +4,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CompactEntries } from "../../../values/compact-entries.ts";
-import { listLeftOut, type Plan } from "../../plan.ts";
-import type { RunOptions } from "../../run-options.ts";
-import { memoryProject, thingStep, unitHandler } from "../../testing/memory-project.ts";
+import { listLeftOut, type Plan } from "../../../src/engine/plan.ts";
+import type { RunOptions } from "../../../src/engine/run-options.ts";
+import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
+import { CompactEntries } from "../../../src/values/compact-entries.ts";
 
 const machines = ["m0", "m1", "m2", "m3", "m4"];
 
@@ -108,7 +108,7 @@ async function run(
   return { state, plan: plan && withAllLeftOut(plan), outcome, problems, things };
 }
 
-const check = (numRuns: number) => async () => {
+test("plans and applies the same changes with and without the bypass", { timeout: 600_000 }, async () => {
   let bypassing = 0;
   const applied = fc.constantFrom([], [], ["h0", "h1", "h2"]);
   await fc.assert(
@@ -119,18 +119,10 @@ const check = (numRuns: number) => async () => {
       if (actual.plan?.listBypassed !== undefined) bypassing++;
       expect(normalize(actual)).toBe(normalize(expected));
     }),
-    { numRuns },
+    { numRuns: 100 },
   );
   expect(bypassing).toBeGreaterThan(0);
-};
-
-test("plans and applies the same changes with and without the bypass", { timeout: 120_000 }, check(20));
-
-test(
-  "agrees with the unbypassed run in many more cases",
-  { tags: ["exhaustive"], timeout: 900_000 },
-  check(200),
-);
+});
 
 test("bypasses every instance of the other hosts, whether or not they have been applied", async () => {
   const project = memoryProject(machines);

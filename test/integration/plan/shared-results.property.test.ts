@@ -3,11 +3,11 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { loadConfiguration } from "../../compiler/source/load-configuration.ts";
-import { withoutSharing } from "../../values/sharing/sharing-switch.ts";
-import { describeRun, readStateText } from "../testing/describe-run.ts";
-import { memoryKinds } from "../testing/memory-hosts.ts";
-import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
+import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
+import { describeRun, readStateText } from "../../../src/engine/testing/describe-run.ts";
+import { memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
+import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
+import { withoutSharing } from "../../../src/values/sharing/sharing-switch.ts";
 
 const machines = ["m0", "m1", "m2", "m3"];
 
@@ -112,7 +112,9 @@ async function compareRuns({ directory, hosts, provider }: Project, { options }:
   return expected.actions ?? ["error"];
 }
 
-const check = (parameters: fc.Parameters<unknown>) => async () => {
+test("gives the same plans, diagnostics, states and hosts with and without shared results", {
+  timeout: 600_000,
+}, async () => {
   const seen = new Set<string>();
   const property = fc.asyncProperty(fc.array(round, { minLength: 3, maxLength: 3 }), async (rounds) => {
     const project = memoryProject(machines);
@@ -124,14 +126,6 @@ const check = (parameters: fc.Parameters<unknown>) => async () => {
     }
   });
   const examples = [[mistakes.map((mistake) => ({ ...firstRound, mistake }))]];
-  await fc.assert(property, { ...parameters, examples, endOnFailure: true } as fc.Parameters<[Round[]]>);
+  await fc.assert(property, { numRuns: 30, examples, endOnFailure: true } as fc.Parameters<[Round[]]>);
   expect([...seen].sort()).toEqual(["create", "delete", "error", "none", "replace", "update"]);
-};
-
-test(
-  "gives the same plans, diagnostics, states and hosts with and without shared results",
-  { timeout: 120_000 },
-  check({ numRuns: 7, seed: 1 }),
-);
-
-test("agrees for many more fleets", { tags: ["exhaustive"], timeout: 900_000 }, check({ numRuns: 60 }));
+});

@@ -2,20 +2,24 @@
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { loadConfiguration, loadProcedure } from "../../../compiler/source/load-configuration.ts";
-import type { HostInMaintenance } from "../../apply-outcome.ts";
-import type { EventSink } from "../../event.ts";
-import { type MemoryHosts, memoryHosts, memoryKinds } from "../../testing/memory-hosts.ts";
-import { memoryProject, thingStep, unitHandler } from "../../testing/memory-project.ts";
-import { readAllDrainedHosts } from "../storage/fleet-maintenance-store.ts";
-import { connectMemoryStorage, createMemoryData, type MemoryData } from "../testing/memory-storage.ts";
+import { loadConfiguration, loadProcedure } from "../../../src/compiler/source/load-configuration.ts";
+import type { HostInMaintenance } from "../../../src/engine/apply-outcome.ts";
+import type { EventSink } from "../../../src/engine/event.ts";
+import { readAllDrainedHosts } from "../../../src/engine/fleet/storage/fleet-maintenance-store.ts";
+import {
+  connectMemoryStorage,
+  createMemoryData,
+  type MemoryData,
+} from "../../../src/engine/fleet/testing/memory-storage.ts";
 import {
   describeResult,
   runSharded,
   runUnsharded,
   type ShardedTestRun,
   type TestRunOptions,
-} from "../testing/sharded-run.ts";
+} from "../../../src/engine/fleet/testing/sharded-run.ts";
+import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
+import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
 
 const webHosts = ["w0", "w1", "w2", "w3"];
 const machines = [...webHosts, "lb"];
@@ -198,12 +202,12 @@ const listSteps = ({ done }: MemoryHosts) =>
 const readDrained = (data: MemoryData) => readAllDrainedHosts(connectMemoryStorage(data).objects);
 
 describe.each([
-  ["two shards", twoShards, []],
-  ["one shard per host", machines.map((host) => [host]), ["exhaustive"]],
-])("with %s", (_, layout, tags) => {
+  ["two shards", twoShards],
+  ["one shard per host", machines.map((host) => [host])],
+])("with %s", (_, layout) => {
   test.each(Object.entries(cases))(
     "agrees with one process on %s",
-    { timeout: 120_000, tags },
+    { timeout: 120_000 },
     async (_title, [members, ...rounds]) => {
       const [single, sharded, data] = [memoryHosts(machines), memoryHosts(machines), createMemoryData()];
       const statePath = join(memoryProject([]).directory, "terraform.tfstate");
@@ -283,12 +287,14 @@ function pauseAtWrite(data: MemoryData, n: number) {
   return { wrap, progress };
 }
 
-async function checkInterruptions(stride: number): Promise<void> {
+test("repeats no command and reports drained hosts if another worker continues after any write", {
+  timeout: 600_000,
+}, async () => {
   const { root, procedure } = await load(
     rollout("batch = 2\nmax_failures = 4") + maintenance() + notifying + work + cleanup + sharedCleanup,
   );
   const seen = new Set<string>();
-  for (let n = 0; ; n += stride) {
+  for (let n = 0; ; n++) {
     const [fleet, data] = [memoryHosts(machines), createMemoryData()];
     const { wrap, progress } = pauseAtWrite(data, n);
     const { outcome, diagnostics } = await runSharded({
@@ -325,7 +331,7 @@ async function checkInterruptions(stride: number): Promise<void> {
     if (progress.writes <= n) break;
   }
   expect([...seen]).toEqual(expect.arrayContaining(["finished", "in maintenance"]));
-}
+});
 
 test("refuses run_on with the address of a host that a circuit places in another zone", async () => {
   const { directory, write } = memoryProject([]);
@@ -344,11 +350,3 @@ procedure "p" {\nhosts = { w0 = "w0" }\n${command("step", "visit", 'run_on = { a
   expect(diagnostics.map(({ code }) => code)).toEqual(["host-outside-zone"]);
   expect(done).toEqual([]);
 });
-
-test("repeats no command and reports drained hosts if another worker continues", { timeout: 120_000 }, () =>
-  checkInterruptions(71),
-);
-
-test("does so at every single write", { tags: ["exhaustive"], timeout: 1_800_000 }, () =>
-  checkInterruptions(1),
-);
