@@ -31,7 +31,7 @@ export interface CodeUse {
   readonly summaries: readonly string[];
 }
 
-export function parseSources(pattern: RegExp): readonly ParsedSource[];
-export function findDiagnosticCodes(): readonly CodeUse[];
+export function parseSources(pattern?: RegExp): readonly ParsedSource[];
+export function findDiagnosticCodes(allSources?: readonly ParsedSource[]): readonly CodeUse[];
 export function codesModule(uses: readonly CodeUse[]): string;
 export function diagnosticsPage(uses: readonly CodeUse[], links: ReadonlyMap<string, string>): string;

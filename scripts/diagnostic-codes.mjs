@@ -6,7 +6,7 @@ import { parseAst } from "vitest/node";
 const root = join(import.meta.dirname, "..");
 
 /** Parses the product's source files that mention a pattern. Tests and their helpers are excluded. */
-export function parseSources(pattern) {
+export function parseSources(pattern = /./) {
   return ["src", "provider"]
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true }).map((name) => join(folder, name)),
@@ -23,7 +23,7 @@ function flatten(node, nodes) {
   nodes.push(node);
   for (const [key, value] of Object.entries(node)) {
     if (key === "parent" || typeof value !== "object") continue;
-    for (const child of [value].flat()) {
+    for (const child of Array.isArray(value) ? value : [value]) {
       if (typeof child?.type !== "string") continue;
       child.parent = node;
       flatten(child, nodes);
@@ -139,11 +139,11 @@ export function topLevelName(node) {
   return (declaration.declarations?.[0] ?? declaration).id?.name;
 }
 
+const mayHaveCodes = /summary|Diagnostic|[oO]bstacle|(rror|arning)At\(|\bcode:|"[a-z0-9]+(-[a-z0-9]+)+",/;
+
 /** Returns every place where a diagnostic gets its code. Places that only pass on another diagnostic's code are omitted. */
-export function findDiagnosticCodes() {
-  const sources = parseSources(
-    /summary|Diagnostic|[oO]bstacle|(rror|arning)At\(|\bcode:|"[a-z0-9]+(-[a-z0-9]+)+",/,
-  );
+export function findDiagnosticCodes(allSources = parseSources(mayHaveCodes)) {
+  const sources = allSources.filter(({ text }) => mayHaveCodes.test(text));
   const positionsByFile = new Map(sources.map((source) => [source.path, codePositions(source)]));
   const sharedPositions = new Map([...positionsByFile.values()].flatMap((positions) => [...positions]));
   return sources.flatMap((source) =>

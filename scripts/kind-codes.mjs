@@ -1,7 +1,7 @@
 /** Finds the diagnostic codes that each kind can report, and the test cases that trigger them. */
 import { dirname, join } from "node:path";
 import { parseAst } from "vitest/node";
-import { findDiagnosticCodes, parseSources, topLevelName } from "./diagnostic-codes.mjs";
+import { topLevelName } from "./diagnostic-codes.mjs";
 
 const isResource = ({ path }) => path.startsWith("src/resources/");
 
@@ -55,10 +55,10 @@ function toKindName(variable) {
  * Returns the codes of each kind and data source, including those of the shared functions that it uses. `common` lists
  * the remaining codes in src/resources, which `defineStep` or the core reports in the same way for all kinds.
  */
-export function findKindCodes() {
-  const sources = parseSources(/./).filter(isResource);
+export function findKindCodes(allSources, allUses) {
+  const sources = allSources.filter(isResource);
   const references = buildReferences(sources);
-  const uses = findDiagnosticCodes().filter(isResource);
+  const uses = allUses.filter(isResource);
   const findUses = (start) => {
     const reachable = findReachable(references, start);
     return uses.filter(({ path, declaration }) => reachable.has(`${path}#${declaration}`));

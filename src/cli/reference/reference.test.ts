@@ -31,7 +31,7 @@ const listCommittedPages = (): string[] =>
   );
 
 test("the committed reference pages are up to date (npm run docs)", () => {
-  // The list of diagnostics is generated from the source text, and test/repo/diagnostic-codes.test.ts checks it.
+  // The list of diagnostics is generated from the source text, and test/integration/repo/diagnostic-codes.test.ts checks it.
   expect(listCommittedPages().sort()).toEqual(
     [...pages.keys(), "diagnostics.md", ...handwrittenPages].sort(),
   );

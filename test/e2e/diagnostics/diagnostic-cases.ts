@@ -115,7 +115,7 @@ async function runCase(lab: TestHosts, kind: string, given: DiagnosticCase): Pro
 
 /**
  * Returns the function that defines a case on the first of the hosts. Name it `triggers`, and pass the kind and the code
- * as literals, because test/repo/diagnostic-cases.test.ts searches for these calls.
+ * as literals, because test/integration/repo/diagnostic-codes.test.ts searches for these calls.
  */
 export function defineDiagnosticCases(lab: TestHosts) {
   return (kind: string, code: string, given: DiagnosticCase): void => {
