@@ -17,10 +17,12 @@ const sourceFiles = ["src", "provider", "scripts", "test"].flatMap((folder) =>
 const testFiles = sourceFiles.filter((file) => /\.test\.\w+$/.test(file));
 const isTestCode = (file: string): boolean => /^test\/|\/testing\/|\.test\./.test(file);
 
-/** Returns the test files that an npm script runs, as Vitest lists them for the script's `--project` options. */
-function listFiles(script: string): readonly string[] {
-  const command: string = JSON.parse(read("package.json")).scripts[script];
-  const projects = [...command.matchAll(/--project '?([\w*-]+)/g)].map(([, name]) => `--project=${name}`);
+/** Returns the test files that the npm scripts run. Vitest lists a file once for each project that includes it. */
+function listFiles(names: readonly string[]): readonly string[] {
+  const { scripts } = JSON.parse(read("package.json"));
+  const commands = names.map((name) => scripts[name]).join("\n");
+  const projects = [...commands.matchAll(/--project '?([\w*-]+)/g)].map(([, name]) => `--project=${name}`);
+  expect(projects).toEqual([...new Set(projects)]);
   const vitest = join(root, "node_modules/vitest/vitest.mjs");
   const listed: readonly { readonly file: string }[] = JSON.parse(
     execFileSync(process.execPath, [vitest, "list", "--filesOnly", ...projects, "--json"], {
@@ -32,8 +34,8 @@ function listFiles(script: string): readonly string[] {
 }
 
 test("every test file belongs to exactly one tier", () => {
-  const listed = ["test", "test:integration", "test:lab", "test:vm"].flatMap(listFiles);
-  expect(listed.sort()).toEqual([...testFiles].sort());
+  const listed = listFiles(["test", "test:integration", "test:lab", "test:vm"]);
+  expect([...listed].sort()).toEqual([...testFiles].sort());
 });
 
 test("only isolated tests mock a module", () => {
