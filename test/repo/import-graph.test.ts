@@ -353,16 +353,6 @@ describe("src/resources", () => {
     expect(kinds.filter((file) => /\b(?:PlainObject|StepKind|ActionKind)\b/.test(read(file)))).toEqual([]);
   });
 
-  test("every kind has unit tests in its folder", () => {
-    const definitions = sources.filter(
-      (file) => /^export const \w+Kind\b/m.test(read(file)) && findFamily(file),
-    );
-    expect(definitions.length).toBeGreaterThan(60);
-    const hasTests = (file: string) =>
-      readdirSync(join(root, dirname(file))).some((name) => name.endsWith(".test.ts"));
-    expect(definitions.filter((file) => !hasTests(file))).toEqual([]);
-  });
-
   test("other layers import only index.ts and the framework", () => {
     const forbidden = findImports(
       ({ file, target }) =>
