@@ -11,7 +11,7 @@ const nothing = "Object.none";
 const leadingSpread = /\{(?=\s*\.\.\.(?![\w$.]+\s*\})[\w$(])/g;
 
 /**
- * Inserts an empty spread before each leading spread. The source is not parsed, so `test/repo/object-spread.test.ts` checks that no
+ * Inserts an empty spread before each leading spread. The source is not parsed, so `test/integration/repo/object-spread.test.ts` checks that no
  * string in the project contains a match.
  *
  * @param {string} source

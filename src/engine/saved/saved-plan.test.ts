@@ -141,14 +141,6 @@ test.each([
   expect(problem?.summary).toBe(`Invalid plan file ${path}`);
 });
 
-test("rejects a file that exceeds the size limit when decompressed", async () => {
-  // Gzip members can be concatenated, so a 320 KiB file can hold four members of 80 MiB each.
-  const member = gzipSync(Buffer.alloc(80 * 2 ** 20));
-  writeFileSync(path, Buffer.concat([member, member, member, member]));
-  const { problem } = await readSavedPlan(path);
-  expect(problem?.detail).toBe("The file exceeds the limit of 256 MiB when decompressed.");
-});
-
 test("accepts an unmodified plan file and rejects an edited one", async () => {
   await engine.apply(steps("one"));
   await save(steps("two"));

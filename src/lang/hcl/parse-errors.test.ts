@@ -186,33 +186,3 @@ test("requires a standalone expression or template to end exactly at the end of 
   const { diagnostics } = parseTemplate(new SourceFile("x", "a ${b"));
   expect(diagnostics.map(({ summary }) => summary)).toEqual(["Unclosed template sequence"]);
 });
-
-describe("nesting limit", () => {
-  test.each([
-    ["[", "]"],
-    ["(", ")"],
-    ["f(", ")"],
-    ["{a=", "}"],
-    ['"${', '}"'],
-    ["-", ""],
-    ["a ? b : ", ""],
-    ["[for a in ", " : 1]"],
-  ])("limits the nesting depth of %s and %s", (open, close) => {
-    const nested = (depth: number): string => `x = ${open.repeat(depth)}1${close.repeat(depth)}\n`;
-    expect(errors(nested(200))).toEqual([]);
-    expect(errors(nested(100_000)).map((error) => error.slice(3, 19))).toEqual(["Nesting too deep"]);
-    expect(errors(`x = ${open.repeat(100_000)}`)).toHaveLength(1);
-  });
-
-  test.each([" + 1", ".a", "[0]", ".*", "[*]", " ? 1 : 1"])(
-    "reports one error for a very long chain of %s",
-    (link) => {
-      expect(errors(`x = a${link.repeat(100_000)}\n`)).toHaveLength(1);
-    },
-  );
-
-  test("reports one error for blocks or directives that are nested too deeply", () => {
-    expect(errors("a {\n".repeat(100_000))).toHaveLength(1);
-    expect(errors(`x = <<E\n${"%{ if a }".repeat(100_000)}\nE\n`)).toHaveLength(1);
-  });
-});

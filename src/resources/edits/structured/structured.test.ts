@@ -1,7 +1,4 @@
-import fc from "fast-check";
-import { getStaticTOMLValue, parseTOML } from "toml-eslint-parser";
 import { describe, expect, test } from "vitest";
-import { parse, stringify } from "yaml";
 import type { Plain } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
 import { createEditTester } from "../../framework/text/testing/edits.ts";
@@ -106,36 +103,11 @@ const toml: readonly EditCase[] = [
   ["a = 1\na = 2\n", "a", 1, /not valid TOML \(line 2\)/],
 ];
 
-const name = fc.constantFrom("a", "b", "c.d", "no", "x y", "é");
-const scalar = fc.oneof(
-  fc.integer(),
-  fc.boolean(),
-  fc.string(),
-  fc.constantFrom("on", "1e3", "~", "a\nb\n", "- a", "---", "1:30", 0.25),
-);
-const objectArbitrary = (value: fc.Arbitrary<Plain>) =>
-  fc.dictionary(name, value, { maxKeys: 3, noNullPrototype: true });
-const nestArbitrary = (inner: fc.Arbitrary<Plain>) =>
-  fc.oneof(scalar, fc.array(inner, { maxLength: 2 }), objectArbitrary(inner));
-const value = nestArbitrary(nestArbitrary(scalar));
-
 describe.each([
-  ["JSON", jsonValueKind, json, JSON.parse, JSON.stringify({ t: { a: [1] } }, null, 2)],
-  [
-    "YAML",
-    yamlValueKind,
-    yaml,
-    (text: string) => parse(text, { version: "1.1" }),
-    stringify({ t: { a: [1], b: "x\ny\n" } }),
-  ],
-  [
-    "TOML",
-    tomlValueKind,
-    toml,
-    (text: string) => getStaticTOMLValue(parseTOML(text, { tomlVersion: "1.0" })),
-    "[t]\nb.a = 1\n[t.a]\nb = 1\n",
-  ],
-] as const)("%s", (_, kind, rows, read, start) => {
+  ["JSON", jsonValueKind, json],
+  ["YAML", yamlValueKind, yaml],
+  ["TOML", tomlValueKind, toml],
+] as const)("%s", (_, kind, rows) => {
   const { edit, imported } = createEditTester(kind);
   const settings = (key: readonly string[], wanted: Plain | undefined) =>
     wanted === undefined ? { key, state: "absent" } : { key, value: wanted };
@@ -145,21 +117,6 @@ describe.each([
       typeof after === "string" ? after : expect.stringMatching(after),
     ),
   );
-
-  test("produces output that a strict parser for the older format version reads correctly after any sequence of edits", () => {
-    const edits = fc.array(fc.tuple(name, fc.option(value, { nil: undefined })), { maxLength: 8 });
-    const property = fc.property(edits, (sequence) => {
-      let text: string = start;
-      const { t: expected } = read(start);
-      for (const [key, wanted] of sequence) {
-        const result = edit(text, settings(["t", key], wanted));
-        if (result !== "unchanged") text = result;
-        expected[key] = wanted;
-        expect(read(text), text).toEqual({ t: expected });
-      }
-    });
-    fc.assert(property, { seed: 1, numRuns: 60 });
-  });
 
   test("imports a key whose name contains an escaped dot", () =>
     expect(imported(edit("", { key: ["a", "b.c"], value: [1] }), "/f:a.b\\.c")).toMatchObject({

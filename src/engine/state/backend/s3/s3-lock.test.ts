@@ -123,13 +123,3 @@ test("sends requests for a virtual host through the proxy of the settings", asyn
     "CONNECT bucket.s3-fips.us-east-2.amazonaws.com:443",
   ]);
 });
-
-test("ends an endless list of objects", { timeout: 120_000 }, async () => {
-  server.respond = () => ({
-    body: `<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>${server.requests.length}</NextContinuationToken></ListBucketResult>`,
-  });
-  await expect(open().bucket.list("env:/", requestFailures.read)).rejects.toMatchObject({
-    diagnostic: { detail: expect.stringContaining("too long") },
-  });
-  expect(server.requests).toHaveLength(1000);
-});

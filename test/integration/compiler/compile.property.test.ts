@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { hasErrors } from "../diagnostics/diagnostic.ts";
-import { SourceFile } from "../diagnostics/source.ts";
-import { formatText } from "../lang/hcl/format/format.ts";
-import { emitHcl } from "./emit/hcl.ts";
-import { emitJson } from "./emit/json.ts";
-import { visitExpression } from "./lower/rewrite-expression.ts";
-import type { Configuration } from "./model.ts";
-import { compileFiles } from "./testing/compile-files.ts";
-import { testKinds } from "./testing/kinds.ts";
+import { emitHcl } from "../../../src/compiler/emit/hcl.ts";
+import { emitJson } from "../../../src/compiler/emit/json.ts";
+import { visitExpression } from "../../../src/compiler/lower/rewrite-expression.ts";
+import type { Configuration } from "../../../src/compiler/model.ts";
+import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
+import { testKinds } from "../../../src/compiler/testing/kinds.ts";
+import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
+import { SourceFile } from "../../../src/diagnostics/source.ts";
+import { formatText } from "../../../src/lang/hcl/format/format.ts";
 
 const compile = (text: string, name = "main.circuit.hcl"): Configuration =>
   compileFiles([new SourceFile(name, text)], { directory: ".", kinds: testKinds });

@@ -3,8 +3,8 @@
  * repository refer to issues in ansible/ansible.
  */
 import { expect, test } from "vitest";
-import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
-import { validateLimit } from "./selection-options.ts";
+import { validateLimit } from "../../../src/engine/select/selection-options.ts";
+import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
 
 const notify = "notify = [handler.reload]";
 const dependsOnReload = "depends_on = [handler.reload]";

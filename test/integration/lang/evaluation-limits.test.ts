@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { measureCpuSeconds } from "../../../test/support/timing.ts";
-import { evaluate } from "./evaluate.ts";
-import { createFunctionTable } from "./functions/function-table.ts";
-import { createScope } from "./scope.ts";
-import { parseTestExpression } from "./testing.ts";
+import { evaluate } from "../../../src/lang/eval/evaluate.ts";
+import { createFunctionTable } from "../../../src/lang/eval/functions/function-table.ts";
+import { createScope } from "../../../src/lang/eval/scope.ts";
+import { parseTestExpression } from "../../../src/lang/eval/testing.ts";
+import { measureCpuSeconds } from "../../support/timing.ts";
 
 const scope = createScope({}, createFunctionTable({ baseDirectory: "/nonexistent" }));
 

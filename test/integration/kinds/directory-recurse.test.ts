@@ -15,12 +15,16 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { PathFacts } from "../../framework/paths/path-facts.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
-import { directoryKind } from "./directory.ts";
-import { parseNames } from "./entries-to-fix-or-purge.ts";
-import { findDifferingEntries, type RecursiveChownChmodSettings, setMetadataRecursively } from "./recurse.ts";
-import type { DirectorySettings } from "./schema.ts";
+import { directoryKind } from "../../../src/resources/files/directory/directory.ts";
+import { parseNames } from "../../../src/resources/files/directory/entries-to-fix-or-purge.ts";
+import {
+  findDifferingEntries,
+  type RecursiveChownChmodSettings,
+  setMetadataRecursively,
+} from "../../../src/resources/files/directory/recurse.ts";
+import type { DirectorySettings } from "../../../src/resources/files/directory/schema.ts";
+import type { PathFacts } from "../../../src/resources/framework/paths/path-facts.ts";
+import type { Planned } from "../../../src/resources/framework/typed-settings.ts";
 
 let root: string;
 let tree: string;

@@ -3,7 +3,11 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, utimesSync, w
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { sweepDirectory, sweepParentDirectories, temporaryFamily } from "./temporary-files.ts";
+import {
+  sweepDirectory,
+  sweepParentDirectories,
+  temporaryFamily,
+} from "../../../src/host/shell/temporary-files.ts";
 
 let root: string;
 beforeEach(() => {

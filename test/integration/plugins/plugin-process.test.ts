@@ -2,12 +2,15 @@ import { existsSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
-import { createMethod } from "../../platform/grpc/protobuf.ts";
-import { Test } from "../../platform/grpc/testing/examples.generated.ts";
-import { createLaunchOptions, type PluginLaunchOptions } from "./launch-options.ts";
-import { startPlugin } from "./plugin-process.ts";
-import { fakeProgram, isRunning, writeProgram } from "./testing/fake-program.ts";
+import { selfSignedCertificate } from "../../../src/platform/grpc/certificate.ts";
+import { createMethod } from "../../../src/platform/grpc/protobuf.ts";
+import { Test } from "../../../src/platform/grpc/testing/examples.generated.ts";
+import {
+  createLaunchOptions,
+  type PluginLaunchOptions,
+} from "../../../src/plugins/program/launch-options.ts";
+import { startPlugin } from "../../../src/plugins/program/plugin-process.ts";
+import { fakeProgram, isRunning, writeProgram } from "../../../src/plugins/program/testing/fake-program.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 const root = mkdtempSync(join(tmpdir(), "conn3x-plugin-"));

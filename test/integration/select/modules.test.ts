@@ -1,7 +1,7 @@
 /** Tests the selection of steps in circuit modules. */
 import { expect, test } from "vitest";
-import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
-import type { RunFilterOptions } from "./selection-options.ts";
+import type { RunFilterOptions } from "../../../src/engine/select/selection-options.ts";
+import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
 
 const call = (name: string, more: string, from = "."): string =>
   `module "${name}" {\nsource = "${from}/${name}"\nv = var.v\n${more}\n}\n`;

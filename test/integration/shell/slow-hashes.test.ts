@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { slowReadFunction } from "../../../host/shell/slow-command-signal.ts";
-import { buildPathsScript, parsePaths } from "./path-facts.ts";
+import { slowReadFunction } from "../../../src/host/shell/slow-command-signal.ts";
+import { buildPathsScript, parsePaths } from "../../../src/resources/framework/paths/path-facts.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-slow-"));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,7 +1,7 @@
 /** Tests selection by step, tag and group, from the circuit source to the reads and changes on in-memory hosts. */
 import { describe, expect, test } from "vitest";
-import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
-import type { RunFilterOptions } from "./selection-options.ts";
+import type { RunFilterOptions } from "../../../src/engine/select/selection-options.ts";
+import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
 
 const notify = "notify = [handler.reload]";
 const hosts = `hosts = {

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { JsonScanner } from "./json-scanner.ts";
-import { JsonSyntaxError } from "./json-syntax-error.ts";
+import { JsonScanner } from "../../../src/values/json/json-scanner.ts";
+import { JsonSyntaxError } from "../../../src/values/json/json-syntax-error.ts";
 
 /** Reads the next value recursively, using only the scanner's methods. */
 function scanValue(scanner: JsonScanner): unknown {

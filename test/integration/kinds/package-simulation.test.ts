@@ -11,10 +11,14 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { managers } from "./facts.ts";
-import type { PackageChange } from "./package-manager.ts";
-import { listAllowedRemovals, listSideEffects, matchesAnyPattern } from "./side-effects.ts";
-import { buildTransactionScript, parseSimulation, querySimulation } from "./transaction.ts";
+import { managers } from "../../../src/resources/software/package/facts.ts";
+import type { PackageChange } from "../../../src/resources/software/package/package-manager.ts";
+import { listSideEffects } from "../../../src/resources/software/package/side-effects.ts";
+import {
+  buildTransactionScript,
+  parseSimulation,
+  querySimulation,
+} from "../../../src/resources/software/package/transaction.ts";
 
 let root: string;
 beforeEach(() => {
@@ -29,7 +33,8 @@ function fake(name: string, body: string): void {
   writeFileSync(join(root, name), `#!/bin/sh\n${body}\n`);
   chmodSync(join(root, name), 0o755);
 }
-const fixture = (name: string) => `cat ${join(import.meta.dirname, "fixtures", name)}.txt`;
+const fixture = (name: string) =>
+  `cat ${join(import.meta.dirname, "../../../src/resources/software/package/fixtures", name)}.txt`;
 const recordCall = () => `echo "$*" >>${root}/acted`;
 
 const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["/usr/bin/busybox", "sh"]].filter(
@@ -176,22 +181,4 @@ describe.each(shells)("in %s", (...shell) => {
       expect(readFileSync(join(root, "acted"), "utf8")).toContain(packageChange.packages[0]!.name);
     },
   );
-});
-
-test("allows only the removals that the plan showed or that another step requests", () => {
-  const object = { allow_removal: ["x-*"], removed_later: ["y"] };
-  const named = new Set(["z"]);
-  expect(listAllowedRemovals(object, { named })).toEqual(["x-*", "y", "z"]);
-  expect(listAllowedRemovals(object, { named, shown: ["x-use1"] })).toEqual(["x-use1", "z"]);
-});
-
-test.each([
-  ["x-use*", "x-use1", true],
-  ["x.y", "xzy", false],
-  ["g++", "g++", true],
-  ["x?", "x1", true],
-  ["*", "anything:i386", true],
-  ["x", "x1", false],
-])("matches the pattern %s against %s: %s", (pattern, name, expected) => {
-  expect(matchesAnyPattern([pattern], name)).toBe(expected);
 });

@@ -3,7 +3,7 @@ import { chownSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, wri
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { removeWithContents } from "./remove-tree.ts";
+import { removeWithContents } from "../../../src/resources/framework/directories/remove-tree.ts";
 
 const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter(
   ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,

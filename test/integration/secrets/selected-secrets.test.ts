@@ -2,19 +2,19 @@
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { loadConfiguration } from "../compiler/index.ts";
-import { createProvider, type Provider } from "../core/index.ts";
-import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { createSessionPool } from "../host/ssh/index.ts";
-import { kinds } from "../resources/index.ts";
-import { getFields } from "../revision/proposed-new-state.ts";
-import { objectValue, stringValue } from "../values/value.ts";
-import { detectDrift } from "./detect-drift.ts";
-import { selectHosts } from "./hosts.ts";
-import { startRun } from "./run.ts";
-import type { RunFilterOptions } from "./select/selection-options.ts";
-import { memoryKinds } from "./testing/memory-hosts.ts";
-import { memoryProject, thingStep } from "./testing/memory-project.ts";
+import { loadConfiguration } from "../../../src/compiler/index.ts";
+import { createProvider, type Provider } from "../../../src/core/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
+import { detectDrift } from "../../../src/engine/detect-drift.ts";
+import { selectHosts } from "../../../src/engine/hosts.ts";
+import { startRun } from "../../../src/engine/run.ts";
+import type { RunFilterOptions } from "../../../src/engine/select/selection-options.ts";
+import { memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
+import { memoryProject, thingStep } from "../../../src/engine/testing/memory-project.ts";
+import { createSessionPool } from "../../../src/host/ssh/index.ts";
+import { kinds } from "../../../src/resources/index.ts";
+import { getFields } from "../../../src/revision/proposed-new-state.ts";
+import { objectValue, stringValue } from "../../../src/values/value.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -42,7 +42,7 @@ function createProject(usesLocalHost = false) {
   const { directory } = project;
   for (const host of project.hosts.values()) host.password = "password";
   copyFileSync(
-    join(import.meta.dirname, "../../test/fixtures/sops/secrets.yaml"),
+    join(import.meta.dirname, "../../fixtures/sops/secrets.yaml"),
     join(directory, "secrets.yaml"),
   );
   for (const name of ["HOME", "XDG_CONFIG_HOME"]) vi.stubEnv(name, directory);

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../../../src/engine/testing/engine.ts";
 import {
   circuit,
   hostLogEntries,
   hostNames,
   hostsWithoutHandler,
   type Scenario,
-} from "../testing/handler-circuit.ts";
+} from "../../../src/engine/testing/handler-circuit.ts";
 
 const scenario: fc.Arbitrary<Scenario> = fc.record({
   hosts: fc.integer({ min: 1, max: 4 }),

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { build, transform } from "esbuild";
 import { expect, test } from "vitest";
-import { bundleOptions } from "../../scripts/bundle.mjs";
-import { insertEmptySpreads } from "../../scripts/object-spread.mjs";
+import { bundleOptions } from "../../../scripts/bundle.mjs";
+import { insertEmptySpreads } from "../../../scripts/object-spread.mjs";
 
 const marker = "EMPTY_SPREAD_MARKER";
 
@@ -27,7 +27,7 @@ test.each([
 test("changes no string in the product's source", async () => {
   expect(await changesText('x = "{ ...a, b }";')).toBe(true);
   const paths = ["src", "provider"].flatMap((folder) => {
-    const root = join(import.meta.dirname, "../..", folder);
+    const root = join(import.meta.dirname, "../../..", folder);
     return readdirSync(root, { recursive: true, encoding: "utf8" })
       .filter((name) => /(?<!\.test|\.d)\.ts$/.test(name))
       .map((name) => join(root, name));

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { measureCpuSeconds } from "../../test/support/timing.ts";
-import { listSecretEncodings } from "./secret-encodings.ts";
-import { createStringMasker } from "./string-masker.ts";
+import { listSecretEncodings } from "../../../src/diagnostics/secret-encodings.ts";
+import { createStringMasker } from "../../../src/diagnostics/string-masker.ts";
+import { measureCpuSeconds } from "../../support/timing.ts";
 
 const shell = (program: string, script: string, secret: string): string =>
   execFileSync(program, ["-c", `{ ${script}; } 2>&1`, program, secret], { encoding: "utf8" });
