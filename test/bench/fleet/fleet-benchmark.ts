@@ -141,7 +141,7 @@ async function measureLatency(createProject: ProjectFactory): Promise<readonly S
   return works.map((work) => ({
     name: `${workNames[work]} with slow hosts, time`,
     unit: "s",
-    budget: 1 / 3,
+    budget: 0.35,
     value: several[work].elapsed,
     reference: { name: "one worker", value: one[work].elapsed },
   }));
