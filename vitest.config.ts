@@ -8,8 +8,11 @@
  * | `npm run test:lab` | engines, lab | also OpenTofu, Chromium, and root on Linux |
  * | `npm run test:vm` | vm | QEMU, mmdebstrap, and root on Linux |
  */
+import { relative } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { getDuration } from "./scripts/ci/durations.mjs";
+import { root, tiers } from "./scripts/ci/test-files.mjs";
 import { viteShellText } from "./scripts/shell-text.mjs";
 
 const testsIn = (...folders: readonly string[]): string[] =>
@@ -19,13 +22,6 @@ const common = {
   // Test files share a worker process and its modules, because importing the sources takes longer than most files' tests.
   isolate: false,
   setupFiles: ["test/support/setup.ts"],
-  tags: [
-    {
-      name: "exhaustive",
-      description:
-        "Additional cases for behaviour that other tests cover. `.ci/run` skips them unless `--all` is set.",
-    },
-  ],
   // The default of one second is too short for a process to end on a busy machine.
   expect: { poll: { timeout: 10_000 } },
 };
@@ -38,8 +34,6 @@ const isolatedTests = testsIn("test/integration/isolated", "test/integration/hos
 
 const labTier = {
   ...common,
-  // Real hosts and other programs can fail by chance. In CI a test fails when it fails twice, and the report lists the retry.
-  retry: process.env.CI === "true" ? 1 : 0,
   // A lab test waits for its hosts half of the time. Each worker has its own lab, and more than three overload two cores.
   maxWorkers: 3,
   sequence: { groupOrder: 1 },
@@ -49,20 +43,20 @@ const projects = [
   {
     ...withoutHosts,
     name: "unit",
-    include: testsIn("src", "provider", "test/repo"),
+    include: testsIn(...tiers.unit),
     globalSetup: ["test/support/other-tiers-notice.ts"],
   },
   {
     ...withoutHosts,
     name: "integration",
-    include: testsIn("test/integration", "test/contract", "test/differential"),
+    include: testsIn(...tiers.integration),
     exclude: isolatedTests,
   },
   { ...withoutHosts, name: "integration-isolated", include: isolatedTests, isolate: true },
   {
     ...labTier,
     name: "engines",
-    include: testsIn("test/engines"),
+    include: testsIn(...tiers.engines),
     // Without this, the style sheet of the HTML report is imported as an empty string.
     css: true,
     testTimeout: 60_000,
@@ -71,7 +65,7 @@ const projects = [
   {
     ...labTier,
     name: "lab",
-    include: testsIn("test/e2e"),
+    include: testsIn(...tiers.lab),
     globalSetup: ["test/support/lab/global-setup.ts"],
     testTimeout: 120_000,
     hookTimeout: 180_000,
@@ -79,10 +73,9 @@ const projects = [
   {
     ...labTier,
     name: "vm",
-    include: testsIn("test/vm"),
-    // An emulated machine occupies a whole core. The tests of a file build on each other, so a retry would mislead.
+    include: testsIn(...tiers.vm),
+    // An emulated machine occupies a whole core.
     maxWorkers: 1,
-    retry: 0,
     sequence: { groupOrder: 2 },
     testTimeout: 1_200_000,
     // The first hook builds and boots the machine.
@@ -91,13 +84,15 @@ const projects = [
 ];
 
 /**
- * Starts the lab's files before those of the other projects. Without recorded durations Vitest orders files by size, but some of
- * the smallest lab files run for minutes. The short engine tests keep the other workers busy until those have finished.
+ * Starts the longest files of each project first, so that no worker is idle at the end. Projects are not interleaved,
+ * because a worker is replaced whenever its project changes.
  */
-class LabFirstSequencer extends BaseSequencer {
+class LongestFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ project }: TestSpecification): number => (project.name === "lab" ? 0 : 1);
-    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+    const getSeconds = ({ moduleId }: TestSpecification): number => getDuration(relative(root, moduleId));
+    return files.toSorted(
+      (a, b) => a.project.name.localeCompare(b.project.name) || getSeconds(b) - getSeconds(a),
+    );
   }
 }
 
@@ -105,6 +100,7 @@ export default defineConfig({
   plugins: [viteShellText],
   test: {
     globalSetup: ["test/support/bundles.ts"],
+    reporters: ["default", ...(process.env.CONN3X_TEST_JOB ? ["./scripts/ci/results.mjs"] : [])],
     // Many tests wait for a child process, so the core that Vitest leaves free by default would be idle.
     maxWorkers: "100%",
     // `npm run coverage`. It measures only code that runs in the test process, not the bundles that tests start.
@@ -118,7 +114,7 @@ export default defineConfig({
       ],
       reporter: ["text-summary", "html"],
     },
-    sequence: { sequencer: LabFirstSequencer },
+    sequence: { sequencer: LongestFirstSequencer },
     projects: projects.map((test) => ({ plugins: [viteShellText], test })),
   },
 });

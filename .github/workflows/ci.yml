@@ -6,11 +6,14 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
+  workflow_call:
     inputs:
-      all:
-        description: Include the exhaustive tests
-        type: boolean
-        default: false
+      selection:
+        description: An option of .ci/run
+        type: string
+      seed:
+        description: The seed of the random tests
+        type: string
 
 permissions:
   contents: read
@@ -22,7 +25,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: ${{ inputs.selection && 360 || 75 }}
     container:
       # Debian 12 with Git and the oldest supported major version of Node.js.
       image: node:20-bookworm
@@ -53,7 +56,7 @@ jobs:
           go-version-file: scripts/tofu/go.mod
           cache: false
 
-      # .ci/run installs actionlint, mdBook and the oldest supported OpenTofu (1.11) from conda-forge.
+      # .ci/install takes the programs that Debian lacks from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -66,4 +69,6 @@ jobs:
           key: tofu-${{ runner.arch }}-${{ hashFiles('scripts/tofu/go.sum') }}
 
       - name: Run the checks and tests
-        run: .ci/run ${{ inputs.all && '--all' || '' }}
+        env:
+          CONN3X_TEST_SEED: ${{ inputs.seed }}
+        run: .ci/run ${{ inputs.selection }}

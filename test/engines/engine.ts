@@ -1,7 +1,7 @@
 /** @module Finds the installed engines, OpenTofu and Terraform, that tests run with the Conn3x provider. */
 import { spawnSync } from "node:child_process";
-import { homedir } from "node:os";
 import { join } from "node:path";
+import { programCache, reportMissingProgram } from "./programs.ts";
 
 export interface Engine {
   readonly name: "tofu" | "terraform";
@@ -10,21 +10,24 @@ export interface Engine {
   readonly version: string;
 }
 
-/** The path of the OpenTofu binary that `scripts/tofu/build.mjs` builds. */
-const builtTofu = join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), "tofu-1.12.6/tofu");
+/** The paths of the engines in the cache. */
+const installed = { tofu: "tofu-1.12.6/tofu", terraform: "terraform/bin/terraform" };
+
+let engines: readonly Engine[] | undefined;
 
 /**
- * Returns the available engines: `tofu` from the PATH or the build cache, and `terraform` from the PATH. It warns on
- * stderr about each missing engine, so that skipped tests are noticed. `CONN3X_TEST_ENGINE=tofu` selects only OpenTofu.
+ * Returns the available engines, from the PATH or from the cache. It warns on stderr about each missing engine, so that
+ * skipped tests are noticed. `CONN3X_TEST_ENGINE=tofu` selects only OpenTofu.
+ * @throws Error if an engine is missing and `CI=true`
  */
 export function findEngines(): readonly Engine[] {
-  const tofu = identify("tofu", "tofu") ?? identify("tofu", builtTofu);
-  if (process.env.CONN3X_TEST_ENGINE === "tofu" && tofu !== undefined) return [tofu];
-  const terraform = identify("terraform", "terraform");
-  if (tofu === undefined)
-    console.warn("OpenTofu was not found, so its tests are skipped. Run scripts/tofu/build.mjs to build it.");
-  if (terraform === undefined) console.warn("Terraform was not found, so its tests are skipped.");
-  return [tofu, terraform].filter((engine) => engine !== undefined);
+  const names: Engine["name"][] =
+    process.env.CONN3X_TEST_ENGINE === "tofu" ? ["tofu"] : ["tofu", "terraform"];
+  engines ??= names.flatMap((name) => {
+    const engine = identify(name, name) ?? identify(name, join(programCache, installed[name]));
+    return engine ?? reportMissingProgram(name) ?? [];
+  });
+  return engines;
 }
 
 function identify(name: Engine["name"], program: string): Engine | undefined {

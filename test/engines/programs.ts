@@ -15,9 +15,12 @@ export type TestProgram =
   | "vault"
   | "weed";
 
-/** The directories into which `.ci/run` installs the programs. They are not on the PATH, because some contain a Python. */
+/** The directory into which `.ci/install` installs programs. */
+export const programCache = process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x");
+
+/** These directories are not on the PATH, because some contain a Python. */
 const installed = ["ansible-2.22.0", "test-programs", "temporal"].map((name) =>
-  join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), name, "bin"),
+  join(programCache, name, "bin"),
 );
 
 /**
@@ -28,8 +31,15 @@ const installed = ["ansible-2.22.0", "test-programs", "temporal"].map((name) =>
 export function findTestProgram(name: TestProgram): string | undefined {
   const directories = [...installed, ...(process.env.PATH ?? "").split(delimiter)];
   const found = directories.map((directory) => join(directory, name)).find((path) => existsSync(path));
-  if (found !== undefined) return found;
+  return found ?? reportMissingProgram(name);
+}
+
+/**
+ * Warns that the tests of a program are skipped.
+ * @throws Error instead if `CI=true`
+ */
+export function reportMissingProgram(name: string): undefined {
   if (process.env.CI === "true") throw new Error(`The tests need ${name}, which is not installed.`);
-  console.warn(`${name} was not found, so its tests are skipped. .ci/run installs it.`);
+  console.warn(`${name} was not found, so its tests are skipped. .ci/install installs it.`);
   return undefined;
 }

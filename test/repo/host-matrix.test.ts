@@ -2,6 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { listJobs } from "../../scripts/ci/jobs.mjs";
+import { parseSelection } from "../../scripts/ci/selection.mjs";
 import { unsupportedKinds } from "../contract/host-matrix.ts";
 import { contracts } from "../contract/kinds.ts";
 import { defaultProfile, hostProfiles, profileNames } from "../support/lab/profiles.ts";
@@ -37,6 +39,8 @@ test("the page names the kinds that only run on the virtual machine", () => {
 });
 
 test(".ci/run --all runs the contract suite on every additional profile", () => {
-  const listed = /for profile in (.*); do\n.*test:matrix/.exec(read(".ci/run"))![1]!.split(" ");
+  const listed = listJobs(parseSelection(["--all"], "0")).flatMap(
+    ({ env }) => env?.CONN3X_TEST_PROFILE ?? [],
+  );
   expect([defaultProfile, ...listed]).toEqual(profileNames);
 });

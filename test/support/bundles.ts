@@ -3,19 +3,16 @@
  * therefore never run a stale build, and a concurrent build cannot replace a running program. This file is also a
  * Vitest global setup.
  */
-import { chmodSync, existsSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestProject } from "vitest/node";
 
-export function setup(project: TestProject): () => void {
+export function setup(project: TestProject): (() => void) | undefined {
+  // `.ci/run` provides a directory, so that its Vitest processes share the bundles.
+  if (process.env.CONN3X_TEST_BUNDLES !== undefined) return undefined;
   const open = (): void => {
     process.env.CONN3X_TEST_BUNDLES = publicDirectory(join(tmpdir(), "conn3x-bundles-"));
-    // The circuits must be next to a bundle's directory, as they are in the package.
-    symlinkSync(
-      join(import.meta.dirname, "../../circuits"),
-      join(process.env.CONN3X_TEST_BUNDLES, "circuits"),
-    );
   };
   const remove = (): void => rmSync(process.env.CONN3X_TEST_BUNDLES!, { recursive: true, force: true });
   open();
@@ -34,17 +31,20 @@ export async function sharedBundle(
   name: string,
   build: (directory: string) => Promise<void>,
 ): Promise<string> {
-  const directory = join(process.env.CONN3X_TEST_BUNDLES!, name.replaceAll("/", "-"));
-  if (existsSync(directory)) return directory;
-  const own = publicDirectory(`${directory}-`);
-  await build(own);
+  const root = join(process.env.CONN3X_TEST_BUNDLES!, `${process.getuid?.()}-${name.replaceAll("/", "-")}`);
+  if (existsSync(root)) return join(root, "dist");
+  const own = publicDirectory(`${root}-`);
+  // The circuits must be next to a bundle's directory, as they are in the package.
+  symlinkSync(join(import.meta.dirname, "../../circuits"), join(own, "circuits"));
+  mkdirSync(join(own, "dist"));
+  await build(join(own, "dist"));
   try {
-    renameSync(own, directory);
+    renameSync(own, root);
   } catch (error) {
     // The rename fails harmlessly if another worker has finished the same bundle first.
-    if (!existsSync(directory)) throw error;
+    if (!existsSync(root)) throw error;
   }
-  return directory;
+  return join(root, "dist");
 }
 
 /** Creates a world-readable temporary directory, because some tests run a program as another user. */

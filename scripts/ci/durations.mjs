@@ -1,0 +1,33 @@
+/** @module Reads and updates `test/durations.json`, which has the seconds for which each test file occupies a worker. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { isIn, readSource, root, testFiles, tiers } from "./test-files.mjs";
+
+const tableFile = "test/durations.json";
+
+/** @type {Record<string, number>} */
+const table = JSON.parse(readSource(tableFile));
+
+/** Returns the recorded seconds of a file, or a typical value for a new file. */
+export const getDuration = (file) => table[file] ?? (isIn(file, tiers.unit) ? 1 : 30);
+
+/** Estimates the seconds that files add to a run on two cores, where the lab has three workers and other tiers have two. */
+export const estimateSeconds = (files) =>
+  files.reduce(
+    (sum, file) => sum + getDuration(file) / (isIn(file, [...tiers.engines, ...tiers.lab]) ? 3 : 2),
+    0,
+  );
+
+/**
+ * Stores the durations of the files that passed, and drops those of deleted files. A file that ran in several jobs
+ * gets the sum.
+ * @param {import("./results.mjs").FileResult[]} results
+ */
+export function recordDurations(results) {
+  const entries = testFiles.map((file) => {
+    const passed = results.filter((result) => result.file === file && result.failures.length === 0);
+    const seconds = passed.reduce((sum, result) => sum + result.seconds, 0);
+    return [file, passed.length === 0 ? table[file] : Number(seconds.toFixed(1))];
+  });
+  writeFileSync(join(root, tableFile), `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
+}

@@ -1,0 +1,63 @@
+/**
+ * @module Records the results of a CI run. Several Vitest processes append to one file, with a line of JSON for each test
+ * file, so the results survive a crash.
+ */
+import { appendFileSync, readFileSync } from "node:fs";
+
+/**
+ * @typedef {object} FileResult
+ * @property {string} job the name of the job that ran the file
+ * @property {string} file the path, relative to the repository
+ * @property {number} seconds the time for which the file occupied a worker, including imports and hooks
+ * @property {number} passed
+ * @property {number} skipped the number of tests that the file itself skips
+ * @property {string[]} failures one line for each failed test or hook
+ */
+
+/** @returns {FileResult[]} the results in the order in which the files ended */
+export function readResults() {
+  const lines = readFileSync(process.env.CONN3X_TEST_RESULTS, "utf8").split("\n");
+  return lines.filter((line) => line !== "").map((line) => JSON.parse(line));
+}
+
+/** A Vitest reporter that appends to the file `CONN3X_TEST_RESULTS`, under the job name `CONN3X_TEST_JOB`. */
+// biome-ignore lint/style/noDefaultExport: Vitest loads the default export of a reporter.
+export default class ResultReporter {
+  /** @param {import("vitest/node").TestModule} module */
+  onTestModuleEnd(module) {
+    const pattern = module.project.globalConfig.testNamePattern;
+    const tests = [...module.children.allTests()].filter(
+      ({ fullName }) => pattern?.test(fullName.replaceAll(" > ", " ")) ?? true,
+    );
+    const withState = (...states) => tests.filter((test) => states.includes(test.result().state));
+    const failedSuites = [module, ...module.children.allSuites()].filter(
+      (suite) => suite.errors().length > 0,
+    );
+    const { collectDuration, setupDuration, duration } = module.diagnostic();
+    appendResult({
+      file: module.relativeModuleId,
+      seconds: (collectDuration + setupDuration + duration) / 1000,
+      passed: withState("passed").length,
+      skipped: withState("skipped").length,
+      failures: [
+        ...failedSuites.map((suite) => formatFailure(suite, suite.errors())),
+        ...withState("failed", "pending").map((test) => formatFailure(test, test.result().errors)),
+      ],
+    });
+  }
+
+  /** Records unhandled errors. They belong to no file, so a retry does not replace them. */
+  onTestRunEnd(_modules, errors) {
+    const failures = errors.map((error) => formatFailure({}, [error]));
+    if (failures.length > 0) appendResult({ file: "Vitest", seconds: 0, passed: 0, skipped: 0, failures });
+  }
+}
+
+function appendResult(result) {
+  const { CONN3X_TEST_JOB: job, CONN3X_TEST_RESULTS: path } = process.env;
+  appendFileSync(path, `${JSON.stringify({ job, ...result })}\n`);
+}
+
+function formatFailure({ fullName = "outside the tests" }, errors) {
+  return `${fullName}: ${errors?.[0]?.message?.trim().split("\n")[0] ?? "The test did not run."}`;
+}

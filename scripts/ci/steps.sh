@@ -1,0 +1,74 @@
+# shellcheck shell=bash
+# The functions of .ci/run, which sources this file with its own arguments.
+
+commit=$(git rev-parse HEAD) || exit
+selection=("$commit" "$@")
+ci() { node scripts/ci/main.mjs "$1" "${selection[@]}"; }
+
+# Invalid arguments, --help and --list end the run before it installs anything.
+ci describe || exit
+case " $* " in *" --help "* | *" --list "*) exit ;; esac
+[ "$EUID" -eq 0 ] || { echo ".ci/run installs programs and starts lab hosts, so it must run as root." >&2 && exit 1; }
+# All runs on a machine share the ordinary user's checkout.
+exec {lock}>/run/conn3x-ci.lock
+flock --nonblock "$lock" || { echo "Another .ci/run is in progress on this machine. Wait until it has ended." >&2 && exit 1; }
+
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+chmod 755 "$scratch"
+cache=${CONN3X_CACHE:-$HOME/.cache/conn3x}
+PATH=$PATH:$cache/actionlint/bin:$cache/mdbook/bin
+# With CI=true, a missing program fails its tests instead of skipping them.
+export CI=true CONN3X_TEST_RESULTS=$scratch/results CONN3X_TEST_BUNDLES=$scratch/bundles
+: >"$CONN3X_TEST_RESULTS"
+user=conn3x-ci
+checkout=/home/$user/checkout
+
+# step NAME COMMAND…: runs a command that counts as one test, and records it in the format of results.mjs.
+step() {
+  local status=0 outcome='"passed":1,"failures":[]'
+  printf '\n== %s (at %d:%02d)\n' "$1" $((SECONDS / 60)) $((SECONDS % 60))
+  "${@:2}" {lock}>&- || status=$?
+  [ "$status" -eq 0 ] || outcome="\"passed\":0,\"failures\":[\"exit status $status\"]"
+  printf '{"job":"step","file":"%s","seconds":0,"skipped":0,%s}\n' "$1" "$outcome" >>"$CONN3X_TEST_RESULTS"
+  return "$status"
+}
+
+# require NAME COMMAND…: runs a step without which the run cannot continue.
+require() { step "$@" || finish; }
+
+includes_fixed_set() { ci includes-fixed-set; }
+
+run_selected_tests() { ci run {lock}>&-; }
+
+finish() {
+  printf '\n== summary (at %d:%02d)\n' $((SECONDS / 60)) $((SECONDS % 60))
+  ci summarize
+  exit
+}
+
+as_user() { scripts/ci/as-user.sh "$@"; }
+
+# Gives the ordinary user a copy of the work tree, including its uncommitted changes.
+prepare_user() {
+  id "$user" >/dev/null 2>&1 || useradd --create-home "$user" || return
+  list_ssh_directories >"$scratch/ssh"
+  npm_config_registry=$(npm config get registry) && export npm_config_registry &&
+    rm -rf "$checkout" && git clone -q --no-hardlinks --no-checkout . "$checkout" &&
+    git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$checkout" &&
+    git -C "$checkout" add --all && mkdir "$CONN3X_TEST_BUNDLES" && chmod 1775 "$CONN3X_TEST_BUNDLES" &&
+    chgrp "$user" "$CONN3X_TEST_BUNDLES" && chown -R "$user:" "$checkout" "$CONN3X_TEST_RESULTS"
+}
+
+# copy_from_user DIRECTORY…: replaces directories with the user's, which is faster than creating them a second time.
+copy_from_user() { rm -rf "$@" && cp -a --no-preserve=ownership "${@/#/$checkout/}" .; }
+
+# OpenSSH finds ~/.ssh through passwd, so a temporary HOME does not protect it from a test.
+list_ssh_directories() {
+  local home
+  getent passwd root "$user" | cut -d: -f6 | while read -r home; do
+    [ ! -e "$home/.ssh" ] || find "$home/.ssh/" -printf '%p %m %l\n' -type f -exec sha256sum {} +
+  done | sort
+}
+
+compare_ssh_directories() { list_ssh_directories | diff "$scratch/ssh" -; }

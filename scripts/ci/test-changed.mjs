@@ -1,0 +1,48 @@
+/** @module `npm run test:changed` runs the tests that the changes since a commit are most likely to break. */
+import { spawnSync } from "node:child_process";
+import { parseArgs } from "node:util";
+import { findAffectedTests } from "./affected-tests.mjs";
+import { estimateSeconds } from "./durations.mjs";
+import { isIn, tiers } from "./test-files.mjs";
+
+const usage = "Usage: npm run test:changed -- [--since COMMIT] [--list]";
+const { since, list } = readOptions();
+const files = findAffectedTests([
+  ...listPaths("diff", "--name-only", "--no-renames", "--merge-base", since, "--"),
+  ...listPaths("ls-files", "--others", "--exclude-standard"),
+]);
+const minutes = Math.ceil(estimateSeconds(files) / 60);
+process.stdout.write(files.map((file) => `${file}\n`).join(""));
+process.stdout.write(`Test files for the changes since ${since}: ${files.length} (about ${minutes} min)\n`);
+if (!list && files.length > 0) {
+  if (files.some((file) => !isIn(file, [...tiers.unit, ...tiers.integration]))) run("npm", "run", "build");
+  run("npx", "vitest", "run", ...files);
+}
+
+function readOptions() {
+  try {
+    return parseArgs({ options: { since: { type: "string", default: "main" }, list: { type: "boolean" } } })
+      .values;
+  } catch (error) {
+    exitWithUsage(error.message);
+  }
+}
+
+function listPaths(command, ...args) {
+  const { status, stdout, stderr } = spawnSync("git", [command, "-z", ...args], { encoding: "utf8" });
+  if (status !== 0) exitWithUsage(`Failed to list the changes since ${since}: ${stderr?.trim()}`);
+  return stdout.split("\0").filter((path) => path !== "");
+}
+
+function exitWithUsage(problem) {
+  process.stderr.write(`${problem}\n${usage}\n`);
+  process.exit(2);
+}
+
+function run(program, ...args) {
+  const { status } = spawnSync(program, args, {
+    stdio: "inherit",
+    env: { CONN3X_TEST_ENGINE: "tofu", ...process.env },
+  });
+  if (status !== 0) process.exit(status ?? 1);
+}
