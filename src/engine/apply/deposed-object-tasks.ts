@@ -1,7 +1,7 @@
 /**
  * @module Schedules the deletion of deposed objects. A deposed object is deleted after its replacement and all
- * dependents have been applied, and after the dependents' own deposed objects have been deleted (rule U2). A rollout
- * moves on to its next batch of hosts without waiting for the deletion, because a dependent may be in a later batch.
+ * dependents have been applied, and after the dependents' own deposed objects have been deleted (rule U2). In a rollout,
+ * the deletion is part of its host's batch, unless it has to wait for the hosts of later batches.
  */
 
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
@@ -24,18 +24,24 @@ import {
   type InstanceSchedulingGroup,
 } from "./instance-scheduling-groups.ts";
 
-export function buildDeposedGroups(work: TaskGraphInput): readonly ApplyTaskGroup[] {
+interface DeposedGroup extends ApplyTaskGroup {
+  /** Whether the next batch of a rollout waits for the group. */
+  readonly isInBatch?: boolean;
+}
+
+export function buildDeposedGroups(work: TaskGraphInput): readonly DeposedGroup[] {
   const { resources } = work.loaded;
-  const groups: ApplyTaskGroup[] = [];
+  const groups: DeposedGroup[] = [];
   for (const [address, instances] of groupByResource(listDeposedDeletions(work))) {
     const { resource } = resources.get(address)!;
     const dependents = listDependents(address, work.loaded).map((name) => resources.get(name)!.resource);
+    const isInBatch = dependents.every((dependent) => followsPerBatch(resource, dependent));
     const partitions = groupByPartition(work, resource, instances);
     for (const [name, { partition, tasks }] of partitions) {
       const after = dependents.flatMap((dependent) =>
         listPrerequisiteGroups(work, resource, partition, dependent),
       );
-      groups.push({ name, after: [applyGroupName(address, partition), ...after], tasks });
+      groups.push({ name, after: [applyGroupName(address, partition), ...after], tasks, isInBatch });
     }
     groups.push({
       name: deposedBarrierName(address),
@@ -74,18 +80,26 @@ function groupByPartition(
   return partitions;
 }
 
+/** Checks whether the instances of a dependent rely only on the objects of their own batch. */
+const followsPerBatch = (
+  { origin }: LoadedResource["resource"],
+  { origin: other }: LoadedResource["resource"],
+): boolean => origin !== undefined && other?.circuit === origin.circuit && !origin.runOnce && !other.runOnce;
+
 /**
  * Given a resource that depends on deposed objects, returns its task groups that must finish before those objects can
  * be deleted.
  */
 function listPrerequisiteGroups(
   work: TaskGraphInput,
-  { origin }: LoadedResource["resource"],
+  resource: LoadedResource["resource"],
   partition: InstanceSchedulingGroup,
-  { address, origin: other }: LoadedResource["resource"],
+  dependent: LoadedResource["resource"],
 ): readonly string[] {
-  const isSameCircuit = origin !== undefined && other?.circuit === origin.circuit;
-  return isSameCircuit && origin.runOnce !== true && other.runOnce !== true
-    ? [applyGroupName(address, partition), deposedGroupName(address, partition)]
-    : [allAppliedBarrierName(address, getCircuitFleet(work, other?.circuit)), deposedBarrierName(address)];
+  const { address, origin } = dependent;
+  // A shared handler has one group for the whole batch, even with `order = "host"`.
+  const applied = origin?.isShared ? { ...partition, host: undefined } : partition;
+  return followsPerBatch(resource, dependent)
+    ? [applyGroupName(address, applied), deposedGroupName(address, partition)]
+    : [allAppliedBarrierName(address, getCircuitFleet(work, origin?.circuit)), deposedBarrierName(address)];
 }

@@ -33,11 +33,15 @@ import { listSharedHandlerTasks } from "./shared-handlers.ts";
 export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
   const deleteGroups = buildDeleteGroups(work);
   const applyGroups = buildApplyGroups(work);
+  const deposedGroups = buildDeposedGroups(work);
   return [
     ...deleteGroups,
-    ...buildGateGroups([...deleteGroups, ...applyGroups], work),
+    ...buildGateGroups(
+      [...deleteGroups, ...applyGroups, ...deposedGroups.filter((one) => one.isInBatch)],
+      work,
+    ),
     ...applyGroups,
-    ...buildDeposedGroups(work),
+    ...deposedGroups,
   ];
 }
 

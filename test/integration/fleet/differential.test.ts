@@ -29,3 +29,25 @@ test("reports no conflict with the outdated settings of unselected instances", a
   const results = await compareRuns({ ...plain, used: ["sharedObject"], rounds });
   expect(results.flatMap(({ diagnostics }) => diagnostics)).toEqual([]);
 });
+
+test("deletes the deposed objects of a batch before the rollout stops", async () => {
+  const [, stopped] = await compareRuns({
+    ...plain,
+    layout: layouts[0]!,
+    used: ["replacedNotifier", "maintenance"],
+    rollout: "batch = 2",
+    rounds: [{ ...healthy("b"), faults: [{ machine: "w1", fault: "service unit2" }] }],
+  });
+  const notDone = stopped!.outcome!.notDone.filter((address) => address.includes("backend"));
+  expect(notDone.sort()).toEqual([1, 2, 3, 4].map((i) => `conn3x_thing.web__backend["w${i}"]`));
+});
+
+test('deletes a deposed object after its shared handler with order = "host"', async () => {
+  const [, failed] = await compareRuns({
+    ...plain,
+    used: ["replacedNotifier"],
+    policy: 'order = "host"',
+    rounds: [{ ...healthy("b"), faults: [{ machine: "lb", fault: "service unit4" }] }],
+  });
+  expect(failed!.outcome!.notDone).toHaveLength(5);
+});
