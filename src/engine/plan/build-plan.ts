@@ -199,6 +199,7 @@ async function readHosts(options: PlanningOptions, problems: DiagnosticCollector
     provider,
     resources,
     reads: (resource, subject) => selection.includes(resource, subject) && options.refresh,
+    selects: (resource, subject) => selection.includes(resource, subject),
     logins,
     imports,
     ends: mode === "destroy",

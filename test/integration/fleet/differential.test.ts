@@ -51,3 +51,8 @@ test('deletes a deposed object after its shared handler with order = "host"', as
   });
   expect(failed!.outcome!.notDone).toHaveLength(5);
 });
+
+test("keeps the stored dependencies of unselected hosts, whether or not their shard is opened", async () => {
+  const limited: Round = { ...healthy("a"), omitted: ["keyed"], options: { selection: { limit: ["w1"] } } };
+  await compareRuns({ ...plain, used: ["keyed", "runner"], rounds: [limited] });
+});

@@ -136,7 +136,7 @@ export class BypassedInstances {
     });
   }
 
-  /** Decodes the instances that an apply must write again, for example because their dependencies have changed. */
+  /** Decodes the instances that an apply must write again, for example because their schema has changed. */
   *loadOutdated(problems: DiagnosticCollector): Iterable<RefreshedInstance> {
     for (const [loaded, stored] of this.#iterateStored()) {
       const found = isStoredFormOutdated(loaded.type, stored, loaded) && this.#load(loaded, stored, problems);

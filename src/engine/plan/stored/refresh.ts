@@ -101,6 +101,8 @@ export interface RefreshOptions {
    * C12).
    */
   readonly reads: (resource: string, subject: InstanceIdentity) => boolean;
+  /** Checks whether the run selects an instance. The default is all of them. */
+  readonly selects?: (resource: string, subject: InstanceIdentity) => boolean;
   readonly logins: SshSettingsLookup;
   /** The instances that this run imports, which are not in any saved state yet. */
   readonly imports?: ImportTargetsByAddress;
@@ -184,7 +186,7 @@ async function refreshEach(
 
 /** Decodes a stored instance without reading its host. Returns undefined after reporting an invalid object. */
 export function loadStoredInstance(
-  { loaded, provider, logins, imports, ends = false }: RefreshOptions,
+  { loaded, provider, logins, imports, selects = () => true, ends = false }: RefreshOptions,
   address: string,
   type: ResourceTypeInfo,
   stored: StateInstance,
@@ -216,7 +218,8 @@ export function loadStoredInstance(
     importing: imports?.get(subject.address)?.id,
     changed:
       imports?.has(subject.address) === true ||
-      isStoredFormOutdated(type, stored, loaded.resources.get(address)),
+      isStoredFormOutdated(type, stored, loaded.resources.get(address)) ||
+      (hasStaleOrdering(stored, loaded.resources.get(address)) && selects(address, subject)),
   };
 }
 
@@ -228,12 +231,12 @@ export const isStoredFormOutdated = (
 ): boolean =>
   stored.schemaVersion !== schema.version ||
   storesCredentials(schema, stored.attributes) ||
-  hasStaleLoginForm(stored, configured) ||
-  hasStaleOrdering(stored, configured);
+  hasStaleLoginForm(stored, configured);
 
 /**
  * Checks whether the stored dependencies or `create_before_destroy` differ from the configuration. The stored values
- * must be kept current because they determine the destroy order.
+ * must be kept current because they determine the destroy order. An unselected instance is not written for this reason,
+ * because its host may still have the removed steps that it depends on.
  */
 const hasStaleOrdering = (stored: StateInstance, configured: LoadedResource | undefined): boolean =>
   configured !== undefined &&
