@@ -11,6 +11,7 @@ import { runSharded, type ShardedTestRun } from "../../../src/engine/fleet/testi
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
 import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
 import { createSessionPool, type SshdChanges } from "../../../src/host/ssh/index.ts";
+import { testSeed } from "../../support/seed.ts";
 
 const hosts = ["h0", "h1", "h2", "h3"];
 const layout = [
@@ -76,7 +77,9 @@ test("never repeats a change silently, loses no handler and converges after a ki
   await runSharded({ ...common, configuration: before, data: initial });
   const things = new Map([...fleet.hosts].map(([name, host]) => [name, [...host.things]]));
   const results = new Set<string>();
-  for (let n = 0; ; n++) {
+  // Trying every write takes many minutes, so the seed selects a sample.
+  const stride = 7;
+  for (let n = testSeed % stride; ; n += stride) {
     const data = structuredClone(initial);
     for (const [name, host] of fleet.hosts)
       for (const [thing, content] of things.get(name)!) host.things.set(thing, content);

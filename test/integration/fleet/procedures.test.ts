@@ -1,4 +1,5 @@
 /** @module Runs procedures in shards. A single process with its own copy of the hosts is the oracle. */
+
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
@@ -20,6 +21,7 @@ import {
 } from "../../../src/engine/fleet/testing/sharded-run.ts";
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
 import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
+import { testSeed } from "../../support/seed.ts";
 
 const webHosts = ["w0", "w1", "w2", "w3"];
 const machines = [...webHosts, "lb"];
@@ -294,7 +296,9 @@ test("repeats no command and reports drained hosts if another worker continues a
     rollout("batch = 2\nmax_failures = 4") + maintenance() + notifying + work + cleanup + sharedCleanup,
   );
   const seen = new Set<string>();
-  for (let n = 0; ; n++) {
+  // Trying every write takes many minutes, so the seed selects a sample.
+  const stride = 23;
+  for (let n = testSeed % stride; ; n += stride) {
     const [fleet, data] = [memoryHosts(machines), createMemoryData()];
     const { wrap, progress } = pauseAtWrite(data, n);
     const { outcome, diagnostics } = await runSharded({
