@@ -19,6 +19,7 @@ import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { aliasKey } from "../read/canonical-names.ts";
 import {
+  areUnchanged,
   describeInstance,
   diagnosticLocation,
   enforcedSettings,
@@ -179,7 +180,9 @@ function findFirstConflict(
   before: readonly ObjectDeclaration[],
 ): Pick<ObjectConflict, "first" | "name"> | undefined {
   for (const first of before) {
-    const name = first.instance === instance ? undefined : findConflictingSetting(instance, first.instance);
+    // After a partial apply, the stored settings of unselected instances can differ although their configurations agree.
+    if (first.instance === instance || areUnchanged(first.instance, instance)) continue;
+    const name = findConflictingSetting(instance, first.instance);
     if (name !== undefined) return { first, name };
   }
   return undefined;

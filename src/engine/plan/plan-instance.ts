@@ -240,8 +240,6 @@ export function planUnselectedInstance({
     config: object,
     planned: object,
     plannedPrivate: refreshed.private,
-    // The stored settings may be outdated and this run does not enforce them, so they contradict no other instance.
-    wanted: noSettings,
     marks,
     decision: { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] },
     accesses: [],
@@ -256,7 +254,6 @@ interface ProviderPlanResponses {
 }
 
 const noPrivate = new Uint8Array();
-const noSettings: ReadonlySet<string> = new Set();
 
 /**
  * Returns the private state to send to the provider. After an interrupted create, the data from that attempt is sent,

@@ -65,11 +65,10 @@ export class ExportCollector {
         const refreshed = decodeStored(source, address, type, stored);
         if (refreshed === undefined || planned.has(refreshed.subject.address)) continue;
         const { subject, key } = refreshed;
-        const instance = planUnselectedInstance({ loaded, subject, key, self: {}, refreshed })!;
-        this.#add(shard, toPlannedChange(instance), {
-          priorPrivate: stored.private,
-          wanted: instance.wanted!,
-        });
+        const change = toPlannedChange(
+          planUnselectedInstance({ loaded, subject, key, self: {}, refreshed })!,
+        );
+        this.#add(shard, change, { priorPrivate: stored.private });
       }
     }
   }

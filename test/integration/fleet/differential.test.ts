@@ -21,13 +21,16 @@ test("lists removed steps in the order of one process, whichever shards store th
 });
 
 test("reports no conflict with the outdated settings of unselected instances", async () => {
-  // After the first of these rounds, only w1 has stored the new content of the shared object.
-  const rounds = [{ limit: ["w1"] }, { step: ["first"] }].map((selection) => ({
-    ...healthy("b"),
-    options: { selection },
-  }));
-  const results = await compareRuns({ ...plain, used: ["sharedObject"], rounds });
-  expect(results.flatMap(({ diagnostics }) => diagnostics)).toEqual([]);
+  // w1 fails before it stores the new content of the shared object.
+  const [, , targeted] = await compareRuns({
+    ...plain,
+    used: ["sharedObject"],
+    rounds: [
+      { ...healthy("b"), faults: [{ machine: "w1", fault: "put first" }] },
+      { ...healthy("b"), options: { selection: { step: ["first"] } } },
+    ],
+  });
+  expect(targeted!.diagnostics).toEqual([]);
 });
 
 test("deletes the deposed objects of a batch before the rollout stops", async () => {
