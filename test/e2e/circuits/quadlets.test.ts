@@ -100,7 +100,7 @@ describeLab("container_host with quadlets", { timeout: 600_000 }, () => {
   test("leaves only the volume when the module is removed", async () => {
     await configure({}, []).apply();
     await check({
-      "ls /etc/containers/systemd; podman --log-level=error ps -aq; podman --log-level=error volume ls -q":
+      "find /etc/containers -name systemd; podman --log-level=error ps -aq; podman --log-level=error volume ls -q":
         "uploads",
       "systemctl show --value -p LoadState app": "not-found",
     });
