@@ -6,7 +6,7 @@ import { testsByFolder } from "./tests-by-folder.mjs";
 
 /**
  * Returns the test files for changed paths of the repository, which may have been deleted. A path selects the tests that
- * import it, the unit tests in its folder, the lab file of its kind, and the closest entry in `tests-by-folder.mjs`.
+ * import it, the unit tests in its folder, the contract of its kind, and the closest entry in `tests-by-folder.mjs`.
  * @param {string[]} paths
  * @returns {string[]}
  */
@@ -16,21 +16,21 @@ export function findAffectedTests(paths) {
   const selected = new Set([
     ...addImporters(paths),
     ...sources.flatMap(findMappedTests),
-    ...sources.map(findLabFile),
+    ...sources.flatMap(findContractTests),
   ]);
   return testFiles.filter((file) => selected.has(file) || folders.includes(dirname(file)));
 }
 
 let imports;
 
-/** Adds the test code that imports one of the paths. Imports through the product are not followed, because they reach every test. */
+/** Adds the test code that imports or bundles one of the paths. Imports through the product are not followed, because they reach every test. */
 function addImporters(paths) {
   imports ??= listSources(["src", "provider", "test"])
     .filter((file) => /^test\/|\/testing\/|\.test[.-]/.test(file))
     .flatMap((file) =>
-      [...readSource(file).matchAll(/ from "(\.[^"]+)"/g)].map(([, target]) => [
+      [...readSource(file).matchAll(/"((?:\.\.?|test|provider)\/[^"]+\.\w+)"/g)].map(([, target]) => [
         file,
-        join(dirname(file), target),
+        target.startsWith(".") ? join(dirname(file), target) : target,
       ]),
     );
   const found = new Set(paths);
@@ -50,14 +50,19 @@ function findMappedTests(path) {
   return findTestFiles(["test/repo"]);
 }
 
-/** Returns the `labTest` in the contract of the kind that a path belongs to, or undefined if the contract names none. */
-function findLabFile(path) {
+/** Returns the files that run the contract of the kind that a path belongs to, or none for another path. */
+function findContractTests(path) {
   const kind = isIn(path, ["test/contract/kinds"])
     ? basename(path, ".ts")
     : /^src\/resources\/\w+\/(\w+)\//.exec(path)?.[1];
   const contract = [kind, kind?.replaceAll("_", "-")]
     .map((name) => `test/contract/kinds/${name}.ts`)
     .find((file) => existsSync(join(root, file)));
-  const labTest = contract && /labTest: "(.+)"/.exec(readSource(contract))?.[1];
-  return labTest && join("test/e2e", labTest);
+  if (contract === undefined) return [];
+  const [, labTest] = /labTest: "(.+)"/.exec(readSource(contract)) ?? [];
+  return [
+    "test/contract/kinds.test.ts",
+    "test/contract/checks.test.ts",
+    ...(labTest ? [join("test/e2e", labTest)] : []),
+  ];
 }

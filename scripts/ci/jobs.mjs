@@ -62,6 +62,12 @@ export function listJobs({ files, hasFixedSet, hasMatrix }) {
       titlePattern: "terraform",
       env: { CONN3X_TEST_ENGINE: "" },
     },
+    {
+      name: "both engines",
+      files: select(findTestFiles(["test/engines/contract"])),
+      titlePattern: "two engines",
+      env: { CONN3X_TEST_ENGINE: "" },
+    },
     ...["debian-13", "uutils", "sudo-rs", "busybox"].map((profile) => ({
       name: `profile ${profile}`,
       files: hasMatrix ? contractFiles : [],

@@ -40,7 +40,7 @@ function readSelection() {
   try {
     return parseSelection(args, commit);
   } catch (error) {
-    process.stderr.write(`${error.message}\n\n${usage}`);
+    process.stderr.write(`${error.message.replace(/ To specify a positional.*/, "")}\n\n${usage}`);
     process.exit(2);
   }
 }

@@ -35,6 +35,7 @@ export default class ResultReporter {
     );
     const { collectDuration, setupDuration, duration } = module.diagnostic();
     appendResult({
+      job: process.env.CONN3X_TEST_JOB,
       file: module.relativeModuleId,
       seconds: (collectDuration + setupDuration + duration) / 1000,
       passed: withState("passed").length,
@@ -49,13 +50,17 @@ export default class ResultReporter {
   /** Records unhandled errors. They belong to no file, so a retry does not replace them. */
   onTestRunEnd(_modules, errors) {
     const failures = errors.map((error) => formatFailure({}, [error]));
-    if (failures.length > 0) appendResult({ file: "Vitest", seconds: 0, passed: 0, skipped: 0, failures });
+    if (failures.length > 0) recordJobFailures(process.env.CONN3X_TEST_JOB, failures);
   }
 }
 
+/** Records failures that belong to no test file. */
+export function recordJobFailures(job, failures) {
+  appendResult({ job, file: "Vitest", seconds: 0, passed: 0, skipped: 0, failures });
+}
+
 function appendResult(result) {
-  const { CONN3X_TEST_JOB: job, CONN3X_TEST_RESULTS: path } = process.env;
-  appendFileSync(path, `${JSON.stringify({ job, ...result })}\n`);
+  appendFileSync(process.env.CONN3X_TEST_RESULTS, `${JSON.stringify(result)}\n`);
 }
 
 function formatFailure({ fullName = "outside the tests" }, errors) {

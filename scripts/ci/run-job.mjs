@@ -1,6 +1,6 @@
 /** @module Runs the Vitest process of a job, and repeats its failed files. */
 import { spawnSync } from "node:child_process";
-import { readResults } from "./results.mjs";
+import { readResults, recordJobFailures } from "./results.mjs";
 
 /** More failed files than this are not caused by chance, and repeating them would only delay the result. */
 const maxRetriedFiles = 5;
@@ -11,16 +11,12 @@ const maxRetriedFiles = 5;
  * @param {import("./jobs.mjs").Job} job
  */
 export function runJob(job) {
-  runVitest(job, job.name);
-  const failed = readResults()
-    .filter(
-      (result) => result.job === job.name && job.files.includes(result.file) && result.failures.length > 0,
-    )
-    .map(({ file }) => file);
+  const failed = runVitest(job, job.name).filter((file) => job.files.includes(file));
   if (failed.length > 0 && failed.length <= maxRetriedFiles)
     runVitest({ ...job, files: failed }, `${job.name}, retry`);
 }
 
+/** Runs Vitest once, and returns the files that failed. */
 function runVitest({ name, files, asUser, titlePattern, env }, heading) {
   process.stdout.write(`\n== ${heading}\n`);
   const [program, ...args] = [
@@ -28,7 +24,8 @@ function runVitest({ name, files, asUser, titlePattern, env }, heading) {
     ...["node_modules/.bin/vitest", "run", ...files],
     ...(titlePattern ? ["--testNamePattern", titlePattern] : []),
   ];
-  spawnSync(program, args, {
+  const earlier = readResults().length;
+  const { status, signal, error } = spawnSync(program, args, {
     stdio: ["ignore", "inherit", "inherit"],
     env: {
       ...process.env,
@@ -39,4 +36,10 @@ function runVitest({ name, files, asUser, titlePattern, env }, heading) {
       ...env,
     },
   });
+  const failed = readResults()
+    .slice(earlier)
+    .filter(({ failures }) => failures.length > 0);
+  if (status !== 0 && failed.length === 0)
+    recordJobFailures(name, [`ended with ${error ?? signal ?? `exit status ${status}`}`]);
+  return failed.map(({ file }) => file);
 }

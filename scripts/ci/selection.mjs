@@ -16,6 +16,8 @@ Without a selection, runs the gate: the fixed set and the slice of the current c
   --all       Select all of the above.
   --list      Print the selected files instead of running them.
   --record    Update test/durations.json after the run.
+
+Paths are relative to the repository. CONN3X_TEST_SEED sets the seed of the random tests.
 `;
 
 /**

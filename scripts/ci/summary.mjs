@@ -8,20 +8,29 @@
  */
 export function summarize(jobs, results) {
   const getLabel = ({ job, file }) => `${file} (${job})`;
-  const latest = new Map(results.map((result) => [getLabel(result), result]));
+  const latest = new Map();
+  for (const result of results) {
+    // A retry that skips the failed test proves nothing.
+    const earlier = latest.get(getLabel(result));
+    if (earlier === undefined || result.skipped <= earlier.skipped) latest.set(getLabel(result), result);
+  }
   const final = [...latest.values()];
   const listFailures = (prefix, some) =>
     some.flatMap((result) => result.failures.map((failure) => `${prefix} ${getLabel(result)}: ${failure}`));
-  const hasRun = (result) => result !== undefined && result.passed + result.failures.length > 0;
+  const hasTests = (result) => result.passed + result.failures.length > 0;
+  // The ordinary user skips the files that only root can run.
+  const hasRun = ({ name, asUser }, file) =>
+    latest.has(getLabel({ job: name, file })) &&
+    final.some((result) => result.file === file && (asUser || result.job === name) && hasTests(result));
 
   const retried = listFailures(
     "RETRIED",
     results.filter((result) => latest.get(getLabel(result)).failures.length === 0),
   );
   const failed = listFailures("FAILED", final);
-  const notRun = jobs
-    .flatMap(({ name, files }) => files.map((file) => getLabel({ job: name, file })))
-    .filter((label) => !hasRun(latest.get(label)));
+  const notRun = jobs.flatMap((job) =>
+    job.files.filter((file) => !hasRun(job, file)).map((file) => getLabel({ job: job.name, file })),
+  );
   const count = (field) => final.reduce((sum, result) => sum + result[field], 0);
   const failures = failed.length + notRun.length;
   return {

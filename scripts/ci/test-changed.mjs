@@ -6,7 +6,11 @@ import { estimateSeconds } from "./durations.mjs";
 import { isIn, tiers } from "./test-files.mjs";
 
 const usage = "Usage: npm run test:changed -- [--since COMMIT] [--list]";
-const { since, list } = readOptions();
+const { since, list, help } = readOptions();
+if (help) {
+  process.stdout.write(`${usage}\n`);
+  process.exit();
+}
 const files = findAffectedTests([
   ...listPaths("diff", "--name-only", "--no-renames", "--merge-base", since, "--"),
   ...listPaths("ls-files", "--others", "--exclude-standard"),
@@ -14,15 +18,22 @@ const files = findAffectedTests([
 const minutes = Math.ceil(estimateSeconds(files) / 60);
 process.stdout.write(files.map((file) => `${file}\n`).join(""));
 process.stdout.write(`Test files for the changes since ${since}: ${files.length} (about ${minutes} min)\n`);
-if (!list && files.length > 0) {
+if (files.length === 0)
+  process.stdout.write("To include committed changes, pass an earlier commit, such as --since HEAD~1.\n");
+else if (!list) {
   if (files.some((file) => !isIn(file, [...tiers.unit, ...tiers.integration]))) run("npm", "run", "build");
   run("npx", "vitest", "run", ...files);
 }
 
 function readOptions() {
   try {
-    return parseArgs({ options: { since: { type: "string", default: "main" }, list: { type: "boolean" } } })
-      .values;
+    return parseArgs({
+      options: {
+        since: { type: "string", default: "main" },
+        list: { type: "boolean" },
+        help: { type: "boolean" },
+      },
+    }).values;
   } catch (error) {
     exitWithUsage(error.message);
   }

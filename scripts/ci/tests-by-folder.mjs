@@ -15,6 +15,7 @@ export const testsByFolder = {
   "circuits/worker": ["e2e/circuits/worker"],
   docs: ["repo", "integration/cli/guides", "integration/cli/tutorial"],
   examples: ["integration/cli/examples", "e2e/examples"],
+  "package-lock.json": ["repo", "contract/wire", "integration/cli/separate-bundles", "e2e/engines/embedded"],
   proto: ["repo/generated-protobuf", "integration/plugins"],
   provider: ["contract/wire", "integration/provider", "engines/provider", "e2e/engines/tofu"],
   "README.md": ["repo", "integration/cli/readme"],
@@ -82,11 +83,7 @@ export const testsByFolder = {
   "src/values": ["differential", "contract/wire"],
   templates: ["contract/template", "e2e/plugins"],
   "test/bench": ["repo", "e2e/bench"],
-  "test/contract/kinds": [
-    "contract/kinds",
-    "contract/checks",
-    "contract/lifecycle",
-    "contract/ignored-settings",
-  ],
+  "test/contract/kinds": ["contract/lifecycle", "contract/ignored-settings"],
+  "test/support": ["repo", "e2e/lab"],
   "test/stories": ["repo/stories", "e2e/stories"],
 };

@@ -55,6 +55,7 @@ describe("the summary", () => {
 
   test.each([
     ["a file fails twice", [failed, failed]],
+    ["a retry skips the failed test", [failed, { ...passed, passed: 1, skipped: 2 }]],
     ["a file has no result", []],
     ["a file ran only in another job", [{ ...passed, job: "unit" }]],
     ["a step fails", [passed, { ...failed, job: "step" }]],
