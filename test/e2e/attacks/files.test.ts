@@ -89,6 +89,8 @@ describeLab("an unprivileged user", () => {
   const runAndFindBreaches = async (...args: readonly string[]): Promise<readonly string[]> => {
     const before = await snapshotVictims();
     const { output } = await conn3x(directory, ...args);
+    // An error in the plan would stop the run before any write meets an attack.
+    if (args.includes("-auto-approve")) expect(output).toMatch(/(Apply|Destroy) (in)?complete/);
     const stored = listFilesBelow(directory).filter((one) => one.includes("tfstate"));
     const reported = [output, ...stored.map((name) => readFileSync(join(directory, name), "utf8"))].join(
       "\n",

@@ -94,6 +94,8 @@ describeLab("attacks by an unprivileged user", () => {
     const before: FileSnapshot = await snapshotProtectedFiles(host);
     const { output, status } = await conn3x(directory, ...args);
     expect(status, output).toBeLessThan(3);
+    // An error in the plan would stop the run before any write meets an attack.
+    if (args.includes("-auto-approve")) expect(output).toMatch(/(Apply|Destroy) (in)?complete/);
     return reportBreaches(
       name,
       await findBreachesOnHost(host, cells, before),
