@@ -70,6 +70,12 @@ test("starts no stage after a cancellation during a pause", async () => {
   );
 });
 
+test("reports an incomplete run if only one shard is incomplete", async () => {
+  expect(await run([both], { results: { "b 0": { isIncomplete: true } } })).toBe(
+    `a 0, b 0, ${released}, incomplete`,
+  );
+});
+
 test("stops after a fatal stage", async () => {
   expect(await run([both, both], { results: { "a 0": { isFatal: true } } })).toBe(
     `a 0, b 0, ${released}, failed`,

@@ -20,6 +20,12 @@ test.each<[string, PlainObject, readonly string[], string]>([
     'ALTER ROLE "shop" SUPERUSER;',
   ],
   ["grants a membership", { member_of: ["postgres"] }, existing, 'GRANT "postgres" TO "shop";'],
+  [
+    "revokes a membership that is not listed",
+    { member_of: [] },
+    existing.map((row) => row.replace("[]", '["postgres"]')),
+    'REVOKE "postgres" FROM "shop"',
+  ],
   ["drops an absent role", { state: "absent" }, existing, 'DROP ROLE "shop";'],
   [
     "refuses a membership in an unknown role",
