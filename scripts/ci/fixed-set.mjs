@@ -1,4 +1,55 @@
 /** @module The test files that the gate runs for every commit. */
 import { findTestFiles, tiers } from "./test-files.mjs";
 
-export const fixedSet = findTestFiles([...tiers.unit]);
+export const fixedSet = findTestFiles([
+  ...tiers.unit,
+  "test/integration/repo",
+  "test/integration/compiler/circuits",
+  "test/integration/cli/exit-codes",
+
+  // The contract of the kinds. `jobs.mjs` adds the life cycle of each kind on a lab host.
+  "test/contract/kinds",
+  "test/contract/lifecycle",
+  "test/contract/wire",
+
+  // Lost data
+  "test/contract/import",
+  "test/contract/killed-creates",
+  "test/contract/killed-deletes",
+  "test/contract/ownership",
+  "test/integration/fleet/kill-safety",
+  "test/integration/kinds/directory-purge",
+  "test/integration/shell/remove-tree",
+  "test/e2e/engines/lifecycle",
+  "test/e2e/kinds/shared-homes",
+  "test/e2e/kinds/tree-removal",
+  "test/e2e/removal/modified-content",
+
+  // Lost access
+  "test/contract/key-rotation",
+  "test/e2e/claims/access-handover",
+  "test/e2e/logins/current-login",
+  "test/e2e/logins/guards",
+
+  // Lost handlers
+  "test/contract/interrupted-run",
+  "test/contract/killed-updates",
+  "test/contract/pending-notifications",
+  "test/integration/engine/interruption.property",
+  "test/e2e/engines/embedded-revision",
+
+  // Leaked secrets
+  "test/contract/secrets",
+  "test/contract/write-only",
+  "test/e2e/secrets/planted-secrets",
+
+  // Attacks
+  "test/integration/kinds/directory-recurse",
+  "test/integration/ssh/login",
+  "test/e2e/attacks",
+
+  // OpenTofu, Terraform and Temporal
+  "test/e2e/engines/handlers",
+  "test/e2e/engines/data-sources",
+  "test/e2e/fleet/procedures",
+]);
