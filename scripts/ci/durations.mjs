@@ -9,7 +9,7 @@ const tableFile = "test/durations.json";
 const table = JSON.parse(readSource(tableFile));
 
 /** Returns the recorded seconds of a file, or a typical value for a new file. */
-export const getDuration = (file) => table[file] ?? (isIn(file, tiers.unit) ? 1 : 30);
+export const getDuration = (file) => table[file] ?? (isIn(file, tiers.unit) ? 1 : 60);
 
 /** Estimates the seconds that files add to a run on two cores, where the lab has three workers and other tiers have two. */
 export const estimateSeconds = (files) =>
