@@ -1,4 +1,4 @@
-/** @module The commands that `steps.sh` calls. Each receives the commit ID and the arguments of `.ci/run`. */
+/** @module The commands that `steps.bash` calls. Each receives the commit ID and the arguments of `.ci/run`. */
 import { recordDurations } from "./durations.mjs";
 import { listJobs } from "./jobs.mjs";
 import { readResults } from "./results.mjs";

@@ -1,4 +1,3 @@
-# shellcheck shell=bash
 # The functions of .ci/run, which sources this file with its own arguments.
 
 commit=$(git rev-parse HEAD) || exit
