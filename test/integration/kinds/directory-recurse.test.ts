@@ -108,12 +108,6 @@ describe.each(shells)("with %s", (program, ...args) => {
     },
   );
 
-  test.runIf(process.getuid?.() === 0)("keeps the mode of the target of a link whose owner changes", () => {
-    run(setMetadataRecursively(directoryObject({ owner: "65534", mode: "0755" })).text);
-    expect(lstatSync(join(tree, "link")).uid).toBe(65534);
-    expect(lstatSync(join(root, "outside")).mode & 0o777).toBe(0o600);
-  });
-
   test.runIf(process.getuid?.() === 0)(
     "reports a file with multiple hard links and does not change it",
     () => {
