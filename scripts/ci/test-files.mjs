@@ -16,7 +16,11 @@ export const tiers = {
 /** Reads a file by its path in the repository. */
 export const readSource = (file) => readFileSync(join(root, file), "utf8");
 
-/** Returns the sorted paths of the TypeScript files below folders of the repository. */
+/**
+ * Returns the sorted paths of the TypeScript files below folders of the repository.
+ * @param {string[]} folders
+ * @returns {string[]}
+ */
 export function listSources(folders) {
   return folders
     .flatMap((folder) =>

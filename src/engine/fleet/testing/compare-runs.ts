@@ -66,7 +66,7 @@ const round = fc.record({
   faults: fc.array(
     fc.record({
       machine: fc.constantFrom(...machines),
-      fault: fc.constantFrom(
+      fault: fc.constantFrom<string[]>(
         "put first",
         "put schema",
         "put migration",
