@@ -84,7 +84,7 @@ describeLab("diagnostic codes of firewall rules", () => {
       earlier: watchedList,
       drift: "nft flush table inet conn3x",
       settings: `${watchedList}; }; drift {; mode = "warn"`,
-      detail: "live ruleset",
+      detail: "live firewall rules differ from the saved rules",
     });
   });
 });

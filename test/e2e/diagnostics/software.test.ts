@@ -105,8 +105,8 @@ git -c user.name=a -c user.email=a@localhost commit -qm first`),
       detail: "were edited on the host: page",
     });
     triggers("git", "directory-owner-mismatch", {
-      setUp: "git clone -q /srv/origin /srv/foreign",
-      settings: `${checkout("foreign")}; owner = "plain"`,
+      setUp: "git clone -q /srv/origin /srv/cloned",
+      settings: `${checkout("cloned")}; owner = "plain"`,
       detail: /belongs to root.*, not to plain/,
     });
   });
