@@ -133,8 +133,10 @@ ${outputs}`,
     write(upgrade("lock_timeout = 1"));
     await plan(2, "-out=saved");
     await must(`echo 'DPkg::Pre-Invoke:: "touch /tmp/locked; while [ -e /tmp/locked ]; do sleep 0.2; done";' >/tmp/wait.conf
-systemd-run -q apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev/null; until [ -e /tmp/locked ]; do sleep 0.1; done`);
-    onTestFinished(async () => void (await must("rm -f /tmp/locked")));
+systemd-run -q --unit=holder apt-get -c /tmp/wait.conf -qy --reinstall install x-tool=1 2>/dev/null; until [ -e /tmp/locked ]; do sleep 0.1; done`);
+    // apt keeps the lock until it has finished, and the next test needs it.
+    const release = "rm -f /tmp/locked; while systemctl -q is-active holder; do sleep 0.1; done";
+    onTestFinished(async () => void (await must(release)));
     expect(await run(1, "apply", "saved")).toContain("another process holds the package manager lock");
     expect(await installed()).toBe("x-app=1 x-lib=1 x-tool=1");
   });
