@@ -64,5 +64,11 @@ function appendResult(result) {
 }
 
 function formatFailure({ fullName = "outside the tests" }, errors) {
-  return `${fullName}: ${errors?.[0]?.message?.trim().split("\n")[0] ?? "The test did not run."}`;
+  return `${fullName}: ${shorten(errors?.[0]?.message ?? "The test did not run.")}`;
+}
+
+/** Keeps both ends of a long message, because a failed script comes first and its error output comes last. */
+function shorten(message) {
+  const line = message.trim().replace(/\s+/g, " ");
+  return line.length <= 400 ? line : `${line.slice(0, 150)} … ${line.slice(-250)}`;
 }
