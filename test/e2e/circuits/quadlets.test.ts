@@ -3,14 +3,14 @@
  * build, which `.ci/install` downloads.
  */
 import { readFileSync } from "node:fs";
-import { homedir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
+import { programCache } from "../../engines/programs.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { type CallEdits, setUpCircuitScenarios } from "./circuit-scenarios.ts";
 import { readLabScript } from "./lab-project.ts";
 
-const podman = join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), "podman");
+const podman = join(programCache, "podman");
 const files = ["bin/podman", "libexec/podman/quadlet", "bin/crun", "lib/libcrun.so.0", "lib/libseccomp.so.2"];
 
 /**

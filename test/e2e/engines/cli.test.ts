@@ -8,9 +8,8 @@ import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { until } from "../../support/lab/run.ts";
-import { conn3x } from "../conn3x.ts";
+import { cliFile, conn3x } from "../conn3x.ts";
 
-const program = join(import.meta.dirname, "../../../dist/conn3x.cjs");
 /** A configuration without circuits must declare the provider explicitly. */
 const required = `
 terraform {
@@ -268,7 +267,7 @@ circuit "web" {
 /** Starts an apply and sends it SIGINT once `ready` resolves. */
 async function runInterruptedApply(engine: string, temporary: string, ready: () => Promise<unknown>) {
   mkdirSync(temporary);
-  const child = spawn(process.execPath, [program, "apply", "-auto-approve", `-engine=${engine}`], {
+  const child = spawn(process.execPath, [cliFile, "apply", "-auto-approve", `-engine=${engine}`], {
     cwd: directory,
     env: { ...process.env, TMPDIR: temporary },
     stdio: ["ignore", "pipe", "pipe"],

@@ -16,9 +16,8 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { until } from "../../support/lab/run.ts";
-import { conn3x } from "../conn3x.ts";
+import { cliFile, conn3x } from "../conn3x.ts";
 
-const program = join(import.meta.dirname, "../../../dist/conn3x.cjs");
 let directory: string;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "conn3x-engines-"));
@@ -50,7 +49,7 @@ async function runInterruptedApply(
   engine: string,
   signals: readonly { readonly signal: NodeJS.Signals; readonly when: () => Promise<boolean> | boolean }[],
 ): Promise<ExitResult> {
-  const child = spawn(process.execPath, [program, "apply", "-auto-approve", `-engine=${engine}`], {
+  const child = spawn(process.execPath, [cliFile, "apply", "-auto-approve", `-engine=${engine}`], {
     cwd: directory,
     env: { ...process.env, TMPDIR: join(directory, "tmp") },
     stdio: ["ignore", "pipe", "pipe"],

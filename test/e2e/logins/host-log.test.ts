@@ -9,8 +9,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-
-const program = join(import.meta.dirname, "../../../dist/conn3x.cjs");
+import { cliFile } from "../conn3x.ts";
 
 const secrets = {
   passphrase: "qz-phrase-51c0de",
@@ -39,7 +38,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function conn3x(...args: readonly string[]) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...args], {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [cliFile, ...args], {
     cwd: directory,
     encoding: "utf8",
     env,
