@@ -5,7 +5,12 @@
  * @type {Record<string, string[]>}
  */
 export const testsByFolder = {
-  circuits: ["integration/cli/circuits", "e2e/circuits/system", "e2e/circuits/services"],
+  circuits: [
+    "integration/cli/circuits",
+    "e2e/circuits/system",
+    "e2e/circuits/web-services",
+    "e2e/circuits/backend-services",
+  ],
   "circuits/patch": ["e2e/circuits/patch"],
   "circuits/release": [
     "e2e/circuits/release",

@@ -152,6 +152,18 @@ export function defineApplyAndRepairTests({
   });
 }
 
+/** Registers a test for each invalid call. The apply must fail with the given reason, and the service must keep working. */
+export function defineRejectionTests(
+  { stories, configure, check }: ScenarioFixture,
+  cases: readonly [circuit: string, edits: CallEdits, reason: string][],
+): void {
+  test.each(cases)("%s rejects %j and keeps running", async (name, edits, reason) => {
+    const output = await configure({ [name]: edits }).run(1, "apply", "-auto-approve", `-step=${name}`);
+    expect(output.replace(/[\s│]+/g, " ")).toContain(reason);
+    await check(stories[name]!.works);
+  });
+}
+
 export function defineUpgradeAndRemovalTests({ stories, configure, checkAll, place }: ScenarioFixture): void {
   test("changed variables take effect", async () => {
     const edits = Object.entries(stories).map(([name, { upgrade }]) => [name, upgrade]);

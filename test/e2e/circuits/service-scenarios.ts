@@ -16,8 +16,8 @@ export const servedCertificate =
   "openssl s_client -connect localhost:443 -servername localhost </dev/null 2>/dev/null | openssl x509";
 const servesItsFile = { [`${servedCertificate} | cmp - /etc/ssl/internal/web.crt`]: "" };
 
-/** The scenario for each circuit name, in call order. */
-export const serviceScenarios: Readonly<Record<string, CircuitScenario>> = {
+/** The scenarios of the circuits that serve HTTP, in call order. They depend on each other. */
+export const webScenarios: Readonly<Record<string, CircuitScenario>> = {
   certificates: {
     packages: ["ca-certificates"],
     works: {
@@ -64,6 +64,10 @@ locations`,
     upgraded: { "curl -sS https://localhost:8443/health": "fine" },
     removed: stopped("haproxy"),
   },
+};
+
+/** The scenarios of the other services, in call order. */
+export const backendScenarios: Readonly<Record<string, CircuitScenario>> = {
   postgresql: {
     packages: ["postgresql-15"],
     works: {
@@ -121,8 +125,13 @@ locations`,
   },
 };
 
+/** Installs curl for the checks, and stops apt from installing recommended packages. */
+export async function installCurl(host: LabHost): Promise<void> {
+  await host.must("echo 'APT::Install-Recommends false;' >/etc/apt/apt.conf.d/lean; apt-get install -y curl");
+}
+
 /** Installs the programs that the checks use, and the image of the container. */
 export async function prepareForServices(host: LabHost): Promise<void> {
-  await host.must("echo 'APT::Install-Recommends false;' >/etc/apt/apt.conf.d/lean; apt-get install -y curl");
+  await installCurl(host);
   await host.must(`engines=podman\n${readLabScript("container-engines.sh")}`);
 }

@@ -6,11 +6,11 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { setUpCircuitScenarios } from "./circuit-scenarios.ts";
 import { repositoryRoot } from "./lab-project.ts";
-import { prepareForServices, serviceScenarios } from "./service-scenarios.ts";
+import { backendScenarios, prepareForServices, webScenarios } from "./service-scenarios.ts";
 import { connectFromOutside, prepareForSystem, systemScenarios, withTimeServer } from "./system-scenarios.ts";
 import { startTimeServer } from "./time-server.ts";
 
-const scenarios = { ...systemScenarios, ...serviceScenarios };
+const scenarios = { ...systemScenarios, ...webScenarios, ...backendScenarios };
 
 test("every ready-made circuit has a scenario", () => {
   // The patch module belongs in a procedure, and patch.test.ts runs it.

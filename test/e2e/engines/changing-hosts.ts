@@ -180,6 +180,12 @@ export const renderLogin = (lab: Lab, { user = "deploy", key = lab.keyFile } = {
 export const renderHost = ({ address }: LabHost, more = "") =>
   `hosts = { web = { address = "${address}"${more} } }`;
 
+/** Renders the `hosts` argument and the `ssh` block of a circuit, followed by further arguments. */
+export function renderCircuit(lab: Lab, hosts: Readonly<Record<string, LabHost>>, more = ""): string {
+  const entries = Object.entries(hosts).map(([name, { address }]) => `${name} = "${address}"`);
+  return `hosts = { ${entries.join(", ")} }${renderLogin(lab)}\n${more}`;
+}
+
 /** Reads the configuration file, the account and the recorded runs of the command and the handler. */
 export const inspect = async (host: LabHost) =>
   (await host.exec("cat /srv/app/config; id -un app; cat /srv/log")).stdout;

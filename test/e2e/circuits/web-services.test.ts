@@ -1,0 +1,63 @@
+/** Tests the ready-made circuits for certificates, nginx and HAProxy on one host. */
+import { beforeAll, expect, test } from "vitest";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import {
+  defineApplyAndRepairTests,
+  defineRejectionTests,
+  defineUpgradeAndRemovalTests,
+  setUpCircuitScenarios,
+} from "./circuit-scenarios.ts";
+import { installCurl, servedCertificate, webScenarios } from "./service-scenarios.ts";
+
+describeLab("ready-made circuits for web services", { timeout: 600_000 }, () => {
+  const stage = setUpCircuitScenarios(labHosts(1), webScenarios);
+  const { host, configure, check } = stage;
+
+  beforeAll(() => installCurl(host()));
+
+  defineApplyAndRepairTests(stage);
+
+  test("a certificate that expires tomorrow is renewed and served", async () => {
+    await host().must(`set -e; cd /var/lib/internal-ca
+      openssl x509 -x509toreq -copy_extensions copy -in issued/web1/web.crt -key /etc/ssl/internal/web.key |
+        openssl x509 -req -copy_extensions copy -CA ca.crt -CAkey ca.key -days 1 -out /etc/ssl/internal/web.crt
+      cp /etc/ssl/internal/web.crt issued/web1; systemctl restart nginx`);
+    await configure().apply("-step=certificates");
+    await check({ [`${servedCertificate} -noout -checkend ${89 * 86_400}`]: "Certificate will not expire" });
+  });
+
+  test("listen = host.address makes HAProxy listen only on the host's address", async () => {
+    await configure({ haproxy: { check_path: "listen = host.address\ncheck_path" } }).apply("-step=haproxy");
+    await check({ "ss -Hltn sport = :8000 | awk '{ print $4 }'": `${host().address}:8000` });
+    await configure().apply("-step=haproxy");
+  });
+
+  test("HAProxy refuses to drain its last server or an unknown server", async () => {
+    await check({
+      "haproxy-server ready shop/web2 && haproxy-server drain shop/web1 && haproxy-server drain shop/web2":
+        "shop/web2 is the last server that is up. Return another server to service first: repeat the run with -limit and the name of that host. If that host is new or the release is faulty, use the previous release.",
+      "haproxy-server ready shop/web1 && haproxy-server drain shop/web9": "shop/web9: No such server.",
+    });
+  });
+
+  test("HAProxy does not count a server that has not been checked since a reload", async () => {
+    await configure({ haproxy: { "127.0.0.2:8080": "127.0.0.2:1" } }).apply("-step=haproxy");
+    const { stderr } = await host().exec("systemctl restart haproxy && haproxy-server drain shop/web1");
+    expect(stderr).toContain("shop/web1 is the last server that is up.");
+  });
+
+  test("a server whose port changes while it is drained uses the new port afterwards", async () => {
+    await configure({ haproxy: { "127.0.0.2:8080": "127.0.0.2:1" } }).apply("-step=haproxy");
+    await host().must("haproxy-server drain shop/web2");
+    await configure().apply("-step=haproxy");
+    await host().must("haproxy-server drain shop/web2 && haproxy-server ready shop/web2");
+    await check({ "haproxy-server status | grep -c UP$": "2" });
+  });
+
+  defineRejectionTests(stage, [
+    ["nginx", { return: "retrun" }, 'unknown directive "retrun"'],
+    ["haproxy", { "8000": '8000\nbalance = "fair"' }, "balance only supports"],
+  ]);
+
+  defineUpgradeAndRemovalTests(stage);
+});

@@ -1,0 +1,74 @@
+/** Removes hardening modules and their hosts under every engine. The expected results are read from the hosts. */
+import { beforeEach, expect, test } from "vitest";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import type { LabHost } from "../../support/lab/host.ts";
+import { createProject, listRunners, renderCircuit } from "./changing-hosts.ts";
+
+const forget = 'on_host_removed = "forget"';
+
+const hardening = (more = "", ports = "80, 443") => `
+  module "firewall" {
+    source = "conn3x//firewall"
+    allow  = { web = { ports = [${ports}] } }
+    ${more}
+  }
+  module "sshd" {
+    source = "conn3x//sshd"
+    ${more}
+  }
+`;
+
+describeLab("removing the hardening of a host", { timeout: 600_000 }, () => {
+  const lab = labHosts(2);
+  beforeEach(() => Promise.all(lab.hosts.map((host) => host.reset())).then(() => undefined));
+
+  const listRules = async (host: LabHost) =>
+    (
+      await host.exec("nft list ruleset | grep -v saddr | grep -oE 'tcp dport [0-9]+|drop$' | xargs")
+    ).stdout.trim();
+  const readRootLogin = (host: LabHost) => host.must("sshd -T | grep permitrootlogin");
+
+  test.each(listRunners("embedded", "plain"))(
+    "keeps the hardening of a removed host or module, but revokes a removed port ($title)",
+    async (runner) => {
+      const [kept, removed] = lab.hosts;
+      const project = createProject(runner);
+      const apply = async (hosts: Record<string, LabHost>, steps: string) => {
+        await project.configure(renderCircuit(lab.lab, hosts), { steps });
+        if (runner.isPlain) await project.run(["get"]);
+        return (await project.converge()).output;
+      };
+      await apply({ kept, removed }, hardening());
+      expect(await apply({ kept }, hardening("", "443"))).not.toContain("weakens");
+      expect(await listRules(removed)).toBe("tcp dport 22 tcp dport 443 tcp dport 80 drop");
+      expect(await listRules(kept)).toBe("tcp dport 22 tcp dport 443 drop");
+      await apply({ kept }, 'step "other" {\nassert { condition = true }\n}\n');
+      expect(await listRules(kept)).toBe("tcp dport 22 tcp dport 443 drop");
+      for (const host of lab.hosts) expect(await readRootLogin(host)).toBe("permitrootlogin no\n");
+    },
+  );
+
+  test.each(listRunners("embedded", "plain", "cli"))(
+    "warns before it removes the hardening of a host ($title)",
+    async (runner) => {
+      const [kept, removed] = lab.hosts;
+      const project = createProject(runner);
+      const steps = hardening("keep_on_removal = false");
+      await project.configure(renderCircuit(lab.lab, { kept, removed }), { steps });
+      if (runner.isPlain) await project.run(["get"]);
+      await project.converge();
+      await project.configure(renderCircuit(lab.lab, { kept }), { steps });
+      const { output } = await project.plan();
+      const warnings = runner.isPlain ? output : output.slice(output.indexOf("Plan:"));
+      for (const text of ["opens every port", "password logins again", "root logins again", forget])
+        expect(warnings).toContain(text);
+      if (!runner.isPlain) {
+        const json = (await project.run(["plan", "-json"])).output;
+        expect(json.match(/"code":"removal-weakens-host"/g)).toHaveLength(1);
+      }
+      await project.converge();
+      expect(await listRules(removed)).toBe("");
+      expect(await readRootLogin(removed)).not.toBe("permitrootlogin no\n");
+    },
+  );
+});
