@@ -18,7 +18,8 @@ import sandboxLibrary from "./sandbox.sh";
 
 /** The largest file that is sent to the host during a plan. */
 const maxContentBytes = 256 * 1024;
-const timeoutSeconds = 30;
+/** A slow rehearsal must give up before its query times out after 30 seconds, which would fail the whole host. */
+const timeoutSeconds = 20;
 
 /**
  * Returns the state of the guarded objects before and after the operations. Returns undefined if the operations cannot be
