@@ -14,11 +14,13 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { builtProgram } from "../../support/program.ts";
+import { findEngines } from "../engine.ts";
 import { findTestProgram } from "../programs.ts";
 import { keywordProject, vaultedValue, vaultPassword } from "./keyword-project.ts";
 import { project } from "./project.ts";
 
 const ansible = findTestProgram("ansible-playbook");
+const [tofu] = findEngines();
 const cwd = mkdtempSync(join(tmpdir(), "conn3x-migrate-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
@@ -80,8 +82,8 @@ test.skipIf(!ansible)(
   () => compareWithAnsible("embedded", []),
 );
 
-test.skipIf(!ansible)("OpenTofu does the same", { timeout: 300_000 }, () =>
-  compareWithAnsible("tofu", ["-engine=tofu"]),
+test.skipIf(!ansible || !tofu)("OpenTofu does the same", { timeout: 300_000 }, () =>
+  compareWithAnsible("tofu", [`-engine=${tofu!.program}`]),
 );
 
 test.skipIf(!ansible)(
