@@ -37,6 +37,8 @@ const labTier = {
   // A lab test waits for its hosts half of the time. Each worker has its own lab, and more than three overload two cores.
   maxWorkers: 3,
   sequence: { groupOrder: 1 },
+  testTimeout: 120_000,
+  hookTimeout: 180_000,
 };
 
 const projects = [
@@ -59,16 +61,12 @@ const projects = [
     include: testsIn(...tiers.engines),
     // Without this, the style sheet of the HTML report is imported as an empty string.
     css: true,
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
   },
   {
     ...labTier,
     name: "lab",
     include: testsIn(...tiers.lab),
     globalSetup: ["test/support/lab/global-setup.ts"],
-    testTimeout: 120_000,
-    hookTimeout: 180_000,
   },
   {
     ...labTier,
