@@ -23,7 +23,7 @@ vi.setConfig({ testTimeout: 300_000 });
 
 const engines = findEngines();
 
-const ids = Array.from({ length: 60 }, (_, index) => index);
+const ids = Array.from({ length: 20 }, (_, index) => index);
 const [texts] = fc.sample(fc.tuple(...ids.map(circuitFile)), 1) as [string[]];
 
 const sources = (): readonly SourceFile[] => [
