@@ -54,6 +54,9 @@ touch /etc/.updated /var/.updated
 mkdir /srv/lab
 tar -cf /srv/lab/busybox.tar -C /usr bin/busybox
 
+# Every call of semanage writes and loads the whole policy, and most of its modules are for programs that are not installed.
+used='apache|base|clock|cron|ftp|getty|hostname|iptables|lvm|mta|shutdown|ssh|staff|su|sudo|unconfined|unprivuser|xdg|xserver'
+semodule -N -X 100 -r $(semodule -l | grep -vxE "$used")
 policy=/etc/selinux/default
 setfiles -F -c $policy/policy/policy.* $policy/contexts/files/file_contexts /
 rm -f /.autorelabel
