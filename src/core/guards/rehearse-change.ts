@@ -104,9 +104,11 @@ c3x_inspect`,
     ...steps.map((step) => script`${inside(step)} >/dev/null || exit`),
     raw("c3x_inspect"),
   ]);
+  // The first process of a PID namespace ignores SIGTERM (pid_namespaces(7)), and BusyBox's timeout signals only its own
+  // child. `cat` waits for any survivor, whose output would otherwise become part of a later response.
   return script`c3x_section() { :; }
 ${connectionScript}
-${asInput(body)} | SSH_CONNECTION=$connection timeout ${timeoutSeconds} unshare -m sh 2>/dev/null`;
+${asInput(body)} | SSH_CONNECTION=$connection timeout -s KILL ${timeoutSeconds} unshare -m sh 2>/dev/null | cat`;
 }
 
 /** Parses the four responses of a rehearsal: from outside and inside the view, before and after the change. */
