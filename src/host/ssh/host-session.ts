@@ -58,8 +58,8 @@ export interface HostSession extends Session {
   reset(): Promise<void>;
   /** Checks whether `findOrphanedCommand` needs no request to the host. */
   readonly hasOrphanList?: () => boolean;
-  /** Closes the connection if no request is pending, and returns whether it did. The next request reconnects. */
-  closeIfIdle(): Promise<boolean>;
+  /** Closes the connection if it is open and idle, and returns undefined otherwise. The next request reconnects. */
+  closeIfIdle(): Promise<void> | undefined;
   /** Closes all connections and rejects pending requests with code `closed`. */
   close(): Promise<void>;
 }
@@ -301,11 +301,7 @@ export function createHostSession(
       fatalError = undefined;
       await link.end();
     },
-    async closeIfIdle() {
-      if (pendingRequests > 0 || closed) return false;
-      await link.end();
-      return true;
-    },
+    closeIfIdle: () => (pendingRequests === 0 && link.isEstablished() ? link.end() : undefined),
     async close() {
       closed = true;
       queue.fail(closedError());

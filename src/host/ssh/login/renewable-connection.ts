@@ -112,6 +112,7 @@ export function createRenewableLink(
     channels: () => link.channels(),
     facts: () => link.facts(),
     borrowFacts: () => link.borrowFacts(),
+    isEstablished: () => candidates.size === 0 && link.isEstablished(),
     terminal: () => link.terminal(),
     enableTerminal: () => link.enableTerminal(),
     async end() {

@@ -37,7 +37,7 @@ function createTracedSession(
     putNew: work,
     access: noAccess,
     findOrphanedCommand: work,
-    closeIfIdle: async () => false,
+    closeIfIdle: () => undefined,
     reset: async () => undefined,
     close: async () => undefined,
   };

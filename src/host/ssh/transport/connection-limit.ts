@@ -19,16 +19,15 @@ const [socketCost, processCost] = [2, 12];
 /** The interval between checks for an idle connection. */
 const pollIntervalMs = 50;
 /**
- * How long a new connection waits for free file descriptors before it is opened anyway. This prevents a deadlock when
+ * How long a new connection waits for any other to close before it is opened anyway. This prevents a deadlock when
  * the open connections are themselves waiting for the new one.
  */
 const maxWaitMs = 60_000;
 
 /** An SSH session whose idle connection can be closed to free file descriptors for another host. */
 export interface EvictableSession {
-  readonly login: SshLoginSettings;
-  /** Closes the connection if it is idle. Returns true if it was closed. */
-  closeIfIdle(): Promise<boolean>;
+  /** Closes the connection if it is open and idle, and returns undefined otherwise. */
+  closeIfIdle(): Promise<void> | undefined;
 }
 
 export interface ConnectionLimiter {
@@ -50,40 +49,40 @@ export function openFilesLimit(): number {
 /** Wraps a transport so that its connections stay within `limit` file descriptors (see {@link openFilesLimit}). */
 export function createConnectionLimiter(transport: Transport, limit: number): ConnectionLimiter {
   let usedDescriptors = 0;
-  const connected = new Set<SshLoginSettings>();
+  let lastRelease = 0;
   const limiter: ConnectionLimiter = { transport: { connect }, holders: () => [] };
 
   /** Closes one idle connection, if any exists. */
   async function closeIdleConnection(): Promise<void> {
     for (const holder of limiter.holders()) {
-      if (connected.has(holder.login) && (await holder.closeIfIdle())) return;
+      const closing = holder.closeIfIdle();
+      if (closing !== undefined) return closing;
     }
   }
-  async function waitForCapacity(cost: number, signal: AbortSignal): Promise<void> {
-    const end = Date.now() + maxWaitMs;
+  async function reserve(cost: number, signal: AbortSignal): Promise<void> {
+    const start = Date.now();
     while (
       usedDescriptors > 0 &&
       usedDescriptors + cost > limit - reservedDescriptors &&
-      Date.now() < end &&
+      Date.now() < Math.max(start, lastRelease) + maxWaitMs &&
       !signal.aborted
     ) {
       await closeIdleConnection();
       if (usedDescriptors + cost > limit - reservedDescriptors)
         await sleep(pollIntervalMs, undefined, { signal }).catch(() => {});
     }
+    usedDescriptors += cost;
   }
   async function connect(login: SshLoginSettings, signal: AbortSignal): Promise<Connection> {
     const isSocket = login.transport === undefined || login.transport === "ssh2";
     const cost = isSocket && login.proxyCommand === undefined ? socketCost : processCost;
     for (const end = Date.now() + maxWaitMs; ; ) {
-      await waitForCapacity(cost, signal);
-      usedDescriptors += cost;
+      await reserve(cost, signal);
       try {
         const connection = await transport.connect(login, signal);
-        connected.add(login);
         connection.ended.then(() => {
           usedDescriptors -= cost;
-          connected.delete(login);
+          lastRelease = Date.now();
         });
         return connection;
       } catch (error) {

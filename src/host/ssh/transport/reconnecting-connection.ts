@@ -26,6 +26,8 @@ export interface ReconnectingConnection {
    * running, or if it has a terminal, which delays the output of scripts.
    */
   borrowFacts(): BorrowedShell | undefined;
+  /** Returns whether the connection is open and no login is in progress. */
+  isEstablished(): boolean;
   /** Returns whether shells on this host are opened with a terminal. */
   terminal(): boolean;
   /** Requests a terminal for all shells that are opened from now on. */
@@ -43,6 +45,7 @@ const failureCacheMs = 30_000;
 /** A connection that is open or being opened. */
 interface ActiveConnection {
   readonly channels: Promise<ChannelPool>;
+  isEstablished?: true;
   facts: Promise<FactShell> | undefined;
   /** The value of {@link facts} once it has resolved. */
   shared?: FactShell | undefined;
@@ -87,6 +90,7 @@ export function createHostLink(
       if (line === created) line = undefined;
     };
     const channels = openConnection().then((connection) => {
+      created.isEstablished = true;
       connection.ended.then((error) => {
         forget();
         if (error?.code === "too_much") events.flooded(error);
@@ -154,6 +158,7 @@ export function createHostLink(
       };
       return { shell, giveBack };
     },
+    isEstablished: () => line?.isEstablished === true,
     terminal: () => terminal,
     enableTerminal() {
       terminal = true;
