@@ -46,7 +46,8 @@ describeLab("docs/guides/opentofu.md", () => {
 
   for (const engine of findEngines()) {
     test(`works as written with ${engine.name} ${engine.version}`, {
-      timeout: 180_000,
+      // The guide builds a complete release.
+      timeout: 400_000,
     }, async () => {
       const [host] = lab.hosts;
       const home = mkdtempSync(join(tmpdir(), "conn3x-docs-"));
