@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { checkLabRequirements } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { cliFile } from "../conn3x.ts";
@@ -13,8 +13,6 @@ const start = promisify(execFile);
 
 describeLab("a limit of 64 open files", () => {
   const lab = labHosts(1);
-  const directory = mkdtempSync(join(tmpdir(), "conn3x-few-"));
-  afterAll(() => rmSync(directory, { recursive: true }));
   beforeAll(async () => {
     if (checkLabRequirements() !== undefined) return;
     const many = "mkdir -m 777 /srv/many; printf 'MaxStartups 400\\n' >/etc/ssh/sshd_config.d/zz-test.conf";
@@ -25,6 +23,8 @@ describeLab("a limit of 64 open files", () => {
     ["ssh2", 60],
     ["openssh", 4],
   ])("is enough for the %s transport with %d hosts", async (transport, count) => {
+    const directory = mkdtempSync(join(tmpdir(), "conn3x-few-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
     // All names resolve to one host, but each name uses a separate connection.
     writeFileSync(join(directory, "config"), `Host h*\n  HostName ${lab.hosts[0].address}\n`);
     writeFileSync(
