@@ -16,7 +16,7 @@ const backends = [
     tamper: "nft insert rule inet conn3x input ip protocol tcp accept",
     listRules: "nft list ruleset",
     reorder:
-      "nft delete rule inet conn3x input handle $(nft -a list ruleset | sed -n '/dport 2201 /s/.*handle //p'); nft 'add rule inet conn3x input tcp dport 2201 accept comment \"conn3x ordered\"'",
+      "nft delete rule inet conn3x input handle $(nft -a list ruleset | sed -n '/dport 2201 .*ordered/s/.*handle //p'); nft 'add rule inet conn3x input tcp dport 2201 accept comment \"conn3x ordered\"'",
     reload: "systemctl restart nftables",
     stop: clearTable,
   },
@@ -36,7 +36,7 @@ const backends = [
     tamper: 'firewall-cmd --permanent --remove-rich-rule "$(firewall-cmd --list-rich-rules | grep 2201)"',
     listRules: "firewall-cmd --list-rich-rules | sort -t'\"' -nk2",
     reorder:
-      'rule=$(firewall-cmd --list-rich-rules | grep \'"2201"\'); firewall-cmd --remove-rich-rule "$rule"; firewall-cmd --add-rich-rule "$(echo "$rule" | sed s/-30000/-29500/)"',
+      'rule=$(firewall-cmd --list-rich-rules | grep \'"-30000".*"2201"\'); firewall-cmd --remove-rich-rule "$rule"; firewall-cmd --add-rich-rule "$(echo "$rule" | sed s/-30000/-29500/)"',
     reload: "firewall-cmd --reload",
     stop: "systemctl mask --now firewalld",
   },
