@@ -9,6 +9,7 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import type { PlanResponse, Provider } from "../../src/core/provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { findContradiction } from "../../src/revision/plan-consistency.ts";
+import { getFields } from "../../src/revision/proposed-new-state.ts";
 import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
 import {
   createDriver,
@@ -205,4 +206,24 @@ test("imports a file with mode 0600 without its content, and then plans no chang
   expect(same.decision.action).toBe("none");
   const other = await driver().plan(read, { ...settings, ssh: login, secret_content: "another" });
   expect(other.decision.action).toBe("update");
+});
+
+// OpenTofu runs a handler whenever the planned revision is unknown, even if the apply then keeps it.
+test.each([
+  ["line", "line", { regexp: "^t0p" }],
+  ["block", "content", { name: "db" }],
+  ["ini", "value", { key: "pw" }],
+  ["json_value", "value", { key: ["pw"] }],
+  ["yaml_value", "value", { key: ["pw"] }],
+  ["toml_value", "value", { key: ["pw"] }],
+])("%s plans the same revision when %s moves to its secret form and back", async (kind, name, others) => {
+  const edit = createDriver(provider, `conn3x_${kind}`);
+  const settings = { path: `${await stage().makeRoot()}/app`, create: true, ssh: stage().ssh, ...others };
+  let stored = await edit.apply(undefined, { ...settings, [name]: secret });
+  const { revision } = object(stored.state);
+  for (const form of [`secret_${name}`, name]) {
+    const { planned } = await edit.plan(stored, { ...settings, [form]: secret });
+    expect(getFields(planned)!.get("revision")!.data, form).toBe(revision);
+    stored = await edit.apply(stored, { ...settings, [form]: secret });
+  }
 });
