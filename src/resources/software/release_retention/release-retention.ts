@@ -34,6 +34,7 @@ import {
   getReleasePath,
   type ReleaseFacts,
   type ReleaseLocation,
+  refuseMountPoints,
   releaseFacts,
 } from "../shared/release-records.ts";
 
@@ -156,13 +157,15 @@ printf '%s\n' ${history} >healthy.new && mv -f healthy.new healthy`;
 /**
  * Returns the operation that deletes a release. A failure is only a warning, because the deployed release is healthy. The
  * link is read again immediately before the deletion, in case it was switched since the host was read. The
- * subdirectories are checked before the record is emptied, so that a release that stays intact remains usable.
+ * subdirectories are checked before the record is emptied, so that a release that stays intact remains usable. Mount
+ * points are checked first, because the advice for a subdirectory is to remove it.
  */
 const deleteRelease = (release: ReleaseLocation): Operation => ({
   do: "script",
   script: script`${enterRecords(release.path)}
 (cd -P .. && c3x_read_current ${normalizeSlashes(release.path)} && [ "$c3x_current" != ${release.version!} ]) || exit 0
 (
+${refuseMountPoints(release)}
 (
   [ ! -L ../${release.version!} ] && cd -P ../${release.version!} 2>/dev/null || exit 0
   set --

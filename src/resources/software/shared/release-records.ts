@@ -103,6 +103,11 @@ export const enterRecords = (path: string): Script =>
     script`c3x_enter_records ${normalizeSlashes(path)} y`,
   ]);
 
+/** Returns a script that exits if a release contains a mount point. It must run in the records directory. */
+export const refuseMountPoints = (release: ReleaseLocation): Script => script`${printMountsFunction}
+m=$(c3x_print_mounts "\${PWD%/*}"/${release.version!} 2>/dev/null)
+[ -z "$m" ] || { printf '%s\n' 'The release was not deleted because of these mount points:' "$m" 'Unmount them first.' >&2; exit 1; }`;
+
 /**
  * Returns a script that deletes a release's directory, and leaves an empty record. The record is emptied first, so that
  * a partly deleted release is never reused. A release that contains a mount point stays intact and keeps its record. The
@@ -113,9 +118,7 @@ export const enterRecords = (path: string): Script =>
 export const discardRelease = (
   release: ReleaseLocation,
   onFailure: Script = raw("exit"),
-): Script => script`${printMountsFunction}
-m=$(c3x_print_mounts "\${PWD%/*}"/${release.version!} 2>/dev/null)
-[ -z "$m" ] || { printf '%s\n' 'The release was not deleted because of these mount points:' "$m" 'Unmount them first.' >&2; exit 1; }
+): Script => script`${refuseMountPoints(release)}
 : >${`./${release.version}.release`} || exit
 (${removeWithContents(getReleasePath(release))}) || { ${onFailure}; }`;
 
