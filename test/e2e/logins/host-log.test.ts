@@ -82,6 +82,8 @@ circuit "web" {
     ssh_config_file  = "none"
     become           = true
     become_password  = var.password
+    # PAM delays each rejected password by several seconds.
+    connect_timeout  = 60
   }
   step "content" {
     file {
