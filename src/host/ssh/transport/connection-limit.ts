@@ -73,6 +73,10 @@ export function createConnectionLimiter(transport: Transport, limit: number): Co
     }
     usedDescriptors += cost;
   }
+  function release(cost: number): void {
+    usedDescriptors -= cost;
+    lastRelease = Date.now();
+  }
   async function connect(login: SshLoginSettings, signal: AbortSignal): Promise<Connection> {
     const isSocket = login.transport === undefined || login.transport === "ssh2";
     const cost = isSocket && login.proxyCommand === undefined ? socketCost : processCost;
@@ -80,13 +84,10 @@ export function createConnectionLimiter(transport: Transport, limit: number): Co
       await reserve(cost, signal);
       try {
         const connection = await transport.connect(login, signal);
-        connection.ended.then(() => {
-          usedDescriptors -= cost;
-          lastRelease = Date.now();
-        });
+        connection.ended.then(() => release(cost));
         return connection;
       } catch (error) {
-        usedDescriptors -= cost;
+        release(cost);
         const cause = error instanceof HostError ? (error.cause ?? error) : error;
         if (!isResourceExhaustion(cause) || signal.aborted || Date.now() > end)
           throw toHostError(login, error);
