@@ -4,6 +4,7 @@
  */
 import { putScript } from "../../host/shell/put-file-script.ts";
 import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { queryTimeoutSeconds } from "../../host/ssh/index.ts";
 import { connectionScript } from "../../resources/framework/accounts/ssh-connection.ts";
 import { isResponseError } from "../../resources/framework/fact-query.ts";
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
@@ -18,8 +19,8 @@ import sandboxLibrary from "./sandbox.sh";
 
 /** The largest file that is sent to the host during a plan. */
 const maxContentBytes = 256 * 1024;
-/** A slow rehearsal must give up before its query times out after 30 seconds, which would fail the whole host. */
-const timeoutSeconds = 20;
+/** A slow rehearsal must give up before its query times out, which would fail the whole host. */
+const timeoutSeconds = queryTimeoutSeconds - 10;
 
 /**
  * Returns the state of the guarded objects before and after the operations. Returns undefined if the operations cannot be

@@ -45,3 +45,4 @@ export { listConfiguredHosts } from "./config/configured-hosts.ts";
 export { matchesPatterns } from "./config/patterns.ts";
 export { findUnknownOwnerAdvice } from "./files/put-file.ts";
 export { createSemaphore } from "./semaphore.ts";
+export { queryTimeoutSeconds } from "./shell/fact-shell.ts";

@@ -62,7 +62,7 @@ export interface FactShellEvents {
  * The timeout for one read-only script, unless the script signals that it is starting a slow operation. A longer
  * `command_timeout` overrides it.
  */
-const queryTimeoutSeconds = 30;
+export const queryTimeoutSeconds = 30;
 /**
  * A query's timeout is extended while data arrives at least this fast. This tolerates slow networks, but stops a host
  * from stalling a run by trickling data.
