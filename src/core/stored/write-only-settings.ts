@@ -132,7 +132,7 @@ export async function findUnchangedSecrets(
       if (hash === hashIn(applied) && hash === hashIn(prior)) same.add(name);
     } else if (stored !== undefined && isNull(value) && getFields(prior)?.get(intact)?.data === true) {
       const hash = hashIn(planned);
-      // A twin hashes the bytes on the host. A regular setting may also have the spelling that the secret was given in.
+      // A twin hashes the bytes on the host, which differ from the configured value for a secret in base64.
       const onHost = secrets.get(hostHashKey(name)) ?? stored;
       for (const known of new Set(attribute.twin === undefined ? [stored, onHost] : [onHost]))
         if (typeof hash === "string" && (await hashes.matches(known, hash))) same.add(name);
