@@ -50,7 +50,9 @@ const lockoutAdvice =
 
 /** Runs a task while no other step of the run has an unconfirmed change on the host. */
 export const withRollbackLock = <T>({ context, session }: GuardedStep, task: () => Promise<T>): Promise<T> =>
-  context.locks.withLock(`${getHostIdentity(session)} ${rollbackDirectory}`, task);
+  context.locks.withLock(`${getHostIdentity(session)} ${rollbackDirectory}`, () =>
+    session.access.holdConnection(task),
+  );
 
 /**
  * Runs `modify` as an unconfirmed change, and returns its result.

@@ -251,6 +251,8 @@ export interface SshReloginControl {
    * @throws HostError if the login fails
    */
   logInAgain(script?: Script, port?: number): Promise<CommandResult>;
+  /** Runs a task during which the connection is not closed as idle, because a new login may be impossible. */
+  holdConnection<T>(task: () => Promise<T>): Promise<T>;
   /** Records a host key that this run has installed, for {@link SessionPool.listSshdChanges}. */
   recordHostKey?(key: string): void;
   /** Returns every session in this run that has logged in to the same SSH server, including this session. */

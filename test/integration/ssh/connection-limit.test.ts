@@ -30,3 +30,11 @@ test("closes idle connections, so that six sessions can share the descriptors of
   }
   expect(mostOpen).toBe(2);
 });
+
+test("keeps an idle connection open while a change may need it for a rollback", async () => {
+  const session = createHostSession(demo.session.login, createTransport());
+  onTestFinished(() => session.close());
+  await session.query(raw(":"));
+  await session.access.holdConnection(async () => expect(session.closeIfIdle()).toBeUndefined());
+  expect(session.closeIfIdle()).toBeInstanceOf(Promise);
+});

@@ -53,6 +53,7 @@ export function createRenewableLink(
     events,
   );
   const candidates = new Set<ReconnectingConnection>();
+  let holds = 0;
 
   async function logInAgain(script: string, move: SshdChange | undefined): Promise<CommandResult> {
     const next: ReconnectingConnection = createHostLink(
@@ -100,6 +101,10 @@ export function createRenewableLink(
       const move = port === undefined ? server.moved : { port, ...(hostKey && { hostKey }) };
       return logInAgain(script?.text ?? ":", move);
     },
+    holdConnection(task) {
+      holds++;
+      return task().finally(() => holds--);
+    },
     recordHostKey(key) {
       server.newHostKey = key;
     },
@@ -112,7 +117,7 @@ export function createRenewableLink(
     channels: () => link.channels(),
     facts: () => link.facts(),
     borrowFacts: () => link.borrowFacts(),
-    isEstablished: () => candidates.size === 0 && link.isEstablished(),
+    isEstablished: () => holds === 0 && candidates.size === 0 && link.isEstablished(),
     terminal: () => link.terminal(),
     enableTerminal: () => link.enableTerminal(),
     async end() {

@@ -4,6 +4,7 @@ import type { SshReloginControl } from "../session.ts";
 export const noAccess: SshReloginControl = {
   current: () => undefined,
   actsAs: () => false,
+  holdConnection: (task) => task(),
   logInAgain: () => Promise.reject(new Error("this session has no host to log in to")),
   all: () => [],
 };
