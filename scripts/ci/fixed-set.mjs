@@ -37,6 +37,7 @@ export const fixedSet = findTestFiles([
   "test/contract/pending-notifications",
   "test/integration/engine/interruption.property",
   "test/e2e/engines/embedded-revision",
+  "test/e2e/faults/change-records",
 
   // Leaked secrets
   "test/contract/secrets",

@@ -104,6 +104,7 @@ export interface ProviderOptions {
 }
 
 const createRunProgress = (): RunProgress => ({
+  id: generateRevision(),
   hasRefreshed: false,
   hostIds: new HostIdRegistry(),
   removalScopes: new RemovalScopes(),

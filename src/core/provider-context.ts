@@ -100,6 +100,8 @@ export interface ProviderContext {
 
 /** The progress of the current plan or apply, which starts when the provider is configured. */
 export interface RunProgress {
+  /** A random ID of 16 hexadecimal digits, which marks the run's change records (rule C19). */
+  readonly id: string;
   hasRefreshed: boolean;
   readonly hostIds: HostIdRegistry;
   readonly removalScopes: RemovalScopes;

@@ -296,6 +296,8 @@ export interface ApplyRequest {
    * resolved. If it resolves to an error, because the data could not be saved, the step fails instead.
    */
   readonly confirmBegin?: () => Promise<Diagnostic | undefined>;
+  /** Whether the embedded engine's state can outlive its journal, so that the host must record the change (rule C19). */
+  readonly mayLoseJournal?: boolean;
   /**
    * Whether the caller has already verified that the host has not changed since the plan (rule P5). If not, the
    * provider verifies each resource itself, but stops doing so once it has modified the host. Defaults to false.

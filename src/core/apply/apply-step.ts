@@ -5,6 +5,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
@@ -26,7 +27,7 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
-import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
+import { decodePlanned, encodePlanned, updatePrivate } from "../stored/planned-private-data.ts";
 import { decodePrivate, encodePrivate, type PrivateData } from "../stored/private-data.ts";
 import {
   hashAppliedSecrets,
@@ -45,6 +46,7 @@ import {
   resolveId,
 } from "./apply-response.ts";
 import { createChangeLogger } from "./change-log.ts";
+import { acknowledgeRecords, recordChange, recordIndirectChange } from "./change-records.ts";
 import {
   type ConvergeResult,
   converge,
@@ -98,6 +100,7 @@ export function createStepApply(
   request: ApplyRequest,
 ): StepApplyContext {
   const warnings: Diagnostic[] = [];
+  const logChange = createChangeLogger(context, request);
   const progress = {
     done: 0,
     stopping: context.stopping,
@@ -107,13 +110,16 @@ export function createStepApply(
       hasSecretForm(kind, request.prior) ||
       getFields(request.planned)?.get("hide_validation_output")?.data === true,
     instance: request.instance,
-    logChange: createChangeLogger(context, request),
+    logChange(changed: Session) {
+      logChange(changed);
+      recordChange(work);
+    },
     onOutput: request.onOutput,
     onUpload: request.onProgress,
     note: (warning: Diagnostic) => warnings.push(warning),
   };
   const session = getSession(context, getSshBlock(request.planned));
-  return {
+  const work: StepApplyContext = {
     context,
     session,
     kind,
@@ -122,7 +128,9 @@ export function createStepApply(
     progress,
     warnings: warnings,
     creation: {},
+    changeRecord: {},
   };
+  return work;
 }
 
 /** Rolls back an abandoned change first. The plan may have seen its content, so the object need no longer exist. */
@@ -187,6 +195,8 @@ export async function buildStepResponse(
     const [localRequest, data] = [dropPriorIfMoved(request, before.recreate), buildPrivateData(work, before)];
     const filled = fillUnknownValues(kind, request.planned, after);
     const revision = await findRevisionToKeep({ ...work, request: localRequest }, after, filled);
+    if (after.wasUpToDate && revision === undefined && isUnknown(getFields(filled)!.get("revision")!))
+      await recordIndirectChange(work);
     const isUnchanged =
       (after.wasUpToDate === true && !editsDeliveredFile(context, kind, filled, "restored")) ||
       request.adoption === "output_only" ||
@@ -215,6 +225,7 @@ export async function buildStepResponse(
       claimed,
       exact: after.exact,
       editedFiles: after.editedFiles,
+      changeRecords: acknowledgeRecords(work, "applied"),
     });
     recordPeer(context, kind, { state, private: privateData, isApplied: true });
     return {
@@ -238,6 +249,17 @@ export async function buildStepFailure(
   work: StepApplyContext,
   error: unknown,
   before?: InitialHostState,
+): Promise<ApplyResponse> {
+  const response = await describeFailure(work, error, before);
+  if (work.changeRecord.name === undefined || isNull(response.state)) return response;
+  const changeRecords = acknowledgeRecords(work, "failed");
+  return { ...response, private: updatePrivate(work.kind.schema, response.private, { changeRecords }) };
+}
+
+async function describeFailure(
+  work: StepApplyContext,
+  error: unknown,
+  before: InitialHostState | undefined,
 ): Promise<ApplyResponse> {
   const { context, kind, request, progress, warnings } = work;
   const failure = prependDiagnostics(

@@ -55,8 +55,10 @@ export interface StepApplyContext extends GuardedStep {
   readonly progress: OperationRunState & RunningCommandCheckOptions;
   /** The warnings that have been collected for the response. */
   readonly warnings: Diagnostic[];
-  /** The ignored settings that a create leaves unchanged. They are set once the object has been read. */
-  readonly creation: { preserved?: ReadonlySet<string> };
+  /** The findings of a create's first read: the ignored settings to leave unchanged, and whether the object was missing. */
+  readonly creation: { preserved?: ReadonlySet<string>; wasMissing?: boolean };
+  /** The name of the step's change record, once the step has begun to change the host (rule C19). */
+  readonly changeRecord: { name?: string };
 }
 
 /** The state of a managed object, such as a file or package, after its step has been applied. */
@@ -184,6 +186,9 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
   );
   const changing = prior && (await determineUpdateChanges(context.hashes, kind, request));
   const preserved = findPreservedSettings(work, found);
+  if (stored === undefined)
+    work.creation.wasMissing ??=
+      found.state !== "present" || !belongsToInstance(kind, found.facts, work.desired);
   const desired =
     found.state === "present"
       ? preserveIgnoredSettings(kind, withCurrentMetadata(work, found.facts).desired, found.facts, preserved)
@@ -211,7 +216,7 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
  * fail because there is nothing to adopt. The check also matches a few resource types that do not edit files, such as
  * `alternatives`.
  */
-function isPartOfChangedFile({ context, session, kind, desired }: StepApplyContext): boolean {
+export function isPartOfChangedFile({ context, session, kind, desired }: StepApplyContext): boolean {
   const key = kind.createsContainer && lockKey(context, session, kind, desired);
   return key !== undefined && context.changedLocks.has(key);
 }

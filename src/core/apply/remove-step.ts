@@ -1,6 +1,6 @@
 /** @module Destroys a step's resource, which may delete the managed file, package or other object from the host. */
 
-import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, mayBeClone } from "../../host/login/index.ts";
 import { script } from "../../host/shell/script.ts";
 import type { Session } from "../../host/ssh/index.ts";
@@ -37,6 +37,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./apply-response.ts";
 import { createChangeLogger } from "./change-log.ts";
+import { removeChangeRecords } from "./change-records.ts";
 import { applyDiagnostic } from "./partial-failure.ts";
 import { type OperationRunState, performOperations } from "./perform-operations.ts";
 import { assertUnchangedSincePlan, beginWriting } from "./preflight-check.ts";
@@ -56,6 +57,17 @@ export async function removeStep(
   if (wasSkipped(getFields(request.prior))) return deletedResponse(request);
   if (request.keepsObject) return { ...deletedResponse(request), kept: true };
   const data = decodePrivate(kind.schema, request.plannedPrivate);
+  const response = await removeObject(context, kind, request, data);
+  if (!hasErrors(response.diagnostics)) await removeChangeRecords(context, request, data);
+  return response;
+}
+
+async function removeObject(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  request: ApplyRequest,
+  data: PrivateData,
+): Promise<ApplyResponse> {
   if (getKeepReason(kind, plainObject(request.prior), data) !== undefined) return deletedResponse(request);
   const instance = { prior: request.prior, private: request.plannedPrivate, config: request.config };
   const restored = await restoreCredentials(context, kind, instance, "delete");

@@ -7,8 +7,10 @@
 import { createHmac } from "node:crypto";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
+import { listChangeRecords, parseChangeRecords } from "../../host/shell/change-records.ts";
 import { script, tidy } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { MachineId } from "../stored/machine-id.ts";
 
@@ -16,6 +18,11 @@ interface IdentifiedMachine {
   readonly machine?: MachineId | undefined;
   readonly warning?: Diagnostic | undefined;
 }
+
+/** The names of the change records on a host, by key (rule C19). */
+type ChangeRecords = ReadonlyMap<string, readonly string[]>;
+
+const noChangeRecords: ChangeRecords = new Map();
 
 /** The identities of the machines that a run connects to. */
 export interface MachineRegistry {
@@ -30,6 +37,8 @@ export interface MachineRegistry {
    * @returns undefined if the host cannot be read
    */
   getId(session: Session): Promise<MachineId | undefined>;
+  /** Returns the change records that the effective user had when the machine was last identified. */
+  getChangeRecords(session: Session): ChangeRecords;
   /** Discards the cached identity, because the machine may be replaced before the session is used again. */
   forget(session: Session): void;
   /**
@@ -48,7 +57,8 @@ export interface MachineRegistry {
  */
 const identityScript = tidy(script`{ read -r m </etc/machine-id; read -r b </proc/sys/kernel/random/boot_id
 k=; for n in ed25519 ecdsa rsa; do [ -n "$k" ] || read -r _ k _ <"/etc/ssh/ssh_host_$n""_key.pub"; done; } 2>/dev/null
-n=$(readlink /proc/self/ns/net); echo "machine $m,$b,$n"; echo "host key $k"`);
+n=$(readlink /proc/self/ns/net); echo "machine $m,$b,$n"; echo "host key $k"
+${listChangeRecords}`);
 
 interface MachineIdentity {
   readonly machine: MachineId;
@@ -57,11 +67,13 @@ interface MachineIdentity {
    * report them.
    */
   readonly running: string | undefined;
+  readonly changeRecords: ChangeRecords;
 }
 
 export function createMachineRegistry(): MachineRegistry {
   const registered = new Set<Session>();
   const identities = new Map<Session, Promise<MachineIdentity>>();
+  const changeRecords = new Map<Session, ChangeRecords>();
   /** The first session that was registered for each machine identity. */
   const known = new Map<string, Session>();
   const getIdentity = (session: Session): Promise<MachineIdentity> => {
@@ -69,8 +81,11 @@ export function createMachineRegistry(): MachineRegistry {
     if (before !== undefined) return before;
     const identity = queryIdentity(session);
     identities.set(session, identity);
-    // Do not cache a failure, so that the next call queries the host again.
-    identity.catch(() => identities.delete(session));
+    identity.then(
+      (found) => changeRecords.set(session, found.changeRecords),
+      // Do not cache a failure, so that the next call queries the host again.
+      () => identities.delete(session),
+    );
     return identity;
   };
   const tryGetIdentity = (session: Session) => getIdentity(session).catch(() => undefined);
@@ -101,6 +116,7 @@ export function createMachineRegistry(): MachineRegistry {
   return {
     register,
     getId: async (session) => (await tryGetIdentity(session))?.machine,
+    getChangeRecords: (session) => changeRecords.get(session) ?? noChangeRecords,
     forget: (session) => void identities.delete(session),
     identify(session) {
       const identified = failIfDown(getIdentity(session));
@@ -128,6 +144,7 @@ async function queryIdentity(session: Session): Promise<MachineIdentity> {
       ...(hostKey !== undefined && { hostKey: hashMachineId(hostKey).slice(0, 12) }),
     },
     running: boot === "" || network === "" ? undefined : `${boot} ${network}`,
+    changeRecords: groupBy(parseChangeRecords(output), (name) => name.split(".")[0]!),
   };
 }
 

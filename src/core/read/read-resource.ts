@@ -18,6 +18,7 @@ import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
+import { hasUnsavedChange } from "../apply/change-records.ts";
 import { shareDirectories } from "../claims/created-directories.ts";
 import { restoreCredentials, unrefreshedWarning } from "../credentials/restore-credentials.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
@@ -34,7 +35,12 @@ import {
 } from "../provider-context.ts";
 import { findSharedRead, type SharedRead } from "../sharing/shared-read.ts";
 import { isAnotherMachine, type MachineId } from "../stored/machine-id.ts";
-import { decodePlanned, encodePlanned, type PlannedPrivateData } from "../stored/planned-private-data.ts";
+import {
+  decodePlanned,
+  encodePlanned,
+  type PlannedPrivateData,
+  updatePrivate,
+} from "../stored/planned-private-data.ts";
 import {
   decodePrivate,
   encodePrivate,
@@ -166,9 +172,13 @@ function compareWithState(
 
 function finishRead(
   { context, kind, request, why, data, session }: StartedRead,
-  response: ReadResponse,
+  compared: ReadResponse,
   warning: Diagnostic | undefined,
 ): ReadResponse {
+  const response =
+    why === "refresh" && !isNull(compared.state) && hasUnsavedChange(context, session, request.current, data)
+      ? { ...compared, private: updatePrivate(kind.schema, compared.private, { unsettled: true }) }
+      : compared;
   if (why === "refresh")
     recordPeer(context, kind, { state: response.state, private: response.private, isApplied: false });
   // A missing object leaves the state, but its directories must pass to the instance that creates it again.

@@ -15,6 +15,7 @@ import { objectValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { type DirectoryRecords, directoriesFromJson, directoriesToJson } from "./directory-records.ts";
 import { type EditedFileRecords, editedFilesFromJson, editedFilesToJson } from "./edited-file-records.ts";
+import { type KnownChangeRecords, knownChangeRecordsFromJson } from "./known-change-records.ts";
 import type { MachineId } from "./machine-id.ts";
 
 const abandonReasons = ["host_gone", "host_removed", "host_replaced", "keep_on_removal"] as const;
@@ -61,8 +62,8 @@ export interface PrivateData {
    */
   readonly exact?: ReadonlyMap<string, string>;
   /**
-   * Whether an update failed and may have partly changed the host. If so, the next apply changes the `revision`
-   * attribute even if the host is up to date, so that handlers still run.
+   * Whether an update failed or was not saved, and may have changed the host. If so, the next apply changes the
+   * `revision` attribute even if the host is up to date, so that handlers still run.
    */
   readonly unsettled?: boolean;
   /**
@@ -77,6 +78,7 @@ export interface PrivateData {
   readonly imported?: boolean;
   /** The delivered files that later steps edit. */
   readonly editedFiles?: EditedFileRecords | undefined;
+  readonly changeRecords?: KnownChangeRecords | undefined;
 }
 
 export const noPrivateData: PrivateData = {
@@ -109,6 +111,7 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.secrets.size > 0) json.secrets = Object.fromEntries(data.secrets);
   if (data.exact !== undefined && data.exact.size > 0) json.exact = Object.fromEntries(data.exact);
   if (data.editedFiles?.size) json.edited_files = editedFilesToJson(data.editedFiles);
+  if (data.changeRecords !== undefined) json.change_records = data.changeRecords;
   if (data.applied.size > 0) {
     json.applied = Object.fromEntries(
       [...data.applied].map(([name, value]) => [name, toJson(value, schema.attributes[name]!.type)]),
@@ -174,6 +177,9 @@ function decodeHostFields(json: JsonObject): Partial<PrivateData> {
     ...(Object.keys(machine).length > 0 && { machine }),
     ...(typeof loginFiles === "string" && { loginFiles }),
     ...(unread === true && { unread }),
+    ...(json.change_records !== undefined && {
+      changeRecords: knownChangeRecordsFromJson(json.change_records),
+    }),
     ...(abandonReason !== undefined && { abandoned: abandonReason }),
   };
 }

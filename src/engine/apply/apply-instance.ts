@@ -280,6 +280,7 @@ export function buildApplyRequest(
     ...(updates && { update: { changes: edits, dependencies: decision.dependencies ?? [], sensitivePaths } }),
     onBegin: (seen) => journalCreate(context, instance, { ...plan, plannedPrivate: seen }),
     ...(store.hasRemoteJournal && { confirmBegin: () => store.durable().then(() => store.problem) }),
+    ...(store.mayLoseJournal && { mayLoseJournal: true }),
     onProgress: createProgressReporter(context.events, subject),
     checked: true,
     ...(plansAdoption(decision) && { adopts: true }),

@@ -26,6 +26,7 @@ export function createMemoryStore(): StateStore {
     reencrypt: () => undefined,
     setCheckResults: (text) => state.setCheckResults(text),
     hasRemoteJournal: false,
+    mayLoseJournal: false,
     isSaved: true,
     durable: async () => {},
     close: async () => [],

@@ -89,6 +89,10 @@ export class StateStoreWriter implements StateStore {
     return this.#backend.journal.isRemote === true;
   }
 
+  get mayLoseJournal(): boolean {
+    return this.#backend.isRemote && !this.hasRemoteJournal;
+  }
+
   get isSaved(): boolean {
     return !this.#changed;
   }

@@ -56,6 +56,8 @@ export interface StateStore {
   reencrypt(): void;
   /** Whether the journal is stored in a remote backend, where a change survives a kill only after {@link durable}. */
   readonly hasRemoteJournal: boolean;
+  /** Whether the state is remote but the journal is local, so that the next run may not find the journal. */
+  readonly mayLoseJournal: boolean;
   /** Whether the stored state includes every change. */
   readonly isSaved: boolean;
   /** Resolves when all recorded changes have been flushed to disk or to the backend. A failure sets {@link problem}. */

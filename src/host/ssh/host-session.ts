@@ -22,6 +22,7 @@ import { createOrphanTracker } from "./shell/orphaned-command-tracker.ts";
 import { createRequestQueue } from "./shell/request-queue.ts";
 import { runCommand, runInReservedShell } from "./shell/run-command.ts";
 import type { ShellEnvironmentSetup } from "./shell/shell-command-lines.ts";
+import { toEvalCommand } from "./shell/shell-command-lines.ts";
 import { createShellReservations, type ShellReservation } from "./shell/shell-reservations.ts";
 import { createPendingLogLines } from "./system-log.ts";
 import type { Transport } from "./transport/transport.ts";
@@ -129,8 +130,10 @@ export function createHostSession(
   );
   const leftovers = createOrphanTracker(run, ({ text }) => queue.query(text));
   const logLines = createPendingLogLines();
+  const preludes: string[] = [];
+  const takePrelude = (): string => preludes.splice(0).join("") + logLines.takeCommand();
   const sendChange: typeof queue.mutate = (script, pipelineSlot) =>
-    queue.mutate(logLines.takeCommand() + script, pipelineSlot);
+    queue.mutate(takePrelude() + script, pipelineSlot);
   const closedError = (): HostError =>
     new HostError("closed", login.host, `The session with ${login.host} was closed`);
   const assertOpen = (): void => {
@@ -150,7 +153,7 @@ export function createHostSession(
     request: RunCommandRequest,
     environment: ShellEnvironmentSetup,
     onClose?: (close: RequestAborter) => void,
-    prelude = request.reads ? "" : logLines.takeCommand(),
+    prelude = request.reads ? "" : takePrelude(),
   ): Promise<CommandResult> => {
     assertOpen();
     assertNoNul(request.script);
@@ -188,7 +191,7 @@ export function createHostSession(
   ): Promise<CommandResult> => {
     assertOpen();
     assertNoNul(request.script);
-    const [mark, prelude] = [leftovers.mark(request), logLines.takeCommand()];
+    const [mark, prelude] = [leftovers.mark(request), takePrelude()];
     try {
       return await runInReservedShell(reservation, login, request, { mark, prelude });
     } catch (error) {
@@ -238,6 +241,7 @@ export function createHostSession(
     createdDirectories,
     access: link.access,
     logWithNextChange: logLines.add,
+    runBeforeNextChange: ({ text }) => void preludes.push(`${toEvalCommand(text)}; `),
     hasOrphanList: leftovers.hasList,
     reserveShell: reservations.reserve,
     async query(script, _written, maxBytes, after) {

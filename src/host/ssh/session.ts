@@ -221,6 +221,11 @@ export interface Session {
    * ignored. The method is absent if the session does not run scripts on a real host.
    */
   readonly logWithNextChange?: (line: string) => void;
+  /**
+   * Runs a built-in script at the start of the next request that changes the host. The script must not fail, print or
+   * read input. The method is absent if the session does not run scripts on a real host.
+   */
+  readonly runBeforeNextChange?: (script: Script) => void;
   readonly access: SshReloginControl;
   /**
    * The physical paths of the directories that built-in scripts have created. The caller deletes each path that it has

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished } from "vitest";
 import { type Engine, findEngines } from "../../engines/engine.ts";
-import { openWorkspace } from "../../engines/workspace.ts";
+import { createMirror, openWorkspace } from "../../engines/workspace.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
-import { conn3xWithEnvironment } from "../conn3x.ts";
+import { conn3xWithEnvironment, providerFile } from "../conn3x.ts";
 
 const dist = join(import.meta.dirname, "../../../dist");
 
@@ -52,6 +52,8 @@ export interface Project {
   readonly directory: string;
   /** Writes the circuit `web` with the given arguments and the standard steps, and compiles it for a plain engine. */
   configure(circuitArguments: string, options?: { steps?: string; resources?: string }): Promise<void>;
+  /** Initialises the backend. */
+  init(): Promise<void>;
   run(args: readonly string[], environment?: NodeJS.ProcessEnv): Promise<RunOutcome>;
   plan(environment?: NodeJS.ProcessEnv): Promise<RunOutcome>;
   /** Applies once, and requires that the apply succeeds and that the next plan is empty. */
@@ -105,6 +107,15 @@ export function createProject({ engine, isPlain, usesModule }: Runner): Project 
     directory,
     run,
     plan,
+    async init() {
+      if (engine === undefined || !isPlain) return expect(await run(["init"])).toMatchObject({ status: 0 });
+      // Terraform's `init` installs the provider even if it has a development override.
+      const provider = { mirror: createMirror(join(directory, "mirror"), providerFile) };
+      const { status, stderr } = await openWorkspace({ engine, directory, files: {}, provider }).run([
+        "init",
+      ]);
+      expect(status, stderr).toBe(0);
+    },
     async configure(circuitArguments, { steps = standardSteps, resources = "" } = {}) {
       if (usesModule) {
         mkdirSync(join(directory, "app"), { recursive: true });

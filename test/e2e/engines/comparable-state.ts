@@ -17,6 +17,13 @@ interface StateJson {
 /** Replaces each quoted revision in a state file or in the CLI's output with a constant. */
 export const maskRevisions = (text: string): string => text.replace(/"[0-9a-f]{16}"/g, '"REVISION"');
 
+/** Change records have random names, and the embedded engine needs none with a local state (rule C19). */
+function withoutChangeRecords(encoded: string | undefined): string | undefined {
+  if (encoded === undefined) return undefined;
+  const { change_records: _, ...others } = JSON.parse(Buffer.from(encoded, "base64").toString());
+  return Buffer.from(JSON.stringify(others)).toString("base64");
+}
+
 /**
  * Reads the state in a directory, omitting the serial and lineage and masking all revisions.
  *
@@ -38,7 +45,7 @@ export function readComparableState(
       ...resource,
       instances: instances.map(({ sensitive_attributes: paths = [], ...instance }) => ({
         ...instance,
-        private: normalizePrivate(instance.private, instance.index_key),
+        private: normalizePrivate(withoutChangeRecords(instance.private), instance.index_key),
         // The engines write this set in different orders.
         sensitive_attributes: paths.map((path) => JSON.stringify(path)).sort(),
       })),

@@ -1,0 +1,42 @@
+/**
+ * @module Lists, writes and deletes the change records of the effective user (rule C19). A record is an empty file named
+ * `KEY.RUN`, so it is written atomically, and listed without starting a process.
+ */
+import library from "./change-records.sh";
+import { raw, type Script, script } from "./script.ts";
+
+/** Wraps a script so that it cannot fail, print errors or change its shell. */
+const withDirectories = (body: Script): Script => script`(
+${raw(library)}
+c3x_find_change_records
+${body}
+) </dev/null 2>/dev/null || :`;
+
+/** The script whose output {@link parseChangeRecords} reads. */
+export const listChangeRecords: Script = withDirectories(
+  script`for d in $c3x_change_dirs; do cd "$d" && printf 'change %s\n' *; done`,
+);
+
+/** Returns the names of the records in the output of {@link listChangeRecords}. Other lines are ignored. */
+export const parseChangeRecords = (output: string): readonly string[] =>
+  output.match(/(?<=^change )[\da-f]{16}\.[\da-f]{16}$/gm) ?? [];
+
+const deleteByKey = (keys: readonly string[], keptName: string): Script =>
+  script`set -- ${keys}
+for d in $c3x_change_dirs; do for k; do for f in "$d/$k".*; do
+  [ -e "$f" ] && [ "$f" != "$d"/${keptName} ] && rm -f "$f"
+done; done; done`;
+
+/** Returns a script that creates a record, and then deletes the other records with the given keys. */
+export const writeChangeRecord = (name: string, replacedKeys: readonly string[]): Script =>
+  withDirectories(script`umask 077
+[ -n "$c3x_change_dirs" ] || c3x_change_dirs=$(mktemp -d /var/tmp/conn3x-changes.XXXXXX) || exit
+for d in $c3x_change_dirs; do break; done
+[ -d "$d" ] || mkdir "$d"
+true >"$d"/${name} || exit
+${deleteByKey(replacedKeys, name)}`);
+
+/** Returns a script that deletes the records with the given keys, and their directory if it is then empty. */
+export const deleteChangeRecords = (keys: readonly string[]): Script =>
+  withDirectories(script`${deleteByKey(keys, "")}
+for d in $c3x_change_dirs; do rmdir "$d"; done`);
