@@ -21,7 +21,14 @@ import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { getSshBlock } from "./apply-response.ts";
 import { isCreate, isPartOfChangedFile, type StepApplyContext } from "./converge.ts";
 
-const getKey = (name: string): string => name.split(".")[0]!;
+/** Each write deletes the older records of its key, so only a hostile host has more. */
+const maxRecordsPerKey = 8;
+
+const findRecords = ({ machines }: ProviderContext, session: Session, keys: readonly string[]) =>
+  keys.flatMap((key) => machines.getChangeRecords(session).get(key)?.slice(0, maxRecordsPerKey) ?? []);
+
+const isKnown = (name: string, known: KnownChangeRecords | undefined): boolean =>
+  known !== undefined && (name.endsWith(known.run) || known.names.includes(name));
 
 /** Returns the keys under which the host can have evidence about a stored instance. */
 const listKeys = (stored: Value, known: KnownChangeRecords | undefined): readonly string[] =>
@@ -31,14 +38,17 @@ const listKeys = (stored: Value, known: KnownChangeRecords | undefined): readonl
 
 /** Also returns the key of the record that the instance's last update wrote. */
 const listAllKeys = (stored: Value, known: KnownChangeRecords | undefined): readonly string[] => [
-  ...new Set([...listKeys(stored, known), ...(known?.names.map(getKey) ?? [])]),
+  ...new Set([...listKeys(stored, known), ...(known?.names.map((name) => name.split(".")[0]!) ?? [])]),
 ];
 
-/** Hashes the configured settings that affect the host. Secret settings are omitted. */
+/** Hashes the configured settings that affect the host, and the guards of a command. Secret settings are omitted. */
 function hashSettings({ kind, request }: StepApplyContext): string {
   const config = getFields(request.config)!;
   const settings = attributeEntries(kind.schema)
-    .filter(([, { hostEffect, writeOnly, sensitive }]) => hostEffect !== false && !writeOnly && !sensitive)
+    .filter(
+      ([, { hostEffect, writeOnly, sensitive }]) =>
+        (hostEffect !== false || !isObservable(kind.schema)) && !writeOnly && !sensitive,
+    )
     .map(([name]) => [name, config.get(name)!] as const)
     .filter(([, value]) => !isNull(value));
   const digest = valueKey(objectValue({ [kind.type]: objectValue(new Map(settings)) }));
@@ -50,17 +60,14 @@ const needsRecord = ({ context, request }: StepApplyContext): boolean =>
 
 /** Checks whether the host has a record of a change that a stored instance does not account for. */
 export function hasUnsavedChange(
-  { machines }: ProviderContext,
+  context: ProviderContext,
   session: Session,
   stored: Value,
   { changeRecords: known }: PrivateData,
 ): boolean {
-  const records = machines.getChangeRecords(session);
   return (
-    records.size > 0 &&
-    listKeys(stored, known).some((key) =>
-      records.get(key)?.some((name) => name !== `${key}.${known?.run}` && !known?.names.includes(name)),
-    )
+    context.machines.getChangeRecords(session).size > 0 &&
+    findRecords(context, session, listKeys(stored, known)).some((name) => !isKnown(name, known))
   );
 }
 
@@ -76,7 +83,7 @@ export function recordChange(work: StepApplyContext): void {
     : applied.size > 0 && known?.settings === settings;
   const [key] = mayBeRepair ? [settings] : listKeys(request.prior, undefined);
   if (key === undefined) return;
-  changeRecord.name = `${key}.${context.run.id}`;
+  changeRecord.name = `${key}.${settings}.${context.run.id}`;
   session.runBeforeNextChange?.(
     writeChangeRecord(changeRecord.name, [key, ...listAllKeys(request.prior, known)]),
   );
@@ -95,7 +102,8 @@ export async function recordIndirectChange(work: StepApplyContext): Promise<void
     : context.restarts.changeCount(getHostIdentity(session)) > 0;
   if (!mayBeChanged) return;
   recordChange(work);
-  await session.mutate(raw(":"), { purpose: "write the step's change record" });
+  if (changeRecord.name !== undefined)
+    await session.mutate(raw(":"), { purpose: "write the step's change record" });
 }
 
 /**
@@ -108,13 +116,16 @@ export function acknowledgeRecords(
   outcome: "applied" | "failed",
 ): KnownChangeRecords | undefined {
   const { context, session, kind, request, changeRecord } = work;
-  const known = decodePrivate(kind.schema, request.plannedPrivate).changeRecords;
-  const records = context.machines.getChangeRecords(session);
-  const keys = listKeys(request.prior, known);
-  if (known === undefined && !needsRecord(work) && !keys.some((key) => records.has(key))) return undefined;
+  const { changeRecords: known, unsettled } = decodePrivate(kind.schema, request.plannedPrivate);
+  const earlier = findRecords(context, session, listKeys(request.prior, known));
+  if (known === undefined && !needsRecord(work) && earlier.length === 0) return undefined;
   const settings = (outcome === "failed" && known?.settings) || hashSettings(work);
   const own = changeRecord.name === undefined ? (known?.names ?? []) : [changeRecord.name];
-  const found = [settings, ...keys].flatMap((key) => records.get(key) ?? []);
+  const found = [
+    // A plan without a refresh has not seen the other records, so they remain evidence for the next plan.
+    ...earlier.filter((name) => unsettled || isKnown(name, known)),
+    ...(settings === known?.settings && !isCreate(request) ? [] : findRecords(context, session, [settings])),
+  ];
   return { settings, run: context.run.id, names: [...new Set([...own, ...found])] };
 }
 

@@ -10,7 +10,8 @@ export type KnownChangeRecords = {
   readonly names: string[];
 };
 
-const isName = (value: unknown): value is string => typeof value === "string" && /^[\da-f.]+$/.test(value);
+const isName = (value: unknown): value is string =>
+  typeof value === "string" && /^[\da-f]{16}(\.[\da-f]{16})*$/.test(value);
 
 /** Returns undefined for invalid data, because the strings become file names on the host. */
 export function knownChangeRecordsFromJson(json: Json): KnownChangeRecords | undefined {

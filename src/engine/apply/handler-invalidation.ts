@@ -6,6 +6,8 @@
  */
 
 import { hasLaterEdits } from "../../core/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { isUnknown } from "../../values/value.ts";
@@ -45,6 +47,8 @@ export class HandlerInvalidation {
       const stored = known?.stored ?? this.#store.state.get(handler.resource, handler.key);
       if (stored === undefined) continue;
       if (known === undefined) this.#store.remove(handler.resource, handler.key);
+      // A refresh finds only the change records of steps that the state has (rule C19).
+      if (known === undefined && isNewStep(step)) this.#store.requireInBackend();
       this.#invalidated.set(handler, { stored, starts: (known?.starts ?? 0) + 1 });
     }
     return handlers.length > 0;
@@ -97,6 +101,9 @@ function findNotifiedHandlers({
   }
   return found;
 }
+
+const isNewStep = ({ existing, decision }: PlannedInstance): boolean =>
+  existing === undefined || decision.action === "replace" || wasSkipped(getFields(existing.object));
 
 function mayChangeHost(step: PlannedInstance): boolean {
   const { subject, decision, planned } = step;

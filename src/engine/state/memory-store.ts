@@ -27,6 +27,7 @@ export function createMemoryStore(): StateStore {
     setCheckResults: (text) => state.setCheckResults(text),
     hasRemoteJournal: false,
     mayLoseJournal: false,
+    requireInBackend() {},
     isSaved: true,
     durable: async () => {},
     close: async () => [],

@@ -5,6 +5,7 @@
  */
 
 import { randomUUID } from "node:crypto";
+import { setImmediate } from "node:timers/promises";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { DisplayableError } from "../../diagnostics/internal-error.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
@@ -60,6 +61,8 @@ export class StateStoreWriter implements StateStore {
   /** The size in bytes of the most recently encoded state. */
   #size = 0;
   #folding: Promise<void> = Promise.resolve();
+  #requiredWrite: Promise<void> | undefined;
+  #isWriteQueued = false;
 
   constructor(
     backend: StateBackend,
@@ -157,7 +160,20 @@ export class StateStoreWriter implements StateStore {
     this.#changed ||= this.needsReencryption;
   }
 
+  requireInBackend(): void {
+    if (!this.mayLoseJournal || this.#isWriteQueued) return;
+    this.#isWriteQueued = true;
+    this.#folding = this.#folding.then(async () => {
+      // The hosts that start in the same tick share one write.
+      await setImmediate();
+      this.#isWriteQueued = false;
+      await this.#fold("more to come");
+    });
+    this.#requiredWrite = this.#folding;
+  }
+
   async durable(): Promise<void> {
+    if (this.#requiredWrite !== undefined) await this.#requiredWrite;
     // Each retry could take until a timeout. The lines are kept locally, and closing the store tries once more.
     if (this.hasRemoteJournal && this.problem !== undefined) return;
     await this.#backend.journal.flush().catch((error: unknown) => this.#fail(error));
@@ -252,6 +268,7 @@ export class StateStoreWriter implements StateStore {
    * is kept.
    */
   async #fold(backend: "last" | "more to come"): Promise<void> {
+    clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#changed = false;
     const serial = this.#serial + 1;

@@ -58,6 +58,8 @@ export interface StateStore {
   readonly hasRemoteJournal: boolean;
   /** Whether the state is remote but the journal is local, so that the next run may not find the journal. */
   readonly mayLoseJournal: boolean;
+  /** If the journal may be lost, writes the whole state now, and makes {@link durable} wait for that attempt. */
+  requireInBackend(): void;
   /** Whether the stored state includes every change. */
   readonly isSaved: boolean;
   /** Resolves when all recorded changes have been flushed to disk or to the backend. A failure sets {@link problem}. */

@@ -1,6 +1,6 @@
 /**
  * @module Lists, writes and deletes the change records of the effective user (rule C19). A record is an empty file named
- * `KEY.RUN`, so it is written atomically, and listed without starting a process.
+ * `KEY.SETTINGS.RUN`, so it is written atomically, and listed without starting a process.
  */
 import library from "./change-records.sh";
 import { raw, type Script, script } from "./script.ts";
@@ -19,22 +19,30 @@ export const listChangeRecords: Script = withDirectories(
 
 /** Returns the names of the records in the output of {@link listChangeRecords}. Other lines are ignored. */
 export const parseChangeRecords = (output: string): readonly string[] =>
-  output.match(/(?<=^change )[\da-f]{16}\.[\da-f]{16}$/gm) ?? [];
+  output.match(/(?<=^change )[\da-f]{16}(?:\.[\da-f]{16}){2}$/gm) ?? [];
 
-const deleteByKey = (keys: readonly string[], keptName: string): Script =>
+/**
+ * Deletes the records that contain one of the keys, except those of `keptRun`. They are marked by their size, because the
+ * settings can be sensitive, and all users could see their hash in an argument of `rm`.
+ */
+const deleteByKey = (keys: readonly string[], keptRun: string): Script =>
   script`set -- ${keys}
-for d in $c3x_change_dirs; do for k; do for f in "$d/$k".*; do
-  [ -e "$f" ] && [ "$f" != "$d"/${keptName} ] && rm -f "$f"
-done; done; done`;
+for d in $c3x_change_dirs; do
+  m=
+  for k; do for f in "$d"/*"$k".*; do
+    [ -f "$f" ] && [ "\${f##*.}" != ${keptRun} ] && echo >"$f" && m=y
+  done; done
+  [ -z "$m" ] || find "$d" -type f -size +0 -delete
+done`;
 
-/** Returns a script that creates a record, and then deletes the other records with the given keys. */
+/** Returns a script that creates a record, and then deletes the records of other runs with the given keys. */
 export const writeChangeRecord = (name: string, replacedKeys: readonly string[]): Script =>
   withDirectories(script`umask 077
 [ -n "$c3x_change_dirs" ] || c3x_change_dirs=$(mktemp -d /var/tmp/conn3x-changes.XXXXXX) || exit
 for d in $c3x_change_dirs; do break; done
 [ -d "$d" ] || mkdir "$d"
 true >"$d"/${name} || exit
-${deleteByKey(replacedKeys, name)}`);
+${deleteByKey(replacedKeys, name.split(".")[2]!)}`);
 
 /** Returns a script that deletes the records with the given keys, and their directory if it is then empty. */
 export const deleteChangeRecords = (keys: readonly string[]): Script =>

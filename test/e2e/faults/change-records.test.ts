@@ -59,6 +59,7 @@ describeLab("change records", () => {
   test("an identical command in a later run does not repeat the first one", async () => {
     const first = await apply("command", { run: "true" });
     await apply("command", { run: "true" });
+    await apply("command", { run: "true", unless: "false" });
     expect((await apply("command", { run: "true" }, first)).decision.action).toBe("none");
   });
 

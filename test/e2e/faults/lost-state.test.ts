@@ -66,7 +66,7 @@ describeLab("a run whose state and journal are lost", () => {
       );
       const server = await startHttpStateServer();
       onTestFinished(() => server.close());
-      let [version, hasExtra] = [1, true];
+      let [version, hasExtra] = [1, false];
       const configure = (project: Project) =>
         project.configure(renderCircuit(lab.lab, { web: host }), {
           steps: renderSteps(version, hasExtra),
