@@ -6,7 +6,8 @@
  * rollback script and a token named `pending-ID`. The first process to remove the token decides the outcome. A new SSH
  * connection confirms the change, while the original connection, the timer or the next run rolls it back.
  */
-import { type Script, script } from "./script.ts";
+import connectionLookup from "./connection.sh";
+import { raw, type Script, script } from "./script.ts";
 
 /** The directory on the host in which a change by root can store the backups that its rollback needs. */
 export const rollbackDirectory = "/run/conn3x-trial";
@@ -65,8 +66,22 @@ while [ -d ${tokenPath(change)} ] && [ $left -gt 0 ]; do
 done
 c3x_undo ${tokenPath(change)}`;
 
-/** Returns a script that marks the end of a change, which starts the countdown. It fails after a rollback. */
-export const finishChange = ({ directory }: PendingChange): Script => script`true >${directory}/made`;
+/** Sets `$connection` to the value of `SSH_CONNECTION`, even under sudo. */
+export const findConnection: Script = raw(connectionLookup);
+
+/**
+ * Resets the number of connections that `ufw limit` has counted for this session's client, so that a series of login
+ * tests is not refused as an attack. It needs root. See `recent` in iptables-extensions(8). Without such a ufw rule, the
+ * list may have another purpose, such as port knocking, and is left unchanged.
+ */
+const resetConnectionCount = script`if [ -w /proc/net/xt_recent/DEFAULT ] && grep -qs '^### tuple ### limit' /etc/ufw/user.rules /etc/ufw/user6.rules; then
+  (${findConnection}
+  printf '%s\n' "-\${connection%%[ %]*}" >/proc/net/xt_recent/DEFAULT) 2>/dev/null || :
+fi`;
+
+/** Returns a script that ends a change, prepares its login test and starts the countdown. It fails after a rollback. */
+export const finishChange = ({ directory }: PendingChange): Script => script`${resetConnectionCount}
+true >${directory}/made`;
 
 /**
  * Returns a script that starts the rollback timer and makes the change. A failed change is rolled back immediately.

@@ -4,15 +4,15 @@
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { raw, type Script, script } from "../../../host/shell/script.ts";
+import { type Script, script } from "../../../host/shell/script.ts";
 import {
+  findConnection,
   isChangeUnconfirmed,
   rollBackAbandonedChange,
   rollbackDirectory,
 } from "../../../host/shell/unconfirmed-change.ts";
 import type { Sections } from "../query-output-sections.ts";
 import { warningAt } from "../setting-diagnostics.ts";
-import connectionQuery from "./connection.sh";
 
 /** The client address and server port of the current SSH connection, as seen by the host. */
 export interface SshConnection {
@@ -24,7 +24,8 @@ export interface SshConnection {
  * A script fragment that prints the client address and server port of the SSH connection. {@link parseConnection}
  * parses its output.
  */
-export const connectionScript: Script = raw(connectionQuery);
+export const connectionScript: Script = script`${findConnection}
+c3x_section connection "$connection"`;
 
 /** Parses the output of {@link connectionScript}. Returns undefined if `SSH_CONNECTION` is not available on the host. */
 export function parseConnection(sections: Sections): SshConnection | undefined {

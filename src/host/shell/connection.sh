@@ -1,4 +1,4 @@
-# Prints the value of SSH_CONNECTION as the section "connection". Requires c3x_section from query-output-sections.ts.
+# Sets $connection to the value of SSH_CONNECTION, or to an empty string if it is not available.
 # sudo and su remove the variable from the environment of the command that they run, so the script also searches the
 # environments of up to three ancestor processes.
 connection=$SSH_CONNECTION pid=$PPID
@@ -9,4 +9,3 @@ for level in 1 2 3; do
   # The fourth field of /proc/PID/stat is the parent PID (proc_pid_stat(5)).
   read -r x x x pid x <"/proc/$pid/stat"
 done
-c3x_section connection "$connection"
