@@ -5,7 +5,7 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 
 describeLab("sshd", () => {
-  const { host, settled, driver, object, planProblems } = createKindFixture();
+  const { host, apply, settled, driver, object, planProblems } = createKindFixture();
   const edit = (script: string) => host().must(`cd /etc/ssh; ${script}`);
   const append = (text: string) => `printf '${text}\\n' >>sshd_config`;
   const step = {
@@ -40,6 +40,26 @@ describeLab("sshd", () => {
     expect(await planProblems("sshd", step)).toMatchObject([
       { code: "sshd-setting-ineffective", detail: expect.stringMatching(message) },
     ]);
+  });
+
+  test.each([
+    ["AllowUsers", "deploy", "plain"],
+    ["AllowGroups", "deploy", "plain"],
+    ["Port", "22", "2222"],
+  ])("names another line whose %s accumulates with the step's", async (keyword, own, other) => {
+    await edit(`printf '${keyword} %s\\n' ${own} ${other} >sshd_config.d/00-other.conf`);
+    const restricted = { name: "a", settings: { [keyword]: own } };
+    const warning = [{ severity: "warning", detail: expect.stringContaining("00-other.conf:2 ") }];
+    expect(await planProblems("sshd", restricted)).toMatchObject(warning);
+    const stored = await apply("sshd", restricted);
+    expect(await edit("sshd -T")).toContain(`${keyword.toLowerCase()} ${other}\n`);
+    expect((await driver("sshd").read(stored)).diagnostics).toMatchObject(warning);
+  });
+
+  test("accepts a line that accumulates without granting more access", async () => {
+    await edit(append("AllowUsers deploy@10.* plain # staff\\nDenyUsers mail\\nAcceptEnv A"));
+    const settings = { AllowUsers: "deploy pl*", DenyUsers: "news", AcceptEnv: "B" };
+    expect(await planProblems("sshd", { name: "a", settings })).toEqual([]);
   });
 
   test("accepts exceptions for particular connections, and equal values", async () => {

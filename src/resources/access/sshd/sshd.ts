@@ -22,6 +22,7 @@ import {
   readFailureRefusal,
   subtractStrings,
   unconfirmedChangeLock,
+  warningAt,
 } from "../../framework/index.ts";
 import { claimKeywords, occupyDropIn } from "./claims.ts";
 import {
@@ -40,7 +41,7 @@ import {
 import { type SshdFacts, sshdFacts, sshdFollowUp } from "./facts.ts";
 import { findBlockingKeywords } from "./lockout.ts";
 import { type SshdSettings, sshdSettings } from "./schema.ts";
-import { findOverrides, type SshdOverride } from "./trace.ts";
+import { findAdditions, findOverrides, type SshdOverride, type SshdTrace } from "./trace.ts";
 import { buildUnconfirmedChange } from "./unconfirmed-change.ts";
 
 const includeSideEffect = `adds "${includeLine}" at the top of ${mainFile}`;
@@ -77,6 +78,8 @@ export const sshdKind = defineStep({
     exists: ({ settings, facts }) => facts.files.has(getDropInPath(settings)),
     isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
     values: ({ settings, facts }) => readEffectiveConfig(facts, settings),
+    warnings: ({ facts, isIgnored }) =>
+      isIgnored("settings") ? [] : describeAdditions(facts.trace, facts.dropInPath).map(additionWarning),
     differences: {
       settings: ({ host }) =>
         host !== undefined && lacksInclude(host.facts.files)
@@ -152,6 +155,18 @@ function describeOverride({ option, winner, isMatched }: SshdOverride): string {
     : `${source} before ${option.file} does, and sshd uses the first value that it finds. Remove that line.`;
 }
 
+const describeAdditions = (trace: SshdTrace | undefined, dropInPath: string): readonly string[] => [
+  ...new Set(
+    (trace ? findAdditions(trace, dropInPath) : []).map(
+      ({ file, line, keyword }) =>
+        `${excerpt(file)}:${line} also sets ${keyword}. sshd combines all lines with this keyword, so it accepts connections that this step does not allow. Remove that line, or add its values to this step.`,
+    ),
+  ),
+];
+
+const additionWarning = (detail: string): Diagnostic =>
+  warningAt("settings", "sshd-setting-ineffective", "Another line extends an SSH server setting", detail);
+
 function checkTakesEffect(
   file: string,
   { files, hasFixedSocket, simulation }: SshdFacts,
@@ -172,7 +187,7 @@ function checkTakesEffect(
   return undefined;
 }
 
-function checkSshdPlan({ planned, facts, context }: CheckRequest<SshdSettings, SshdFacts>): Problems {
+function checkSshdPlan({ planned, prior, facts, context }: CheckRequest<SshdSettings, SshdFacts>): Problems {
   const { files, plan } = facts;
   if (plan === undefined) return [];
   const after = withDropIn(files, planned);
@@ -188,10 +203,13 @@ function checkSshdPlan({ planned, facts, context }: CheckRequest<SshdSettings, S
   if (problem !== undefined) return [markPersistent(problem)];
   const serverProblem = after.has(facts.dropInPath) ? checkServer(facts) : undefined;
   if (serverProblem !== undefined) return [markPersistent(serverProblem)];
-  if (context?.login === undefined) return [];
-  return describeLockouts(context.login, plan, files, after).map((detail) =>
-    lockoutWarning("settings", detail),
+  // The refresh of an existing step has already reported the lines that extend its current settings.
+  const additions = subtractStrings(
+    describeAdditions(facts.simulation, facts.dropInPath),
+    describeAdditions(prior && facts.trace, facts.dropInPath),
   );
+  const lockouts = context?.login === undefined ? [] : describeLockouts(context.login, plan, files, after);
+  return [...additions.map(additionWarning), ...lockouts.map((detail) => lockoutWarning("settings", detail))];
 }
 
 function describeLockouts(

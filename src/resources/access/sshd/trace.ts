@@ -3,7 +3,7 @@
  * output of `sshd -T`, the trace has the file and line of each option, and the values as they were written.
  */
 
-import { groupBy, type Script, script } from "../../framework/index.ts";
+import { groupBy, type Script, script, wildcardRegExp } from "../../framework/index.ts";
 import { type OpensshOption, parseOption } from "../shared/openssh/config-line.ts";
 import { mainFile, type SshdOptionWithLocation } from "./config.ts";
 
@@ -115,4 +115,27 @@ export function findOverrides({ global, matched }: SshdTrace, file: string): rea
         ? []
         : [{ option, winner: winners[0]!, isMatched: matchedByKey.has(key) }];
     });
+}
+
+/** The repeatable keywords for which each further value admits more connections. */
+const admittingKeywords = ["allowusers", "allowgroups", "listenaddress", "port"];
+
+/** Returns the options in other files that accumulate with an option in `file`, and admit more connections than it does. */
+export function findAdditions(
+  { global, matched }: SshdTrace,
+  file: string,
+): readonly SshdOptionWithLocation[] {
+  const [globalByKey, matchedByKey] = [groupBy(global, getOptionKey), groupBy(matched, getOptionKey)];
+  const listWords = (option: OpensshOption) => normaliseValue(option).split(" ");
+  return admittingKeywords.flatMap((key) => {
+    const options = matchedByKey.get(key) ?? globalByKey.get(key) ?? [];
+    const own = options
+      .filter((option) => option.file === file)
+      .flatMap(listWords)
+      .map(wildcardRegExp);
+    // `USER@HOST` admits no more than `USER` does.
+    const isCovered = (word: string) =>
+      own.some((pattern) => pattern.test(word) || pattern.test(word.split("@")[0]!));
+    return own.length === 0 ? [] : options.filter((option) => !listWords(option).every(isCovered));
+  });
 }
