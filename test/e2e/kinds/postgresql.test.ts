@@ -59,6 +59,30 @@ describeLab("PostgreSQL", () => {
     await sql("DROP SCHEMA sharing CASCADE; DROP ROLE sharer");
   });
 
+  test("default privileges follow a new owner of the database, and end with their step", async () => {
+    await sql("CREATE ROLE seller; CREATE ROLE buyer");
+    const steps = (owner: string, privilege: string) =>
+      ({
+        database: ["postgresql_database", `name = "sold"; owner = "${owner}"`],
+        grant: [
+          "postgresql_grant",
+          `role = "pg_monitor"; database = "sold"; on = "future_tables"; privileges = ["${privilege}"]`,
+        ],
+      }) as const;
+    const listDefaults = () => sql("SELECT defaclacl::text FROM pg_default_acl ORDER BY 1", "sold");
+    const { run } = createStepRunner(lab);
+    await run(steps("seller", "SELECT"), "apply -auto-approve");
+    await sql("ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT UPDATE ON TABLES TO pg_monitor", "sold");
+    // The grant is planned before the owner changes, so it moves in the second apply.
+    await run(steps("buyer", "INSERT"), "apply -auto-approve");
+    await run(steps("buyer", "INSERT"), "apply -auto-approve");
+    expect.soft(await listDefaults()).toBe("{pg_monitor=a/buyer}\n{pg_monitor=w/postgres}");
+    await run(steps("buyer", "INSERT"), "plan -detailed-exitcode");
+    await sql("ALTER DATABASE sold OWNER TO postgres");
+    await run({}, "apply -auto-approve");
+    expect(await listDefaults()).toBe("{pg_monitor=w/postgres}");
+  }, 120_000);
+
   test.each<PlainObject>([{ on: "table", object: "t" }, { on: "all_tables" }])(
     "every refresh warns about column privileges that exceed the grant %j",
     async (target) => {

@@ -17,12 +17,14 @@ import {
   type Desired,
   type Diagnostic,
   defineStep,
+  definiteValue,
   errorAt,
   ignored,
   isSameSet,
   knownSettings,
   knownStrings,
   listSharedNames,
+  type ModifyRequest,
   type Operation,
   type PartialValues,
   type Planned,
@@ -71,6 +73,8 @@ interface GrantFacts extends PostgresqlServerFacts {
   readonly columns?: readonly ColumnPrivilege[];
   /** The role's default privileges for the whole database. PostgreSQL adds them to the defaults of each schema. */
   readonly inherited?: readonly string[];
+  /** The owner of the database. It is set for default privileges. */
+  readonly owner?: string;
   /** The privileges that this server version supports for the selected type of object. */
   readonly all?: readonly string[];
   readonly schemas?: readonly string[];
@@ -116,7 +120,7 @@ export const postgresqlGrantKind = defineStep({
   },
   read: {
     query: postgresqlFacts<GrantFacts, PostgresqlGrantQueryKey, Planned<GrantSettings>>(
-      (settings) => knownSettings(settings, querySettings),
+      (settings) => knownSettings(withRecordedCreator(settings), querySettings),
       buildGrantQuery,
     ),
     exists: ({ settings, facts, wasCreated }) => isInEffect(facts, settings, wasCreated),
@@ -127,19 +131,21 @@ export const postgresqlGrantKind = defineStep({
   },
   preconditions: ({ planned, facts }) => checkObjects(planned, facts),
   plan: {
+    modify: planCreator,
     // The refresh has already checked an existing step.
     check: ({ known, prior, facts }) => (known && prior === undefined ? findWarnings(known, facts) : []),
     sideEffects: ({ known, facts }) => known && { text: describeSideEffects(known, facts) },
   },
-  apply: ({ desired, facts }) => changePrivileges(desired, facts),
+  apply: ({ desired, facts }) => changePrivileges(withRecordedCreator(desired), facts),
   // The step never grants database-wide defaults, so removing it does not revoke them.
   delete: ({ prior, facts, shared }) =>
     changePrivileges(
-      { ...prior, privileges: [] },
+      { ...withRecordedCreator(prior), privileges: [] },
       { ...facts, inherited: [] },
       ["table", "sequence"].flatMap((type) => listSharedNames(shared, type)),
     ),
   removal: { forecast: true },
+  display: { hidden: ["database_owner"] },
   import: {
     format: "ROLE/DATABASE/ON[/SCHEMA[/OBJECT]], such as shop/orders/all_tables/public",
     parse({ id }) {
@@ -155,6 +161,24 @@ export const postgresqlGrantKind = defineStep({
     },
   },
 });
+
+/**
+ * Returns the settings with the creator that the step resolved when it was created. Default privileges belong to that
+ * role, and stay with it if the database gets another owner.
+ */
+const withRecordedCreator = <G extends Pick<Planned<GrantSettings>, "creator" | "default_creator">>(
+  grant: G,
+): G => ({
+  ...grant,
+  creator: grant.creator ?? definiteValue(grant.default_creator) ?? null,
+});
+
+/** Replaces default privileges that were set for a previous owner of the database. */
+function planCreator({ diff }: ModifyRequest<GrantSettings>): void {
+  if (diff.prior("default_creator") === diff.prior("database_owner")) return;
+  diff.setNewComputed("default_creator");
+  diff.forceReplace("default_creator");
+}
 
 function formatGrantId(grant: GrantIdentity): string {
   const { role, database, on, object, creator } = grant;
@@ -189,6 +213,7 @@ function buildGrantQuery(grant: GrantIdentity): string {
         columns: `ARRAY(SELECT ${jsonObject({ privilege: "privilege", table: "relation", column: "attname" })} FROM (${columns(grant, granteeOid(grant))}) granted ORDER BY relation, attname, privilege)`,
       }),
       ...(databaseDefaults && {
+        owner: "(SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = current_database())",
         inherited: `ARRAY(SELECT privilege_type ${buildInheritedClause(grant, databaseDefaults(grant))} ORDER BY 1)`,
       }),
       all: `ARRAY(SELECT DISTINCT privilege_type FROM aclexplode(acldefault('${aclType}', 10)) ORDER BY 1)`,
@@ -265,7 +290,10 @@ const hasGrantOptionDrift = (
 function readValues(facts: GrantFacts, grant: Stored<GrantSettings>): PartialValues<GrantSettings> {
   const desired = getDesiredPrivileges(grant, facts);
   const unwanted = findUnwantedDefaults(grant, facts);
+  const owner = grant.creator === null ? facts.owner : undefined;
   return {
+    default_creator: grant.default_creator ?? owner,
+    database_owner: owner,
     privileges: facts.holdings
       ?.map(({ held }) => [...new Set([...held, ...unwanted])])
       .find((held) => !isSameSet(held, desired)),

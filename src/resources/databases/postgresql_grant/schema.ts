@@ -16,6 +16,9 @@ import { type GrantObjectTypeName, targets } from "./grant-object-types.ts";
 
 const name = { identity: true, check: validateIdentifier } as const;
 
+/** The options of a role that depends on the database's owner, which an earlier step of the run may change. */
+const recordedRole = { computed: true, observed: true, recorded: true, volatile: true } as const;
+
 export type GrantSettings = typeof grantSettings;
 
 export const grantSettings = {
@@ -50,7 +53,16 @@ export const grantSettings = {
     ...name,
     optional: true,
     description:
-      "The role that will create the objects. Default privileges apply only to objects that this role creates. Defaults to the owner of the database.",
+      "The role that will create the objects. Default privileges apply only to objects that this role creates. Defaults to the owner of the database. After the owner has changed, the next plan replaces the step, which moves the privileges to the new owner.",
+  }),
+  default_creator: string({
+    ...recordedRole,
+    description: "The role for which the default privileges were set, if `creator` is omitted.",
+  }),
+  database_owner: string({
+    ...recordedRole,
+    description:
+      "The current owner of the database, if the step sets default privileges and omits `creator`.",
   }),
   ...privilegeSettings,
   ...postgresqlLogin,
