@@ -87,8 +87,8 @@ export const hostCommands: readonly CommandDefinition[] = [
     name: "drift",
     summary: "Show changes made on the hosts since the last apply",
     description:
-      "This command is read-only and does not lock the state. The exit code is 0 if there is no drift, 2 if an object has drifted or is missing from the state, " +
-      "3 if no drift was found but a host could not be read, and 1 if an error occurred.",
+      "This command is read-only and does not lock the state. The exit code is 0 if there is no drift, 2 if an object has drifted or is missing from the state or if work is pending, " +
+      "3 if nothing was found but a host could not be read, and 1 if an error occurred.",
     options: [
       ...variableOptions,
       ...selectionOptions,

@@ -16,8 +16,10 @@ import type { EventSink } from "./event.ts";
 import type { ShardPlanning } from "./plan/shard-planning.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
 import { withConfiguredDrift } from "./plan/stored/classify-drift.ts";
+import { configuredInstances } from "./plan/stored/configured-instances.ts";
 import { addMissingInstances, type MissingInstancePredicate } from "./plan/stored/missing-instances.ts";
 import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "./plan/stored/moved-blocks.ts";
+import { withPendingReasons } from "./plan/stored/pending-work.ts";
 import { type RefreshedInstance, type RefreshedInstances, refresh } from "./plan/stored/refresh.ts";
 import { refreshOnlyPlan } from "./plan/stored/refresh-only.ts";
 import type { Plan } from "./plan.ts";
@@ -28,6 +30,7 @@ import { peekState } from "./state/read-without-lock.ts";
 import { checkNotSharded } from "./state/sharded-marker.ts";
 import { MutableState, type StateFile, type StateResource } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
+import type { UnfinishedChanges } from "./state/unfinished-changes.ts";
 
 /**
  * The options for drift detection. Filters such as `-target` limit it to the matching instances and their dependencies.
@@ -70,7 +73,7 @@ export async function detectDrift(
     problems,
   );
   await prepareProvider(loaded, options, problems, { listUses: () => [], checksLogins: false });
-  const { file, problem } = await peekState(options.statePath);
+  const { file, begun, problem } = await peekState(options.statePath);
   const refusal = problem ?? (configuration.fleet === undefined ? checkNotSharded(file) : undefined);
   if (refusal !== undefined) problems.report(refusal);
   else if (file !== undefined) problems.reportAll(options.checkState?.(file) ?? []);
@@ -90,7 +93,7 @@ export async function detectDrift(
   const isMissing: MissingInstancePredicate = (resource, subject) =>
     !stored.has(subject.address) && selection.includes(resource, subject);
   return {
-    plan: selection.narrow(await buildDriftPlan(refreshed, loaded, isMissing, problems.all)),
+    plan: selection.narrow(await buildDriftPlan(refreshed, loaded, isMissing, problems.all, begun)),
     diagnostics: problems.all,
   };
 }
@@ -132,19 +135,26 @@ function selectStoredResources(
   );
 }
 
-/** Converts refresh results into a `refresh-only` plan whose changes contain the differences from the last apply. */
+/**
+ * Converts refresh results into a `refresh-only` plan whose changes contain the differences from the last apply, and the
+ * pending work.
+ *
+ * @param begun the unfinished changes in the journal, if there is one
+ */
 export async function buildDriftPlan(
   refreshed: RefreshedInstances,
   loaded: LoadedConfiguration,
   isMissing: MissingInstancePredicate,
   diagnostics: Plan["diagnostics"],
+  begun?: UnfinishedChanges,
 ): Promise<Plan> {
   const plan = refreshOnlyPlan(withLastAppliedBaseline(refreshed), loaded, diagnostics);
   const drift = await withConfiguredDrift(
     { ...plan, changes: plan.changes.map(withoutIgnoredDrift) },
     loaded,
   );
-  return addMissingInstances(drift, loaded, isMissing);
+  const configured = configuredInstances(drift, loaded);
+  return addMissingInstances(withPendingReasons(drift, configured, refreshed, begun), configured, isMissing);
 }
 
 /**

@@ -222,12 +222,22 @@ export const listFileDiffs = ({ fileDiffs = [], keeps }: Decision): readonly Fil
 
 /**
  * Returns how an instance in the plan of a drift check differs from the last apply, or undefined if it does not. A `missing`
- * instance is configured but not in the state, and `maintenance` marks a pending `after` action.
+ * instance is configured but not in the state.
  */
 export function getDriftType({ reasons, drift }: Decision) {
   const has = (wanted: Reason["kind"]): boolean => reasons.some(({ kind }) => kind === wanted);
-  if (has("maintenance")) return "maintenance";
   if (has("create")) return "missing";
   if (has("gone")) return "deleted";
   return drift.length > 0 ? "changed" : undefined;
 }
+
+/** The types of pending work by the reason that marks them, with their names in JSON output and their descriptions. */
+const pendingWork: Partial<Record<ChangeReasonKind, { readonly name: string; readonly text: string }>> = {
+  pending: { name: "waiting", text: "is waiting for the next apply" },
+  last_apply_failed: { name: "unfinished", text: "its last apply did not finish" },
+  maintenance: { name: "in_maintenance", text: "has not run, so the host is still in maintenance" },
+};
+
+/** Returns the pending work of an instance in the plan of a drift check, if any. The instance may also have drifted. */
+export const getPendingWork = ({ reasons }: Decision) =>
+  reasons.map(({ kind }) => pendingWork[kind]).find(Boolean);

@@ -2,7 +2,8 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
-import type { Plan } from "../../engine/index.ts";
+import type { Plan, PlannedChange } from "../../engine/index.ts";
+import { getPendingWork } from "../../revision/plan-decision.ts";
 import { formatPath } from "../../values/path.ts";
 import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
@@ -19,7 +20,12 @@ import { readConfiguration } from "../configuration/configuration.ts";
 import { getFleetOptions, getSelectionNames, toProject } from "../engine-requests.ts";
 import { readMaintenanceWarnings } from "../history/open-maintenance-store.ts";
 import { toRedactedJson } from "../json/value-json.ts";
-import { type DriftedInstance, findDriftedInstances, isPendingAction, renderDrift } from "../render/drift.ts";
+import {
+  type DriftedInstance,
+  findDriftedInstances,
+  findPendingInstances,
+  renderDrift,
+} from "../render/drift.ts";
 import { planReport } from "../render/report.ts";
 import { wereAllHostsReached } from "../render/unrefreshed-hosts.ts";
 import { createWarningHandler, preparePoolOptions, withSessions } from "../ssh-sessions.ts";
@@ -37,8 +43,8 @@ type DriftOption =
   | (typeof driftDisplayOptions)[number];
 
 /**
- * Runs `conn3x drift`. The exit code is 0 if there is no drift, 1 for an error, 2 for drift, and 3 if no drift was
- * found but a host could not be read.
+ * Runs `conn3x drift`. The exit code is 0 if there is no drift, 1 for an error, 2 for drift or pending work, and 3 if
+ * neither was found but a host could not be read.
  */
 export const runDrift = (context: CommandContext<DriftOption>): Promise<ExitCode> =>
   withDocument(context, (terminal, publish) => showDrift({ ...context, terminal }, publish));
@@ -82,7 +88,7 @@ async function showDrift(
       terminal.json(`${formatDriftJson(plan, drifted, all, createUrnResolver(engine.workspace()))}\n`);
     else terminal.out(renderDrift(plan, { ...terminal, expand: options.flag("expand") }));
     publish(() => planReport(plan));
-    if (drifted.length > 0) return 2;
+    if (drifted.length > 0 || findPendingInstances(plan.changes).length > 0) return 2;
     return wereAllHostsReached(plan) ? 0 : 3;
   });
 }
@@ -104,28 +110,32 @@ function formatDriftJson(
 ): string {
   const shown: readonly DiagnosticJson[] = diagnostics.map(diagnosticJson);
   const unread = plan?.changes.flatMap(({ unread, host }) => (unread && host !== undefined ? [host] : []));
+  const identify = ({ host, circuit, member, address }: PlannedChange) => ({
+    host: host ?? null,
+    circuit: circuit ?? null,
+    step: member ?? null,
+    address,
+    urn: urnOf(address),
+  });
   return JSON.stringify(
     {
       format_version: "1.0",
-      drift: drifted.map(
-        ({ change, change: { host, circuit, member, address }, gone, missing, mode, changes }) => ({
-          host: host ?? null,
-          circuit: circuit ?? null,
-          step: member ?? null,
-          address,
-          urn: urnOf(address),
-          mode,
-          gone,
-          ...(missing && { not_in_state: true }),
-          ...(isPendingAction(change) && { in_maintenance: true }),
-          changes: changes.map(({ path, before, after }) => ({
-            path: formatPath(path),
-            owner: mode === "warn" ? "host" : "configuration",
-            expected: toRedactedJson(before),
-            found: toRedactedJson(after),
-          })),
-        }),
-      ),
+      drift: drifted.map(({ change, gone, missing, mode, changes }) => ({
+        ...identify(change),
+        mode,
+        gone,
+        ...(missing && { not_in_state: true }),
+        changes: changes.map(({ path, before, after }) => ({
+          path: formatPath(path),
+          owner: mode === "warn" ? "host" : "configuration",
+          expected: toRedactedJson(before),
+          found: toRedactedJson(after),
+        })),
+      })),
+      pending: findPendingInstances(plan?.changes ?? []).map((change) => ({
+        ...identify(change),
+        reason: getPendingWork(change.decision)!.name,
+      })),
       unread_hosts: [...new Set(unread)],
       skipped_hosts: plan?.coverage?.skipped,
       diagnostics: shown,

@@ -18,7 +18,7 @@ const scheduleName = {
 export const scheduleCommands: readonly CommandDefinition[] = [
   command({
     name: "status",
-    summary: "Show the drifted, unreachable and failed hosts from the latest drift checks of a fleet",
+    summary: "Show the drifted, pending, unreachable and failed hosts from the latest checks of a fleet",
     description:
       "This command reads only the backend. It contacts no host, and works while Temporal is unavailable. The exit code is 0 whatever the checks have found.",
     options: statusOptions,

@@ -7,7 +7,7 @@ import type { Colors } from "picocolors/types";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getDriftType, type PropertyChange } from "../../revision/plan-decision.ts";
+import { getDriftType, getPendingWork, type PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { renderDriftBody } from "./circuits/drift-lines.ts";
 import { type PlanSectionRenderOptions, renderSections } from "./circuits/plan-sections.ts";
@@ -47,13 +47,13 @@ export const findDriftedInstances = (changes: readonly PlannedChange[]): readonl
   changes.flatMap((change) => {
     const type = getDriftType(change.decision);
     if (type === undefined) return [];
-    const [gone, missing] = [type === "deleted", type === "missing" || type === "maintenance"];
+    const [gone, missing] = [type === "deleted", type === "missing"];
     return [{ change, gone, missing, mode: getDriftMode(change), changes: change.decision.drift }];
   });
 
-/** Checks whether an entry of a drift report is an `after` action of a host that is in maintenance. */
-export const isPendingAction = ({ decision }: PlannedChange): boolean =>
-  decision.reasons.some(({ kind }) => kind === "maintenance");
+/** Returns the instances with pending work among the changes of a drift check. */
+export const findPendingInstances = (changes: readonly PlannedChange[]): readonly PlannedChange[] =>
+  changes.filter(({ decision }) => getPendingWork(decision) !== undefined);
 
 function getDriftMode({ before }: PlannedChange): DriftMode {
   const fields = getFields(before);
@@ -68,9 +68,16 @@ export function renderDrift(plan: Plan, options: PlanSectionRenderOptions): stri
 
 export const createDriftListing = (changes: readonly PlannedChange[]): DescribedInstanceList => ({
   changes,
-  describe: describeDrift,
-  verb: "drifted",
+  describe: describeInstance,
+  verb: findPendingInstances(changes).length === 0 ? "drifted" : "drifted or pending",
 });
+
+function describeInstance(change: PlannedChange, expand: boolean): InstanceDisplayDetails {
+  const [drift, pending] = [describeDrift(change, expand), getPendingWork(change.decision)];
+  if (pending === undefined) return drift;
+  if (getDriftType(change.decision) !== undefined) return { ...drift, why: `${drift.why}; ${pending.text}` };
+  return { state: "pending", why: pending.text, body: [], sideEffects: [] };
+}
 
 function describeDrift(change: PlannedChange, expand: boolean): InstanceDisplayDetails {
   const [drifted] = findDriftedInstances([change]);
@@ -78,9 +85,7 @@ function describeDrift(change: PlannedChange, expand: boolean): InstanceDisplayD
   if (drifted.missing)
     return {
       state: "new",
-      why: isPendingAction(change)
-        ? "has not run, so the host is still in maintenance"
-        : "not in the state (never applied, or deleted before the last refresh)",
+      why: "not in the state (never applied, or deleted before the last refresh)",
       body: [],
       sideEffects: [],
     };
@@ -94,10 +99,16 @@ export function driftSummary(plan: Plan, drifted: readonly DriftedInstance[], co
   const { changes } = plan;
   const read = selectComparedChanges(changes);
   const all = collectHosts(changes).size;
+  const summarize = (label: string, found: readonly PlannedChange[]) =>
+    found.length === 0
+      ? []
+      : [
+          `${colors.bold(label)} ${formatCount(found.length, "instance")}${all === 0 ? "" : ` on ${collectHosts(found).size} of ${formatHostCount(all)}`}.`,
+        ];
+  const changed = drifted.map(({ change }) => change);
   const text =
-    drifted.length === 0
-      ? `${colors.bold(colors.green("No drift"))} found in ${formatCount(read.length, "instance")}${formatOnHosts(collectHosts(read).size)}.`
-      : `${colors.bold("Drift:")} ${formatCount(drifted.length, "instance")}${all === 0 ? "" : ` on ${collectHosts(drifted.map(({ change }) => change)).size} of ${formatHostCount(all)}`}.`;
+    [...summarize("Drift:", changed), ...summarize("Pending:", findPendingInstances(changes))].join(" ") ||
+    `${colors.bold(colors.green("No drift"))} found in ${formatCount(read.length, "instance")}${formatOnHosts(collectHosts(read).size)}.`;
   return text + describeUnreadHosts(findUnreadHosts(changes), all) + describeCoverage(plan);
 }
 

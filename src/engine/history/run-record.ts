@@ -17,7 +17,7 @@ export type RunApproval = "prompt" | "auto-approve" | "saved-plan" | "api" | "si
  * - `ignored`: the change failed, but its step sets `ignore_errors`.
  * - `skipped`: the change was not started, because of an earlier failure or an interrupt.
  * - `unknown`: the change had not finished when the record was last saved.
- * - `drifted` and `unreachable`: the findings of a scheduled drift check, which changes nothing.
+ * - `drifted`, `pending` and `unreachable`: the findings of a scheduled drift check, which changes nothing.
  */
 export type ChangeResult =
   | "succeeded"
@@ -27,6 +27,7 @@ export type ChangeResult =
   | "skipped"
   | "unknown"
   | "drifted"
+  | "pending"
   | "unreachable";
 
 /** The part of a record that a list of runs shows. Its size does not depend on the number of hosts. */

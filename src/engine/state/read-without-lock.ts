@@ -5,10 +5,11 @@ import { applyEntries, corruptJournalError, readJournal } from "./journal/journa
 import { readState } from "./read-state.ts";
 import { MutableState, type StateFile } from "./state.ts";
 import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
+import type { UnfinishedChanges } from "./unfinished-changes.ts";
 
 export type ReadStateWithoutLockResult =
-  | { readonly file: StateFile; readonly problem?: undefined }
-  | { readonly file?: undefined; readonly problem: Diagnostic };
+  | { readonly file: StateFile; readonly begun?: UnfinishedChanges; readonly problem?: undefined }
+  | { readonly file?: undefined; readonly begun?: undefined; readonly problem: Diagnostic };
 
 /**
  * Returns the state, including the changes in the journal of an interrupted run. A missing file is treated as an empty
@@ -43,7 +44,7 @@ export async function readStateWithJournal(
     const state = new MutableState(file);
     applyEntries(state, read.entries);
     const lineage = file.lineage === "" ? read.base.lineage : file.lineage;
-    return { file: state.toFile({ serial: file.serial, lineage }) };
+    return { file: state.toFile({ serial: file.serial, lineage }), begun: read.begun };
   } catch (error) {
     return {
       problem: diagnosticFromBackendError(error, "state-read-failed", "Failed to read state", backend.name),

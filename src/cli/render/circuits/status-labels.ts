@@ -9,6 +9,7 @@ export type InstanceDisplayStatus =
   | ChangeEffect
   | Exclude<ChangeApplyStatus, "done">
   | "drifted"
+  | "pending"
   | "gone"
   | "unread";
 
@@ -35,6 +36,7 @@ export const stateAppearances: Readonly<Record<InstanceDisplayStatus, StatusAppe
   removed: { mark: "-", label: "removed", color: "red", counts: true },
   gone: { mark: "-", label: "deleted outside Conn3x", color: "red", counts: true },
   runs: { mark: "!", label: "ran", color: "cyan", counts: true },
+  pending: { mark: "!", label: "pending", color: "cyan", counts: true },
   kept: { mark: " ", label: "left on the host", color: "plain", counts: false },
   forgotten: { mark: " ", label: "forgotten", color: "plain", counts: false },
   recorded: { mark: " ", label: "updated in the state only", color: "plain", counts: false },

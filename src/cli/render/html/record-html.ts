@@ -16,6 +16,7 @@ const resultClasses: ReadonlyMap<string, string> = new Map([
   ["ignored", "yellow"],
   ["unknown", "yellow"],
   ["drifted", "yellow"],
+  ["pending", "yellow"],
   ["unreachable", "magenta"],
 ]);
 

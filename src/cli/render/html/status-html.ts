@@ -12,7 +12,13 @@ import {
 import { formatUtcTime, hostsHtml, staticPageHtml } from "./record-html.ts";
 import { escapeHtml } from "./report-html.ts";
 
-const stateClasses = { ok: "green", drifted: "yellow", unreachable: "magenta", failed: "red" } as const;
+const stateClasses = {
+  ok: "green",
+  drifted: "yellow",
+  pending: "yellow",
+  unreachable: "magenta",
+  failed: "red",
+} as const;
 
 /** The limits for each check, which keep the page below about a megabyte. */
 const maxFindings = 500;
@@ -49,7 +55,7 @@ function circuitsHtml(result: CheckResult): string {
     );
     return [`<code>${escapeHtml(formatCircuit(circuit))}</code>`, ...cells];
   });
-  return tableHtml("counts", ["Circuit", "Hosts", "OK", "Drifted", "Unreachable", "Failed"], rows);
+  return tableHtml("counts", ["Circuit", "Hosts", "OK", "Drifted", "Pending", "Unreachable", "Failed"], rows);
 }
 
 function findingsHtml(findings: readonly Finding[]): string {

@@ -3,7 +3,7 @@
  * embedded engine, the state is neither locked nor written.
  */
 
-import { type Provider, upgradeState } from "../../../core/index.ts";
+import { type Provider, type ReadResponse, upgradeState } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { type InstanceKey, instanceAddress } from "../../../values/address.ts";
 import { findSensitivePaths, withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
@@ -65,7 +65,7 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
   if (hasErrors(diagnostics)) return { plan: undefined, diagnostics };
   const prepare = () => compileFiles(configuration, options.inputs);
   const log = createProviderLog();
-  const reads = new Map<string, Value>();
+  const reads = new Map<string, ReadResponse>();
   const known = lazyKnownConfiguration(configuration, options.inputs);
   const logins: RefreshSshResolverFactory = (stored) =>
     createReadLoginResolver(known().loaded, false)(stored);
@@ -118,9 +118,9 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
 
 /**
  * Wraps the recorder of provider calls so that it also captures the result of each resource read.
- * @param reads receives the refreshed objects, keyed by resource type and prior state
+ * @param reads receives the responses, keyed by resource type and prior state
  */
-function withReadRecording(log: ProviderSideChannel, reads: Map<string, Value>): ProviderSideChannel {
+function withReadRecording(log: ProviderSideChannel, reads: Map<string, ReadResponse>): ProviderSideChannel {
   return {
     ...log,
     watch(provider): Provider {
@@ -129,7 +129,7 @@ function withReadRecording(log: ProviderSideChannel, reads: Map<string, Value>):
         ...watched,
         async readResource(request) {
           const response = await watched.readResource(request);
-          reads.set(readKey(request.type, request.current), response.state);
+          reads.set(readKey(request.type, request.current), response);
           return response;
         },
       };
@@ -189,7 +189,7 @@ interface RefreshContext {
   readonly loaded: LoadedConfiguration;
   readonly subjects: InstanceIdentityResolver;
   readonly log: ProviderSideChannel;
-  readonly reads: ReadonlyMap<string, Value>;
+  readonly reads: ReadonlyMap<string, ReadResponse>;
 }
 
 function groupRefreshedInstances(
@@ -221,11 +221,11 @@ function buildRefreshedInstance(
     resource,
     key,
     type,
-    stored: { ...stored, key, tainted: false, dependencies: [], createBeforeDestroy: false },
+    stored: { tainted: false, ...stored, key, dependencies: [], createBeforeDestroy: false },
     before,
-    object: read ?? before,
-    ...(read && log.differences(typeName, read)),
-    private: stored.private,
+    object: read?.state ?? before,
+    ...(read && log.differences(typeName, read.state)),
+    private: read?.private ?? stored.private,
     login: undefined,
     marks: [
       ...withoutConcealedMarks(type.schema, readSensitivePaths(stored.sensitivePaths)),

@@ -20,6 +20,7 @@ export interface EngineStateInstance {
   readonly key: InstanceKey;
   /** The deposed key, if this is a replaced object that has not been deleted yet. */
   readonly deposed?: string;
+  readonly tainted?: true;
   readonly schemaVersion: number;
   /** The object's attributes, as the JSON text that is in the state. */
   readonly attributes: string;
@@ -51,6 +52,7 @@ export function parseStateInstances(text: string): readonly EngineStateInstance[
         name,
         key: keyAt(instance, "index_key"),
         ...(deposed === undefined ? {} : { deposed }),
+        ...(textAt(instance, "status") === "tainted" && { tainted: true as const }),
         schemaVersion: numberAt(instance, "schema_version") ?? 0,
         attributes: textAt(instance, "attributes") ?? "{}",
         sensitivePaths: jsonText(arrayAt(instance, "sensitive_attributes")),
@@ -70,6 +72,7 @@ const stateFields: JsonSelection = {
     instances: {
       index_key: true,
       deposed: true,
+      status: true,
       schema_version: true,
       attributes: "source",
       sensitive_attributes: true,

@@ -2,7 +2,7 @@
 
 import { isHostLevelDiagnostic } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { getDriftType } from "../../../revision/plan-decision.ts";
+import { getDriftType, getPendingWork } from "../../../revision/plan-decision.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatPath } from "../../../values/path.ts";
 import { compareText } from "../../../values/set-order.ts";
@@ -11,7 +11,7 @@ import type { HostInMaintenance } from "../../apply-outcome.ts";
 import type { Plan, PlannedChange } from "../../index.ts";
 
 /** The states in which a host needs attention. A `failed` host could not be checked for another reason than its login. */
-export const findingStates = ["drifted", "unreachable", "failed"] as const;
+export const findingStates = ["drifted", "pending", "unreachable", "failed"] as const;
 
 export type FindingState = (typeof findingStates)[number];
 
@@ -59,6 +59,7 @@ export function summarizeDrift(
     ...changes.flatMap((change) =>
       change.unreached ? describeUnread(change, warnings.get(change.host) ?? []) : describeDrift(change),
     ),
+    ...changes.flatMap(describePendingWork),
     ...absent.map((change) => describeUnread(change, [])),
   ];
   const circuits = [...changes, ...absent].filter(({ host }) => host !== undefined).map(locate);
@@ -67,7 +68,7 @@ export function summarizeDrift(
     .filter(({ host }) => covered.has(host))
     .map(({ circuit, block, host }): Finding => {
       const reason = "left in maintenance by a procedure";
-      return { state: "drifted", circuit, step: `${circuit}/${block}`, reason, hosts: [host] };
+      return { state: "pending", circuit, step: `${circuit}/${block}`, reason, hosts: [host] };
     });
   return mergeSummaries([
     { circuits, findings, errors: [] },
@@ -79,14 +80,15 @@ export function summarizeDrift(
   ]);
 }
 
-/** Keeps the previous drift of the hosts that a check could not read, so that an outage does not resolve their alerts. */
+/** Keeps the drift and pending work of the hosts that a check could not read, so that an outage does not resolve their alerts. */
 export function withLastKnownDrift(summary: CheckSummary, previous: readonly Finding[]): CheckSummary {
+  const isResult = (state: FindingState) => state === "drifted" || state === "pending";
   const unread = new Set(
-    listHosts(summary.findings.filter(({ state, step }) => state !== "drifted" && step === undefined)),
+    listHosts(summary.findings.filter(({ state, step }) => !isResult(state) && step === undefined)),
   );
   const findings = previous
     .map((finding) => ({ ...finding, hosts: finding.hosts.filter((host) => unread.has(host)) }))
-    .filter(({ state, hosts }) => state === "drifted" && hosts.length > 0);
+    .filter(({ state, hosts }) => isResult(state) && hosts.length > 0);
   return mergeSummaries([summary, { circuits: [], findings, errors: [] }]);
 }
 
@@ -95,11 +97,7 @@ const locate = ({ circuit = "", host }: PlannedChange): CircuitHosts => ({
   hosts: host === undefined ? [] : [host],
 });
 
-const driftReasons = {
-  deleted: "deleted",
-  missing: "not in the state",
-  maintenance: "has not run, so the host is still in maintenance",
-};
+const driftReasons = { deleted: "deleted", missing: "not in the state" };
 
 function describeDrift(change: PlannedChange): Finding | [] {
   const type = getDriftType(change.decision);
@@ -108,6 +106,11 @@ function describeDrift(change: PlannedChange): Finding | [] {
   const settings = new Set(change.decision.drift.map(({ path }) => formatPath(path.slice(0, 1))));
   const reason = type === "changed" ? `changed: ${[...settings].join(", ")}` : driftReasons[type];
   return { state: "drifted", step: stepPath(change), reason, ...locate(change) };
+}
+
+function describePendingWork(change: PlannedChange): Finding | [] {
+  const reason = getPendingWork(change.decision)?.text;
+  return reason === undefined ? [] : { state: "pending", step: stepPath(change), reason, ...locate(change) };
 }
 
 function describeUnread(change: PlannedChange, warnings: readonly Diagnostic[]): Finding {
@@ -177,6 +180,7 @@ export function countHosts({ circuits, findings }: CheckSummary, circuit?: strin
     hosts,
     ok: hosts - count(findings),
     drifted: countState("drifted"),
+    pending: countState("pending"),
     unreachable: countState("unreachable"),
     failed: countState("failed"),
   };

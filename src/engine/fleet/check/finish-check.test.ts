@@ -11,13 +11,14 @@ import { workflowQueue } from "../temporal/workflow-contract.ts";
 import { connectMemoryStorage, createMemoryData } from "../testing/memory-storage.ts";
 import { getSummaryKey } from "./check-activities.ts";
 import { CheckStore } from "./check-store.ts";
-import type { CheckSummary } from "./check-summary.ts";
+import type { CheckSummary, FindingState } from "./check-summary.ts";
 import { finishCheck } from "./finish-check.ts";
+import { formatFleetMetrics } from "./fleet-metrics.ts";
 import { readFleetStatus } from "./fleet-status.ts";
 import { readWebhookUrl } from "./notify-webhook.ts";
 import { startCheck } from "./start-check.ts";
 
-async function prepare(webhook?: URL) {
+async function prepare(webhook?: URL, findingState: FindingState = "drifted") {
   const storage = connectMemoryStorage(createMemoryData());
   const { objects } = storage;
   const assign = (...layout: readonly (readonly string[])[]) =>
@@ -56,7 +57,7 @@ async function prepare(webhook?: URL) {
         circuits: [{ circuit: "web", hosts }],
         findings: hosts
           .filter((host) => drifted.includes(host))
-          .map((host) => ({ state: "drifted", circuit: "web", reason: "deleted", hosts: [host] })),
+          .map((host) => ({ state: findingState, circuit: "web", reason: "deleted", hosts: [host] })),
         errors: [],
       };
       await objects.write(getSummaryKey(store, started.run.id, id), JSON.stringify(summary));
@@ -164,6 +165,24 @@ test("calls the webhook only for changes, and repeats a refused change with the 
   await check(["b"]);
   expect(received).toEqual([{ added: ["b"], removed: ["a"] }]);
   expect((await readStatus()).codes).toEqual([]);
+});
+
+test("reports a pending host to the webhook and in the metrics, even while it cannot be checked", async () => {
+  const received: unknown[] = [];
+  const server = createServer(async (request, response) => {
+    received.push(JSON.parse(await readText(request)));
+    response.end();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const { check, storage } = await prepare(url, "pending");
+  await check(["a"]);
+  expect(received).toMatchObject([{ counts: { ok: 1, pending: 1 }, changes: { pending: { added: ["a"] } } }]);
+  await check([], undefined, [["default-1", "zone-without-worker"]]);
+  expect(formatFleetMetrics(new Map([["default", await readFleetStatus(storage)]]), 0)).toContain(
+    'conn3x_drift_pending_hosts{workspace="default",schedule="hourly",circuit="web"} 1',
+  );
 });
 
 test("does not quote an invalid webhook URL", () => {

@@ -1,4 +1,4 @@
-/** @module Reports changes in the sets of drifted, unreachable and failed hosts to a webhook. */
+/** @module Reports changes in the sets of drifted, pending, unreachable and failed hosts to a webhook. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
@@ -52,6 +52,7 @@ export async function notifyWebhook(
   const list = (state: FindingState) => listHosts(result.findings.filter((one) => one.state === state));
   const current: NotifiedHosts = {
     drifted: list("drifted"),
+    pending: list("pending"),
     unreachable: list("unreachable"),
     failed: list("failed"),
   };

@@ -2,6 +2,8 @@
  * @module Evaluates the configured instances in a refresh-only run, where references resolve to the objects that were
  * read from the hosts.
  */
+import { evaluate as evaluateExpression } from "../../../lang/eval/evaluate.ts";
+import { findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-configuration.ts";
@@ -23,6 +25,8 @@ export interface ConfiguredInstance {
   readonly subject: InstanceIdentity;
   /** Evaluates the instance's configuration and marks its sensitive values. Returns undefined if evaluation fails. */
   readonly evaluate: () => Value | undefined;
+  /** Evaluates one attribute, without the secrets and files that the others need. Returns undefined if it is not set. */
+  readonly evaluateSetting: (name: string) => Value | undefined;
 }
 
 /**
@@ -50,7 +54,13 @@ export function configuredInstances(
       const object = found.get(subject.address);
       if (object !== undefined && !isNull(object)) values.set(name, key, object);
       const evaluate = () => decodeInstance(resource, getInstanceBindings(expansion, key), scopes);
-      instances.set(subject.address, { resource, key, subject, evaluate });
+      const evaluateSetting = (setting: string) => {
+        const attribute = findAttribute(resource.resource.body, setting);
+        if (attribute === undefined) return undefined;
+        const scope = scopes.scope(getInstanceBindings(expansion, key), [], resource.module);
+        return evaluateExpression(attribute.expression, scope).value;
+      };
+      instances.set(subject.address, { resource, key, subject, evaluate, evaluateSetting });
     }
   }
   return instances;

@@ -1,0 +1,89 @@
+/** Tests how drift checks and plans report the work that an earlier apply has left unfinished. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { renderDrift } from "../../../src/cli/render/drift.ts";
+import { plainStyle } from "../../../src/cli/render/report.ts";
+import { countHosts, summarizeDrift } from "../../../src/engine/fleet/check/check-summary.ts";
+import { createLocalCircuit } from "./local-circuit.ts";
+import { step } from "./step-text.ts";
+
+const notify = "notify = [handler.reload]";
+const handler = (more = "") =>
+  `handler "reload" {\ncommand {\nrun = "echo reload >>ROOT/log"\n}\n${more}\n}\n`;
+const config = (content: string, more = notify) =>
+  step("config", "file", ['path = "ROOT/config"', `content = "${content}"`], more);
+const migrate = (trigger: string, more = "") =>
+  step(
+    "migrate",
+    "command",
+    ['run = "echo migrate >>ROOT/log"', `triggers = { v = ${trigger} }`, more],
+    notify,
+  );
+
+function createCircuit() {
+  let onApplied = (_type: string): void => {};
+  const circuit = createLocalCircuit(["h1"], (provider) => ({
+    ...provider,
+    applyResource: (request) => provider.applyResource(request).finally(() => onApplied(request.type)),
+  }));
+  const paths = ["terraform.tfstate", ".terraform.tfstate.journal", "log"].map(circuit.path);
+  return {
+    ...circuit,
+    /** Applies the steps, and restores the files that a kill at the end of a step's operation would have left. */
+    async killDuring(kind: string, steps: string): Promise<void> {
+      let saved: readonly (Buffer | false)[] = [];
+      onApplied = (type) => {
+        if (type === `conn3x_${kind}`) saved = paths.map((path) => existsSync(path) && readFileSync(path));
+      };
+      await circuit.apply(steps);
+      for (const [i, content] of saved.entries())
+        if (content) writeFileSync(paths[i]!, content);
+        else rmSync(paths[i]!, { force: true });
+    },
+    listFindings: async (steps: string) =>
+      summarizeDrift(await circuit.drift(steps), []).findings.map((one) => `${one.step} ${one.state}`),
+    readLog: () => readFileSync(circuit.path("log"), "utf8").trim().split("\n"),
+  };
+}
+
+test("reports the command and the handler of a killed apply as pending until the next apply", async () => {
+  const circuit = createCircuit();
+  const steps = (content: string) => config(content) + migrate("step.config.revision") + handler();
+  await circuit.apply(steps("a"));
+  await circuit.killDuring("command", steps("b"));
+  expect(await circuit.listFindings(steps("b"))).toEqual(["c/migrate pending", "c/reload pending"]);
+  const plan = await circuit.drift(steps("b"));
+  expect(countHosts(summarizeDrift(plan, []))).toMatchObject({ ok: 0, drifted: 0, pending: 1 });
+  expect(renderDrift(plan, plainStyle)).toContain("\nPending: 2 instances on 1 of 1 host.\n");
+  await circuit.apply(steps("b"));
+  expect(await circuit.listFindings(steps("b"))).toEqual([]);
+});
+
+test("reports an interrupted repair although the host matches the state", async () => {
+  const circuit = createCircuit();
+  await circuit.apply(config("a", ""));
+  writeFileSync(circuit.path("config"), "edited");
+  await circuit.killDuring("file", config("a", ""));
+  expect(await circuit.listFindings(config("a", ""))).toEqual(["c/config pending"]);
+});
+
+test("reports a failed command, and a triggered command that the apply did not reach", async () => {
+  const circuit = createCircuit();
+  const steps = (run: string) =>
+    config(run, "") +
+    step("gate", "command", [`run = "${run}"`]) +
+    migrate("step.config.revision") +
+    handler();
+  await circuit.apply(steps("true"));
+  await circuit.apply(steps("false"));
+  expect(await circuit.listFindings(steps("false"))).toEqual(["c/gate pending", "c/migrate pending"]);
+});
+
+test("reports neither a suppressed handler nor an edit that no apply has started", async () => {
+  const circuit = createCircuit();
+  await circuit.apply(config("a", ""));
+  expect(await circuit.listFindings(config("a") + handler("when = false"))).toEqual([]);
+  await circuit.apply(config("a") + migrate("1") + handler());
+  for (const edited of [config("b") + migrate("2"), migrate("1"), migrate("1") + config("a")])
+    expect(await circuit.listFindings(edited + handler())).toEqual([]);
+});
