@@ -97,6 +97,7 @@ export async function showApply(
   view.startApply(plan);
   const outcome = await start();
   view.report(outcome.diagnostics);
+  if (outcome.isUnknown) return 1;
   view.applied(plan, outcome);
   const complete = outcome.failed.length === 0 && outcome.notDone.length === 0;
   return complete && !hasErrors(outcome.diagnostics) && wereAllHostsReachedByApply(plan, outcome) ? 0 : 1;

@@ -5,6 +5,8 @@ import type { Value } from "../values/value.ts";
 
 /** The result of an apply: instance counts by action, failures, outputs and diagnostics. */
 export interface ApplyOutcome {
+  /** Set if the client could not follow a sharded run to its end. The counts and lists must then not be reported. */
+  readonly isUnknown?: true;
   readonly created: number;
   readonly updated: number;
   readonly replaced: number;

@@ -65,6 +65,10 @@ export function createApplyRecorder(): ApplyRecorder {
       } finally {
         recording = undefined;
       }
+      if (outcome.isUnknown) {
+        await started.abandon();
+        return outcome;
+      }
       const hasSucceeded = isComplete(outcome) && !hasErrors(outcome.diagnostics);
       const status = hasSucceeded ? "succeeded" : signal?.aborted ? "interrupted" : "failed";
       const warnings = await started.finish(status, outcome.diagnostics);

@@ -34,12 +34,16 @@ export interface RunRecording {
   /** Schedules a save, because the result of a change is now known. */
   update(): void;
   /**
-   * Saves the final record, and deletes the records that have expired. Call it exactly once.
+   * Saves the final record, and deletes the records that have expired. Call it or `abandon` exactly once.
    * @param errors the diagnostics of the run. Only the titles of errors are recorded.
    * @returns a warning if the history could not be written
    */
   finish(status: RunStatus, errors?: readonly Diagnostic[]): Promise<readonly Diagnostic[]>;
+  /** Ends the recording without another save, which could overwrite the final record that a worker has written. */
+  abandon(): Promise<void>;
 }
+
+const noRecording: RunRecording = { update() {}, finish: async () => [], async abandon() {} };
 
 const defaultRetentionDays = 365;
 const maxErrors = 10;
@@ -57,11 +61,11 @@ export async function startRecording(
   run: RunDescription,
   listChanges: () => Iterable<RecordedChange>,
 ): Promise<RunRecording> {
-  if (run.settings.enabled === false) return { update: () => undefined, finish: async () => [] };
+  if (run.settings.enabled === false) return noRecording;
   try {
     return await startSaving(run, await openHistory(run), listChanges);
   } catch (error) {
-    return { update: () => undefined, finish: async () => [notRecordedWarning(error, "The history")] };
+    return { ...noRecording, finish: async () => [notRecordedWarning(error, "The history")] };
   }
 }
 
@@ -101,6 +105,11 @@ async function startSaving(
   return {
     update() {
       timer ??= setTimeout(() => saveIncomplete().then(() => (timer = undefined)), delay).unref();
+    },
+    async abandon() {
+      clearTimeout(timer);
+      await saving;
+      await withTimeout(store.close()).catch(() => undefined);
     },
     async finish(status, diagnostics = []) {
       clearTimeout(timer);

@@ -71,8 +71,12 @@ export async function followRun(options: FollowRunOptions): Promise<RunAwaitingA
     signal?.removeEventListener("abort", cancel);
     if (isSubmitted) return [];
     const ended = await catchBackendError(async () => {
-      if (request.operation === "apply") await handle.cancel();
-      return (await waitForStatus(options, async () => {}, hasFinished)).diagnostics;
+      // Polling starts at once, because it reports an outage that delays the cancellation.
+      const [, status] = await Promise.all([
+        request.operation === "apply" && handle.cancel(),
+        waitForStatus(options, async () => {}, hasFinished),
+      ]);
+      return status.diagnostics;
     });
     return [ended].flat().filter(({ severity }) => severity === "error");
   };
@@ -88,14 +92,17 @@ export async function followRun(options: FollowRunOptions): Promise<RunAwaitingA
   }
   const apply = async (): Promise<ApplyOutcome> => {
     isSubmitted = true;
+    let mayBeRunning = false;
     const ended = await catchBackendError(async () => {
       if (!signal?.aborted) await handle.approve(planned.digest).catch(ignoreEarlierApproval);
+      mayBeRunning = true;
       const status = await waitFor("apply", hasFinished);
+      mayBeRunning = !hasFinished(status);
       // A failure here does not affect the apply. A worker repeats the work, or the status reports it.
       if (hasFinished(status)) await catchBackendError(async () => options.onApplyFinished?.(status));
       return explainEnd(request, status, signal);
     });
-    return readOutcome(records, options, planned, [ended].flat());
+    return readOutcome(records, options, planned, [ended].flat(), mayBeRunning);
   };
   return { plan: planned.plan, diagnostics: planned.plan.diagnostics, apply, close };
 }
@@ -184,17 +191,22 @@ async function readOutcome(
   { request, project, schema, storage }: FollowRunOptions,
   { plan, parts, combined }: ReadPlan,
   diagnostics: readonly Diagnostic[],
+  mayBeRunning: boolean,
 ): Promise<ApplyOutcome> {
   const { procedure } = request;
   const { objects } = storage;
   const problems = [...diagnostics];
   const shards = [];
+  let isUnknown = mayBeRunning;
   for (const [i, { id }] of request.shards.entries()) {
     const stored = await catchBackendError(() => records.read("checkpoints", id));
-    if (stored !== undefined && "code" in stored) problems.push(stored, unknownResultsError(request));
+    if (stored !== undefined && "code" in stored) {
+      problems.push(stored, unknownResultsError(request));
+      isUnknown = true;
+    }
     const checkpoint = stored && "record" in stored ? stored.record : initialCheckpoint;
     shards.push({ plan: parts[i]!, checkpoint });
-    if (checkpoint.stage >= (combined.schedule.lastStageOf.get(id) ?? -1)) continue;
+    if (isUnknown || checkpoint.stage >= (combined.schedule.lastStageOf.get(id) ?? -1)) continue;
     const openState = () =>
       procedure === undefined
         ? storage.openState(id)
@@ -212,6 +224,7 @@ async function readOutcome(
   if ("code" in drained) problems.push(drained);
   return {
     ...outcome,
+    ...(isUnknown && { isUnknown }),
     ...(procedure !== undefined &&
       !("code" in drained) && { inMaintenance: summarizeProcedureMaintenance(drained, procedure) }),
     diagnostics: [...outcome.diagnostics, ...mergeDiagnostics(problems)],
@@ -229,7 +242,7 @@ const stillRunningError = ({ id }: FleetRunRequest): Diagnostic =>
   errorDiagnostic(
     "run-still-active",
     "Run has not ended yet",
-    `The run ${id} has been cancelled, but some operations were still running. The summary shows them as not applied. Run "conn3x plan" to see what remains.`,
+    `The run ${id} has been cancelled, but some operations were still running, so its result is unknown. Run "conn3x plan" to see what remains.`,
   );
 
 const unfinishedStageError = ({ procedure }: FleetRunRequest, shard: string): Diagnostic =>
@@ -243,5 +256,5 @@ const unknownResultsError = ({ id }: FleetRunRequest): Diagnostic =>
   errorDiagnostic(
     "run-results-incomplete",
     "Results of the run are incomplete",
-    `The summary may show changes of the run ${id} as not applied although they were. When the backend is available again, run "conn3x plan" to see what remains.`,
+    `The results of the run ${id} could not be read, so its changes may have been applied. When the backend is available again, run "conn3x plan" to see what remains.`,
   );

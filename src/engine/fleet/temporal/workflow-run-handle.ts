@@ -36,6 +36,9 @@ const outageToleranceMs = 120_000;
 /** The time in milliseconds after which `approve` returns, so that `poll` can report a zone without a worker. */
 const approvalWaitMs = 10_000;
 
+/** The time in milliseconds for which `poll` waits for a response. With `approvalWaitMs`, it must stay below 15 seconds. */
+const responseWaitMs = 4_000;
+
 /** `DEADLINE_EXCEEDED`, `RESOURCE_EXHAUSTED` and `UNAVAILABLE`. Source: https://grpc.io/docs/guides/status-codes/ */
 const transientStatusCodes = [4, 8, 14];
 
@@ -44,6 +47,9 @@ export class WorkflowRunHandle implements RunHandle {
   readonly #detectUnservedZones: ReturnType<typeof createUnservedZoneDetector>;
   readonly #closed = new AbortController();
   #previous = "";
+  #lastStatus: RunDescription["status"] = { phase: "planning", completedStages: 0 };
+  /** The request for the status, which spans several polls during an outage. */
+  #describing: ReturnType<typeof describeWorkflow> | undefined;
   #isCancelled = false;
   /** The refusal of an approval that arrived after `approve` had returned. */
   #lateRefusal: unknown;
@@ -55,13 +61,13 @@ export class WorkflowRunHandle implements RunHandle {
   }
 
   async poll(): Promise<ObservedRunStatus> {
-    for (let waited = 0; ; waited += pollIntervalMs) {
+    for (const deadline = performance.now() + 1000; ; ) {
       const refusal = this.#lateRefusal;
       this.#lateRefusal = undefined;
       if (refusal !== undefined && !this.#isCancelled) throw refusal;
       const status = await this.#observe();
       const text = JSON.stringify(status);
-      if (text !== this.#previous || status.phase === "finished" || waited >= 1000) {
+      if (text !== this.#previous || status.phase === "finished" || performance.now() >= deadline) {
         this.#previous = text;
         return status;
       }
@@ -105,10 +111,27 @@ export class WorkflowRunHandle implements RunHandle {
     await this.#options.temporal.close();
   }
 
-  async #observe(): Promise<ObservedRunStatus> {
+  /** Returns undefined if Temporal has not responded yet. */
+  async #describe() {
     const { temporal, run } = this.#options;
-    const { work, ...description } = await this.#tolerateOutage(() => describeWorkflow(temporal, run.id));
+    const request = this.#describing ?? this.#tolerateOutage(() => describeWorkflow(temporal, run.id));
+    this.#describing = undefined;
+    let timer: NodeJS.Timeout | undefined;
+    const timeout = new Promise<undefined>((resolve) => {
+      timer = setTimeout(() => resolve(undefined), responseWaitMs);
+    });
+    const response = await Promise.race([request, timeout]).finally(() => clearTimeout(timer));
+    if (response === undefined) this.#describing = request;
+    return response;
+  }
+
+  async #observe(): Promise<ObservedRunStatus> {
+    const { run } = this.#options;
+    const response = await this.#describe();
+    if (response === undefined) return { ...this.#lastStatus, diagnostics: [createOutageWarning(run)] };
+    const { work, ...description } = response;
     const { status } = description;
+    this.#lastStatus = status;
     if (status.phase === "finished") return { ...status, diagnostics: await this.#explainEnd(description) };
     const diagnostics = this.#detectUnservedZones(work, performance.now()).map(createUnservedZoneWarning);
     if (!this.#isCancelled || !work.isWorkflowWaiting || diagnostics.length === 0)
@@ -186,7 +209,7 @@ export class WorkflowRunHandle implements RunHandle {
         deadline ??= performance.now() + outageToleranceMs;
         if (performance.now() > deadline) {
           const { code, summary, detail } = (error as BackendError).diagnostic;
-          const advice = `The run continues when Temporal is available again. Follow it with "conn3x runs attach ${this.#options.run.id}".`;
+          const advice = `The result of the run is unknown. It continues when Temporal is available again. Follow it with "conn3x runs attach ${this.#options.run.id}".`;
           throw new BackendError(code, summary, `${detail} ${advice}`);
         }
         await delay(500);
@@ -194,6 +217,13 @@ export class WorkflowRunHandle implements RunHandle {
     }
   }
 }
+
+const createOutageWarning = ({ id }: RunReference): Diagnostic =>
+  warningDiagnostic(
+    "temporal-unavailable",
+    "Temporal is unreachable",
+    `Temporal is not responding, so the status of the run ${id} is unknown. Its workers may still be running. Conn3x keeps trying for two minutes. After that, follow the run with "conn3x runs attach ${id}".`,
+  );
 
 const describeRetries = ({ activities }: PendingWork): readonly Diagnostic[] =>
   activities.flatMap(({ id, attempt, failureCode }) => {

@@ -16,6 +16,7 @@ import { createRunActivities } from "../run/create-run-activities.ts";
 import { followRun } from "../run/follow-run.ts";
 import { startLocalRun } from "../run/local-run.ts";
 import type { RunActivities } from "../run/protocol.ts";
+import type { RunHandle } from "../run/run-handle.ts";
 import type { FleetRunRequest } from "../run/run-request.ts";
 import { rootShardId, type Shard } from "../shard.ts";
 import { updateShardMap } from "../shards/shard-map.ts";
@@ -45,6 +46,8 @@ export interface ShardedTestRun extends TestRun {
     activities: RunActivities,
     createWorker: (storage: FleetStorage, zones?: readonly string[]) => RunActivities,
   ) => RunActivities;
+  /** Replaces the handle through which the client follows the run. */
+  readonly wrapHandle?: (handle: RunHandle) => RunHandle;
 }
 
 const defaults = { mode: "normal", refresh: true, replace: [], lockTimeout: 0, parallelism: 8 } as const;
@@ -91,6 +94,7 @@ export async function runSharded(options: ShardedTestRun): Promise<RunResult> {
     root,
     signal,
     wrap,
+    wrapHandle = (handle) => handle,
     storesEvents = false,
     createSessions = createSessionPool,
     events = () => {},
@@ -135,7 +139,7 @@ export async function runSharded(options: ShardedTestRun): Promise<RunResult> {
   const handle = startLocalRun({ ...activities, storage }, wrap && ((own) => wrap(own, createWorker)));
   const { schema } = createProvider();
   const result = await applyAndClose(
-    await followRun({ handle, storage, request, project, events, schema, signal }),
+    await followRun({ handle: wrapHandle(handle), storage, request, project, events, schema, signal }),
   );
   await handle.close();
   const ids = [rootShardId, ...all.map(({ id }) => id)];
