@@ -66,7 +66,10 @@ describe("X8: describeChange", () => {
       step("replace", { kind: "identity", paths: [at("path")] }),
       "must be replaced because its path changed in the configuration",
     ],
-    [step("replace", { kind: "last_apply_failed" }), "must be replaced because its last apply failed"],
+    [
+      step("replace", { kind: "last_apply_failed" }),
+      "must be replaced because its last apply did not finish",
+    ],
     [step("replace", { kind: "requested" }), "must be replaced because -replace was used"],
     [
       step("replace", { kind: "cannot_update", paths: [at("uid")] }),
@@ -87,7 +90,7 @@ describe("X8: describeChange", () => {
       handler("replace", { kind: "triggers", dependencies: ["made", "b"] }),
       "will run because made will be created and b will be updated",
     ],
-    [handler("replace", { kind: "last_apply_failed" }), "will run because its last apply failed"],
+    [handler("replace", { kind: "last_apply_failed" }), "will run because its last apply did not finish"],
     [
       handler("update", { kind: "config", paths: [at("name")] }),
       "will be updated without running because its name changed in the configuration",

@@ -1,5 +1,6 @@
 /** @module Describes the planned action for an instance and its reasons in one line. */
 
+import { recordedResults } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../engine/index.ts";
 import { classifyEffect } from "../../engine/json/index.ts";
@@ -49,11 +50,19 @@ export function describeChange(change: PlannedChange, names: ChangeReasonLookups
       : action === "create"
         ? describeCreation(change)
         : actionPhrases[action];
-  const text = withReasons(outcome, reasons, { ...names, isImport: change.importing !== undefined });
+  const text =
+    withReasons(outcome, reasons, { ...names, isImport: change.importing !== undefined }) +
+    describeEarlierRun(change);
   if (action !== "delete" && classifyEffect(change) === "recorded" && change.decision.needsNoOperation)
     return `${text} (no effect on the host)`;
   return action === "replace" ? `${text}${describeKeptOldObject(change)}` : text + obstacle;
 }
+
+/** Returns the clause for a command or reboot that an earlier apply has started, or an empty string. */
+export const describeEarlierRun = ({ type, decision }: PlannedChange): string =>
+  recordedResults.has(type) && decision.reasons.some(({ kind }) => kind === "last_apply_failed")
+    ? "; it may already have run"
+    : "";
 
 export const whenFalseReason = 'its "when" condition is false';
 
@@ -203,7 +212,7 @@ export function describeReason(
     case "cannot_update":
       return `${paths.length === 0 ? "it" : pathList(paths)} cannot be changed in place`;
     case "last_apply_failed":
-      return "its last apply failed";
+      return "its last apply did not finish";
     case "no_longer_delivered":
       return "an earlier step no longer delivers its file";
     case "condition":

@@ -16,6 +16,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
+import { isObservable } from "../../values/schema/schema.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
@@ -322,7 +323,7 @@ async function requestPlans(
  */
 function buildDecision(
   { first, final }: ProviderPlanResponses,
-  { loaded, refreshed }: InstanceToPlan,
+  { loaded, refreshed, interruptedCreate }: InstanceToPlan,
   { existing, forced }: Pick<ProviderPlanInput, "existing"> & { readonly forced: Reason | undefined },
   dependencies: readonly DependencyChange[],
 ): Decision {
@@ -335,6 +336,10 @@ function buildDecision(
   const { needsNoOperation } = final.decision;
   return {
     ...withRequestedRun(decision, loaded.resource.origin, final.planned),
+    // The host cannot show how far the interrupted first run of a command got.
+    ...(interruptedCreate &&
+      action === "create" &&
+      !isObservable(loaded.type.schema) && { reasons: [...decision.reasons, { kind: "last_apply_failed" }] }),
     // The first plan of a replacement inherits unset settings from the old object, which the apply does not enforce.
     ...(needsNoOperation && { needsNoOperation }),
     ...(action === "replace" && loaded.createBeforeDestroy ? { createFirst: true } : {}),

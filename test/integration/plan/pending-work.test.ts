@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { renderDrift } from "../../../src/cli/render/drift.ts";
 import { plainStyle } from "../../../src/cli/render/report.ts";
 import { countHosts, summarizeDrift } from "../../../src/engine/fleet/check/check-summary.ts";
+import { planHasChanges } from "../../../src/engine/index.ts";
 import { createLocalCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";
 
@@ -87,3 +88,24 @@ test("reports neither a suppressed handler nor an edit that no apply has started
   for (const edited of [config("b") + migrate("2"), migrate("1"), migrate("1") + config("a")])
     expect(await circuit.listFindings(edited + handler())).toEqual([]);
 });
+
+test.each(["first", "later"])(
+  "accepts the interrupted %s run of a command with a temporary guard",
+  async (run) => {
+    const circuit = createCircuit();
+    if (run === "later") await circuit.apply(migrate("1") + handler());
+    writeFileSync(circuit.path("log"), "");
+    const steps = migrate("2") + handler();
+    await circuit.killDuring("command", steps);
+    const shown = (await circuit.shown(steps)).replace(/\s+/g, " ");
+    expect.soft(shown).toContain("may already have run");
+    expect.soft(shown).not.toContain("failed");
+    await circuit.apply(migrate("2", 'unless = "true"') + handler());
+    expect(await circuit.shown(steps)).not.toContain("will run");
+    await circuit.apply(steps);
+    expect(planHasChanges(await circuit.plan(steps))).toBe(false);
+    expect(circuit.readLog()).toEqual(["migrate", "reload"]);
+    await circuit.apply(migrate("3") + handler());
+    expect(circuit.readLog()).toEqual(["migrate", "reload", "migrate", "reload"]);
+  },
+);

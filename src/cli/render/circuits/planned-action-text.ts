@@ -13,7 +13,12 @@ import type { Reason } from "../../../revision/plan-decision.ts";
 import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import { describeAdoptionObstacle, describeRecording } from "../adoption-text.ts";
-import { describeReason, keepReasonTexts, whenFalseReason } from "../change-description.ts";
+import {
+  describeEarlierRun,
+  describeReason,
+  keepReasonTexts,
+  whenFalseReason,
+} from "../change-description.ts";
 import { describeCreationDoubt, describeUnknownCondition } from "../creation-doubt.ts";
 import { instanceFromAddress } from "../parse-resource-address.ts";
 import { findRevertedDifferences } from "./drift-descriptions.ts";
@@ -149,7 +154,7 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
       ? run + (doubt || " for the first time")
       : withReason(role === "handler" ? run : `${run} again`, why);
   const condition = describeGuards(change);
-  return `${text}${condition && `, ${condition}`}`;
+  return `${text}${condition && `, ${condition}`}${tense === "past" ? "" : describeEarlierRun(change)}`;
 }
 
 const describeGuards = ({ role, type, after }: PlannedChange): string =>

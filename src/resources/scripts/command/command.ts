@@ -70,7 +70,15 @@ export const commandKind = defineStep({
     },
   },
   plan: {
-    modify: condition.modifyPlan,
+    modify(request) {
+      const { diff } = request;
+      const guards = ["creates", "unless"] as const;
+      // Without its guard, a command whose work is done would otherwise look like one that `only_if` has postponed.
+      const isConfirmed = diff.prior("only_if") === null && guards.some((name) => diff.prior(name) !== null);
+      if (isConfirmed && diff.prior("ran") === false && guards.every((name) => diff.get(name) === null))
+        diff.setNew("ran", true);
+      condition.modifyPlan(request);
+    },
     checksHost: false,
     // The user account is optional at plan time, because `creates`, `unless` or `only_if` may skip the command.
     needs: ({ planned }) => requireAccounts(planned, "user", "user").map(asOptional),

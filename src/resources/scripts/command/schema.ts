@@ -71,7 +71,8 @@ export const commandStepSettings = {
   }),
   ran: bool({
     computed: true,
+    hostEffect: false,
     description:
-      "Whether the command has run. It is false if `creates`, `unless` or `only_if` caused the command to be skipped.",
+      "Whether the command has run. It is false if `creates`, `unless` or `only_if` caused the command to be skipped. It becomes true if you remove a `creates` or `unless` that showed the work to be done.",
   }),
 };
