@@ -254,6 +254,7 @@ export function removeKind(type: string): void {
 export {
   findEffectiveRule,
   type FirewallRule,
+  isBlocking,
   parseRule as parseFirewallRule,
   ruleFromSettings,
   rulesOverlap,

@@ -3,6 +3,7 @@
 import {
   type FirewallRule,
   findEffectiveRule,
+  isBlocking,
   parseFirewallRule,
   withPositions,
 } from "../../resources/index.ts";
@@ -80,13 +81,11 @@ function getSshPorts(resources: readonly ResourceChange[], defaults: JsonObject)
  * is unknown, so the port counts as open if any source network is allowed.
  */
 function findBlockingRule(rules: readonly FirewallRule[], port: number): FirewallRule | undefined {
-  const clients = rules.flatMap(({ action, source }) =>
-    action === "allow" ? (source?.split("/")[0] ?? []) : [],
-  );
+  const clients = rules.flatMap((rule) => (isBlocking(rule) ? [] : (rule.source?.split("/")[0] ?? [])));
   const deciding = [arbitraryClientAddress, ...clients].map((client) =>
     findEffectiveRule(rules, port, client),
   );
-  return deciding.some((rule) => rule?.action === "allow") ? undefined : deciding[0];
+  return deciding.some((rule) => rule !== undefined && !isBlocking(rule)) ? undefined : deciding[0];
 }
 
 /**

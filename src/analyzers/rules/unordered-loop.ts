@@ -1,5 +1,5 @@
 /** @module The `unordered-loop` rule reports `for_each` on objects whose order on the host changes their effect. */
-import { parseFirewallRule, rulesOverlap } from "../../resources/index.ts";
+import { isBlocking, parseFirewallRule, rulesOverlap } from "../../resources/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { ResourceChange } from "../analyzer.ts";
 import {
@@ -143,12 +143,7 @@ const editsConflict =
 
 const firewallRulesConflict: ConflictCheck = (a, b) => {
   const [x, y] = [readFirewallRule(a), readFirewallRule(b)];
-  return (
-    x !== undefined &&
-    y !== undefined &&
-    (x.action === "allow") !== (y.action === "allow") &&
-    rulesOverlap(x, y)
-  );
+  return x !== undefined && y !== undefined && isBlocking(x) !== isBlocking(y) && rulesOverlap(x, y);
 };
 
 const listsOverlap = (a: readonly unknown[], b: readonly unknown[]): boolean =>

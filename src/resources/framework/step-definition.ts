@@ -200,8 +200,9 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
   readonly followUp?: FollowUpHooks<S, NoInfer<F>>;
   /**
    * Returns whether the managed object exists. Return false if only its container exists, such as a file without the
-   * managed line, or if a different object is in its place. A step with `state = "absent"` counts as existing. Default:
-   * true.
+   * managed line, or if a different object is in its place. A step with `state = "absent"` counts as existing. So does
+   * an object with a value that the settings cannot express, because Conn3x would otherwise delete it with the step.
+   * Default: true.
    */
   readonly exists?: (request: ExistsRequest<S, NoInfer<F>>) => boolean;
   /**

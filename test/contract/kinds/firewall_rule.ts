@@ -12,6 +12,7 @@ export const contract: KindContract = {
     [{ port: "90-80" }, "port"],
     [{ port: "65536" }, "port"],
     [{ port: null }, "port"],
+    [{ port: null, action: "limit" }, "port"],
     [{ protocol: "icmp" }, "protocol"],
     [{ port: null, protocol: "udp" }, "protocol"],
     [{ source: "10.0.0.1/8" }, "source"],

@@ -54,8 +54,8 @@ describeLab("diagnostic codes of firewall rules", () => {
       detail: "ufw also allows",
     });
     triggers("firewall_rule", "port-remains-open", {
-      when: "a rate limit allows the port",
-      setUp: "ufw limit 2222/tcp",
+      when: "a rate limit for both protocols allows the port",
+      setUp: "ufw limit 2222",
       settings: 'port = "2222"; backend = "ufw"; state = "absent"',
       detail: "ufw also allows 2222/tcp",
     });

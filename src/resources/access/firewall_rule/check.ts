@@ -28,6 +28,7 @@ import {
   findEffectiveRule,
   formatMatch,
   hasRule,
+  isBlocking,
   isCatchAll,
   parseRule,
   ruleFromSettings,
@@ -54,7 +55,7 @@ export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSetting
         'The setting "protocol" requires "port". To match all ports of the protocol, set port = "1-65535".',
       ),
     ];
-  if (isCatchAll(rule) && rule.action === "allow")
+  if (isCatchAll(rule) && !isBlocking(rule))
     return [
       errorAt(
         "port",
@@ -80,6 +81,17 @@ export function checkZone(config: Config<FirewallSelection>): readonly Diagnosti
       ),
     ];
   return [];
+}
+
+/** Returns an error at `setting` if a rule has an action that the host's firewall does not support. */
+export function checkActions(
+  setting: string,
+  rules: readonly FirewallRule[],
+  facts: FirewallFacts | null,
+): Problems {
+  if (facts === null || facts.backend === "ufw" || rules.every(({ action }) => action !== "limit")) return [];
+  const detail = `Only ufw supports the action "limit", but this step configures ${facts.backend}. Use "allow" instead.`;
+  return [errorAt(setting, "conflicting-settings", "Conflicting settings", detail)];
 }
 
 export function firewallNotFoundError(planned: Planned<FirewallSelection>): Diagnostic {
@@ -136,12 +148,13 @@ function warnIfPortStaysOpen(
   facts: FirewallFacts | null,
   context?: PlanContext,
 ): readonly Diagnostic[] {
-  if (facts === null || rule.action !== "allow") return [];
+  if (facts === null || isBlocking(rule)) return [];
   const { stored, implied } = facts.firewall;
   const remaining = stored.filter(
     (one) => formatMatch(one) !== formatMatch(rule) && !context?.removals.named.has(formatMatch(one)),
   );
-  if (findCoveringRule([...remaining, ...implied], rule)?.action !== "allow") return [];
+  const covering = findCoveringRule([...remaining, ...implied], rule);
+  if (covering === undefined || isBlocking(covering)) return [];
   const detail = `${facts.backend} also allows ${formatMatch(rule)} through a service, a profile or a broader rule, which this step does not remove. To close the port, set action = "deny" instead of state = "absent".`;
   return [warningAt("state", "port-remains-open", "Port remains open", detail)];
 }
@@ -201,7 +214,7 @@ function warnAboutLoginPort(
   const plannedPorts = [...(provided?.("conn3x_sshd") ?? [])].map(Number).filter(Number.isInteger);
   const serverPort = plannedPorts.includes(currentPort) ? currentPort : (plannedPorts[0] ?? currentPort);
   const isRefused = (rules: readonly FirewallRule[]) =>
-    (findEffectiveRule(rules, serverPort, clientAddress)?.action ?? "allow") !== "allow";
+    isBlocking(findEffectiveRule(rules, serverPort, clientAddress));
   const plannedMatch = formatMatch(ruleFromSettings(planned));
   const earlier = [...(provided?.(firewallRuleType) ?? [])]
     .map(parseRule)

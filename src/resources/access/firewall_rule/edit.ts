@@ -11,7 +11,7 @@ import {
   script,
 } from "../../framework/index.ts";
 import type { FirewallRuleEdit, FirewallSnapshot } from "./firewall.ts";
-import { type FirewallRule, formatMatch, formatRule, hasRule, ruleFromSettings } from "./rule.ts";
+import { type FirewallRule, formatMatch, formatRule, hasRule, isBlocking, ruleFromSettings } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
 /**
@@ -81,8 +81,7 @@ export function buildEditOperations(
     ...(add ? [add] : []),
     ...firewall.stored.filter((rule) => !running.has(formatRule(rule))),
   ];
-  const blocksMoreTraffic =
-    rulesToLoad.some(({ action }) => action !== "allow") || remove.some(({ action }) => action === "allow");
+  const blocksMoreTraffic = rulesToLoad.some(({ action }) => action !== "allow") || !remove.every(isBlocking);
   const change: Operation = blocksMoreTraffic
     ? { do: "trial", change: lines([script`set -e`, save, apply]), undo, purpose }
     : { do: "script", script: lines([script`set -e`, apply]), purpose, dedicatedChannel: true };

@@ -27,6 +27,7 @@ import {
   unconfirmedChangeLock,
 } from "../../framework/index.ts";
 import {
+  checkActions,
   checkRule,
   checkRulePlan,
   firewallNotFoundError,
@@ -95,6 +96,8 @@ step "close_the_rest" {
     },
     onFailure: reportUnreadableFirewall,
   },
+  preconditions: ({ known, facts }) =>
+    known && !isDesiredAbsent(known) ? checkActions("action", [ruleFromSettings(known)], facts) : [],
   plan: {
     modify: planInSync,
     check: checkRulePlan,

@@ -5,7 +5,11 @@
 
 import { definiteValue, formatIpAddress, type MaybeUnknown, parseIpAddress } from "../../framework/index.ts";
 
-export type FirewallRuleAction = "allow" | "deny" | "reject";
+export type FirewallRuleAction = "allow" | "limit" | "deny" | "reject";
+
+/** Checks whether a rule refuses the connections that it matches. Without a rule, a connection is accepted. */
+export const isBlocking = (rule: FirewallRule | undefined): boolean =>
+  rule?.action === "deny" || rule?.action === "reject";
 
 export interface FirewallRule {
   readonly action: FirewallRuleAction;
@@ -63,7 +67,7 @@ export const formatRule = (rule: FirewallRule): string => `${rule.action} ${form
  */
 export function parseRuleSettings(text: string): Partial<FirewallRule> {
   const groups =
-    /^(?:(?<action>allow|deny|reject) )?(?:all|(?<port>[\d-]+)(?:\/tcp|\/(?<protocol>\w+))?)(?: from (?<source>\S+))?$/.exec(
+    /^(?:(?<action>allow|limit|deny|reject) )?(?:all|(?<port>[\d-]+)(?:\/tcp|\/(?<protocol>\w+))?)(?: from (?<source>\S+))?$/.exec(
       text,
     )?.groups;
   return groups === undefined ? { port: text } : { ...groups };
@@ -118,13 +122,15 @@ export const isSameList = (a: readonly FirewallRule[], b: readonly FirewallRule[
 
 /**
  * Returns a number that is higher for rules that are evaluated first. Longer source prefixes rank highest. Ties are
- * broken by port (a single port, then a range, then all ports), and then by action (blocking before allowing). The
+ * broken by port (a single port, then a range, then all ports), and then by action (blocking, limiting, allowing). The
  * rules of the ordered list rank above all of these.
  */
 export function getPrecedence({ action, port, source, position }: FirewallRule): number {
   if (position !== undefined) return listPrecedence - position;
   const byPort = port === undefined ? 0 : port.includes("-") ? 1 : 2;
-  return ((parseNetwork(source ?? "")?.prefix ?? 0) * 3 + byPort) * 2 + (action === "allow" ? 0 : 1);
+  // The result is also a firewalld priority, which must be an integer, but only ufw has limit rules.
+  const byAction = { allow: 0, limit: 0.5, deny: 1, reject: 1 }[action];
+  return ((parseNetwork(source ?? "")?.prefix ?? 0) * 3 + byPort) * 2 + byAction;
 }
 
 export const sortByPrecedence = (rules: readonly FirewallRule[]): readonly FirewallRule[] =>
@@ -188,15 +194,16 @@ export const actionByVerdict: Readonly<Record<string, FirewallRuleAction>> = {
   reject: "reject",
 };
 
-export const verdictByAction: Readonly<Record<FirewallRuleAction, string>> = {
+/** Maps actions to netfilter verdicts. `limit` has none, because ufw implements it with several rules. */
+export const verdictByAction: Readonly<Partial<Record<FirewallRuleAction, string>>> = {
   allow: "accept",
   deny: "drop",
   reject: "reject",
 };
 
-/** Describes how deleting a rule weakens its host. Deleting an allow rule never does. */
+/** Describes how deleting a rule weakens its host. Deleting a rule that opens a port never does. */
 export function describeLostRule(rule: FirewallRule): readonly string[] {
-  if (rule.action === "allow") return [];
+  if (!isBlocking(rule)) return [];
   return isCatchAll(rule)
     ? ["The firewall no longer denies connections by default, which opens every port."]
     : ["A firewall rule no longer blocks a port or an address."];

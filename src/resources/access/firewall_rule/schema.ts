@@ -45,13 +45,13 @@ export const firewallRuleSettings = {
     check: validateSource,
     equivalent: (a, b) => normaliseNetwork(a) === normaliseNetwork(b),
   }),
-  action: oneOf(["allow", "deny", "reject"], {
+  action: oneOf(["allow", "limit", "deny", "reject"], {
     optional: true,
     observed: true,
     inheritsHostValue: true,
     default: "allow",
     description:
-      "The action for matching connections. `allow` (default) accepts them, `deny` silently drops the packets, and `reject` refuses them with an error response.",
+      "The action for matching connections. `allow` (default) accepts them, `deny` silently drops the packets, and `reject` refuses them with an error response. `limit` requires ufw, and accepts them unless their address has opened six or more connections within 30 seconds.",
   }),
   state: {
     ...presence("the rule for this port and source is removed, even if Conn3x did not create it."),

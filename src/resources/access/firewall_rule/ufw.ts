@@ -25,8 +25,13 @@ import ufwQuery from "./ufw.sh";
 interface UfwStatusLine {
   /** The incoming firewall rules in this ufw entry. An entry with several ports has one rule per port. */
   readonly rules: readonly FirewallRule[];
-  /** Whether the entry is a single simple rule, without a profile, interface, destination, rate limit or logging. */
+  /**
+   * Whether the entry matches one port and source, without a profile, interface or destination. ufw identifies an entry
+   * by the traffic that it matches, so its action, logging and comment make no difference.
+   */
   readonly isPlain: boolean;
+  /** The entry's logging option, `log` or `log-all`. An update keeps it, and a deletion must name it. */
+  readonly log: string | undefined;
   /** Whether the entry belongs to the ordered list, in which case it is not plain. */
   readonly isListed: boolean;
 }
@@ -147,12 +152,13 @@ function replaceList(
     rules: [rule],
     isPlain,
     isListed,
+    log,
   } of entries) {
     const index = isListed ? rules.findIndex((one) => isSameList([one], [rule!])) : -1;
     // ufw allows only one rule for the same traffic, so the list takes the place of such a rule.
     const isDuplicate = isPlain && rules.some((one) => formatMatch(one) === formatMatch(rule!));
     if (isDuplicate || (isListed && index <= Math.max(-1, ...remaining)))
-      commands.push(script`ufw delete ${toUfwArguments(rule!, anywhere)}`);
+      commands.push(script`ufw delete ${toUfwArguments(rule!, anywhere, log)}`);
     else remaining.push(index);
   }
   for (const [index, rule] of rules.entries()) {
@@ -167,6 +173,10 @@ function replaceList(
 
 const listPlainRules = ({ entries }: UfwRulesForIpVersion): readonly FirewallRule[] =>
   entries.flatMap(({ rules, isPlain }) => (isPlain ? rules : []));
+
+/** Returns the plain entry for the same port and source as a rule. ufw stores at most one. */
+const findEntry = ({ entries }: UfwRulesForIpVersion, rule: FirewallRule): UfwStatusLine | undefined =>
+  entries.find(({ rules, isPlain }) => isPlain && formatMatch(rules[0]!) === formatMatch(rule));
 
 const selectFamilies = (
   families: readonly UfwRulesForIpVersion[],
@@ -185,7 +195,7 @@ function parseEntries(file: readonly string[]): readonly UfwStatusLine[] {
       .replace(/ comment=.*/, "")
       .split(" ")
       .slice(3);
-    const action = verb.split("_")[0]!.replace("limit", "allow") as FirewallRuleAction;
+    const [action, log] = verb.split("_") as [FirewallRuleAction, string?];
     const isIncoming = rest.at(-1)?.startsWith("in") === true && !verb.startsWith("route:");
     const rules = (isIncoming ? ports.split(",") : []).map((port) => ({
       action,
@@ -193,8 +203,7 @@ function parseEntries(file: readonly string[]): readonly UfwStatusLine[] {
       protocol: protocol === "any" ? "tcp" : protocol,
       source: source.endsWith("/0") ? undefined : normaliseNetwork(source),
     }));
-    const hasNoExtras =
-      verb === action && rest.join() === "in" && destination.endsWith("/0") && sourcePort === "any";
+    const hasNoExtras = rest.join() === "in" && destination.endsWith("/0") && sourcePort === "any";
     const isPlain =
       hasNoExtras &&
       rules.length === 1 &&
@@ -208,6 +217,7 @@ function parseEntries(file: readonly string[]): readonly UfwStatusLine[] {
       rules: [...(entries.get(key)?.rules ?? []), ...own],
       isPlain: isPlain && !isListed,
       isListed,
+      log,
     });
   }
   return [...entries.values()];
@@ -215,14 +225,14 @@ function parseEntries(file: readonly string[]): readonly UfwStatusLine[] {
 
 function parseIptablesRule(line: string): readonly FirewallRule[] {
   const [, source, protocol, port, target] =
-    /^-A \S+ (?:-s (\S+) )?(?:-p (tcp|udp) -m \w+ --dports? ([\d:]+) )?-j (ACCEPT|DROP|REJECT)\b/.exec(
+    /^-A \S+ (?:-s (\S+) )?(?:-p (tcp|udp) -m \w+ --dports? ([\d:]+) )?-j (ACCEPT|DROP|REJECT|ufw6?-user-limit-accept)\b/.exec(
       line,
     ) ?? [];
   return target === undefined
     ? []
     : [
         {
-          action: actionByVerdict[target.toLowerCase()]!,
+          action: actionByVerdict[target.toLowerCase()] ?? "limit",
           port: port?.replace(":", "-"),
           protocol,
           source: source && normaliseNetwork(source),
@@ -233,8 +243,10 @@ function parseIptablesRule(line: string): readonly FirewallRule[] {
 const toUfwArguments = (
   { action, port, protocol, source }: FirewallRule,
   anywhere = "any",
+  log?: string,
 ): readonly string[] => [
   action,
+  ...(log === undefined ? [] : [log]),
   "from",
   source ?? anywhere,
   ...(port === undefined ? [] : ["to", "any", "port", port.replace("-", ":"), "proto", protocol!]),
@@ -250,22 +262,30 @@ function addRule(rule: FirewallRule, families: readonly UfwRulesForIpVersion[]):
     const index = family.entries.findIndex(({ rules }) =>
       rules.some((other) => getPrecedence(other) < getPrecedence(rule)),
     );
-    // If ufw already has a rule for the same port and source, it updates that rule's action in place, so `insert` is
-    // not needed.
-    const isInserted =
-      index >= 0 && !listPlainRules(family).some((other) => formatMatch(other) === formatMatch(rule));
+    const old = findEntry(family, rule);
+    // ufw updates an existing entry in place, so the entry only moves if a less specific one precedes it.
+    const isInserted = index >= 0 && (old === undefined || index < family.entries.indexOf(old));
     const number = index + 1 + (family === families[0] ? 0 : families[0]!.entries.length);
-    return { anywhere: family.anywhere, insert: isInserted ? ["insert", String(number)] : [] };
+    return { anywhere: family.anywhere, old, insert: isInserted ? ["insert", String(number)] : [] };
   });
-  if (insertions.every(({ insert }) => insert.length === 0)) return [script`ufw ${toUfwArguments(rule)}`];
+  if (insertions.every(({ insert, old }) => insert.length === 0 && old?.log === undefined))
+    return [script`ufw ${toUfwArguments(rule)}`];
   // The IPv6 entry is inserted first, because inserting an IPv4 entry renumbers the IPv6 entries.
   return insertions
     .toReversed()
-    .map(({ anywhere, insert }) => script`ufw ${[...insert, ...toUfwArguments(rule, anywhere)]}`);
+    .flatMap(({ anywhere, old, insert }) => [
+      ...(old && insert.length > 0
+        ? [script`ufw delete ${toUfwArguments(old.rules[0]!, anywhere, old.log)}`]
+        : []),
+      script`ufw ${[...insert, ...toUfwArguments(rule, anywhere, old?.log)]}`,
+    ]);
 }
 
-const removeRule = (rule: FirewallRule): Script =>
-  isCatchAll(rule) ? script`ufw default allow incoming` : script`ufw delete ${toUfwArguments(rule)}`;
+function removeRule(rule: FirewallRule, families: readonly UfwRulesForIpVersion[]): readonly Script[] {
+  if (isCatchAll(rule)) return [script`ufw default allow incoming`];
+  const logs = families.flatMap((family) => findEntry(family, rule) ?? []).map(({ log }) => log);
+  return [...new Set(logs)].map((log) => script`ufw delete ${toUfwArguments(rule, "any", log)}`);
+}
 
 function buildChange(
   { add, remove }: FirewallRuleEdit,
@@ -275,7 +295,9 @@ function buildChange(
   const commands = [
     ...(isStale ? [script`ufw reload`] : []),
     ...(add === undefined ? [] : addRule(add, families)),
-    ...remove.filter((rule) => add === undefined || formatMatch(rule) !== formatMatch(add)).map(removeRule),
+    ...remove
+      .filter((rule) => add === undefined || formatMatch(rule) !== formatMatch(add))
+      .flatMap((rule) => removeRule(rule, families)),
     ...(add !== undefined && isCatchAll(add) && !isActive ? [enableScript] : []),
   ];
   return withRollback(commands, isActive);

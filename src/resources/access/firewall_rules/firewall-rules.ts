@@ -26,6 +26,7 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import {
+  checkActions,
   checkZone,
   duplicateUfwRuleError,
   firewallNotFoundError,
@@ -40,6 +41,7 @@ import {
   findEffectiveRule,
   formatMatch,
   formatRule,
+  isBlocking,
   parseRule,
   withPositions,
 } from "../firewall_rule/rule.ts";
@@ -104,6 +106,7 @@ export const firewallRulesKind = defineStep({
     },
     onFailure: reportReadFailure("rule list"),
   },
+  preconditions: ({ planned, facts }) => checkActions("rules", parseRules(planned.rules), facts),
   plan: {
     modify({ diff }) {
       const drift = diff.config(at("drift"));
@@ -118,6 +121,8 @@ export const firewallRulesKind = defineStep({
       else diff.setNew("in_sync", true);
     },
     check: checkListPlan,
+    sideEffects: ({ known, facts }) =>
+      known && { text: describeReplacedRules(parseRules(known.rules), facts) },
   },
   apply({ desired, facts }) {
     if (desired.in_sync === false) return [];
@@ -155,6 +160,22 @@ function replaceList(list: OrderedRuleList, rules: readonly FirewallRule[]): rea
   return [{ do: "trial", change, undo, purpose: "replace the ordered firewall rules" }, ...store];
 }
 
+/** Returns the plan notes for the ufw rules that the list replaces. They omit the ports and sources, which may be sensitive. */
+function describeReplacedRules(
+  rules: readonly FirewallRule[],
+  { backend, firewall }: FirewallFacts,
+): readonly string[] {
+  if (backend !== "ufw") return [];
+  return rules.flatMap((rule, index) => {
+    const old = firewall.stored.find((other) => formatMatch(other) === formatMatch(rule));
+    return old
+      ? [
+          `replaces an existing ${old.action} rule with rule ${index + 1}, and removing the step does not restore it`,
+        ]
+      : [];
+  });
+}
+
 function checkListPlan({
   planned,
   known,
@@ -179,7 +200,7 @@ function checkListPlan({
   const port = connection?.serverPort ?? context?.login?.port;
   const isBlocked = (list: readonly FirewallRule[]) =>
     port !== undefined &&
-    (findEffectiveRule([...list, ...others], port, connection?.clientAddress)?.action ?? "allow") !== "allow";
+    isBlocking(findEffectiveRule([...list, ...others], port, connection?.clientAddress));
   return [
     ...(firewall.caveat === undefined || rules.length === 0
       ? []
