@@ -24,7 +24,7 @@ const files: Readonly<Record<string, string>> = {
 };
 
 describeLab("units", () => {
-  const { host, apply, problem, made, planProblems, driver, ssh } = createKindFixture();
+  const { host, apply, problem, made, settled, planProblems, driver, ssh } = createKindFixture();
   const must = (script: string) => host().must(script);
   beforeAll(async () => {
     const written = Object.entries(files).map(([path, text]) => `cat >${path} <<'END'\n${text}\nEND`);
@@ -92,17 +92,39 @@ systemd-run --unit=passing sleep 1000`,
     expect(await planProblems("service_action", { ...action, action: "restart" })).toEqual([]);
   });
 
-  test("masks, unmasks, enables and disables a unit through an alias", async () => {
+  test("enables and disables a unit through an alias", async () => {
     const showState = "systemctl show -p UnitFileState --value vendor";
     for (const [settings, state] of [
       [{ enabled: true }, "enabled"],
       [{ enabled: false }, "disabled"],
-      [{ masked: true }, "masked"],
-      [{ masked: false }, "disabled"],
     ] as const) {
       await made("service", { name: "its-name", ...settings });
       expect(await must(showState)).toBe(`${state}\n`);
     }
+  });
+
+  test.each([
+    ["ctrl-alt-del.target", "reboot.target"],
+    ["its-name", "vendor"],
+  ])("masks only the alias %s, and not %s", async (name, unit) => {
+    const showStates = () => must(`systemctl show -p LoadState --value ${name} ${unit} | xargs`);
+    const stored = await settled("service", { name, masked: true });
+    expect(await showStates()).toBe("masked loaded\n");
+    await settled("service", { name, masked: false }, stored);
+    expect(await showStates()).toBe("loaded loaded\n");
+  });
+
+  test("unmasks a unit through an alias", async () => {
+    await must("systemctl mask reboot.target");
+    await settled("service", { name: "ctrl-alt-del.target", masked: false });
+    expect(await must("systemctl show -p LoadState --value reboot.target")).toBe("loaded\n");
+  });
+
+  test("the plan refuses to mask an alias whose link is in the place of the mask", async () => {
+    expect((await host().exec("systemctl mask other")).stderr).toContain("already exists");
+    expect(await planProblems("service", { name: "other", masked: true })).toMatchObject([
+      { code: "service-masking-unsupported", detail: expect.stringContaining("alias of own.service") },
+    ]);
   });
 
   describe("an alias that disabling its unit deletes", () => {

@@ -15,14 +15,15 @@ import { isDown } from "./start-failure-reason.ts";
 
 interface ErrorDetailsRequest {
   readonly facts: ServiceFacts;
-  readonly settings: Pick<Planned<ServiceSettings>, "name" | "running" | "enabled">;
+  readonly settings: Pick<Planned<ServiceSettings>, "name" | "running" | "enabled"> &
+    Partial<Pick<Planned<ServiceSettings>, "masked">>;
   readonly purpose: ReadPurpose;
 }
 
 /**
  * An extra query that gathers details for error messages. If a service died after the apply, it reads the exit status
- * and logs. If a unit cannot be enabled, it reads the unit's `Also=` setting. Before a unit is disabled through an
- * alias, it checks whether that deletes the alias.
+ * and logs. If a unit cannot be enabled, it reads the unit's `Also=` setting. Before an alias is disabled or
+ * masked, it checks whether the alias is a link in `/etc`.
  */
 export const errorDetails = {
   buildProbe({ facts, settings, purpose }: ErrorDetailsRequest): Probe | undefined {
@@ -33,7 +34,9 @@ export const errorDetails = {
       return script && { type: "script", script, hidesResponse: true };
     }
     if (!isPlanRead(purpose) && purpose !== "act") return undefined;
-    if (settings.enabled === false && enabled && isAlias(settings.name, facts)) {
+    const disables = settings.enabled === false && enabled;
+    const masks = settings.masked === true && !facts.masked;
+    if ((disables || masks) && isAlias(settings.name, facts)) {
       const script = system?.queryAlias?.(settings.name);
       return script && { type: "script", script };
     }
@@ -51,7 +54,7 @@ export const errorDetails = {
     const text = response.stdout.toString("utf8");
     // The last-run query returns properties, whereas the `Also=` query returns a list of unit names.
     if (/^ExecMainCode=|^ConditionResult=/m.test(text)) return { ...facts, lastRun: text };
-    if (text.startsWith("alias\n")) return { ...facts, losesAlias: true };
+    if (text.startsWith("alias\n")) return { ...facts, isLocalAlias: true };
     return { ...facts, also: text.split(/\s+/).filter((name) => name !== "") };
   },
 };

@@ -11,10 +11,10 @@ export interface ServiceFacts {
    */
   readonly id?: string;
   /**
-   * Whether the configured name is an alias that `systemctl disable` deletes. It is read only if the step has to disable
-   * the service.
+   * Whether the configured name is an alias with a link in `/etc`, which `systemctl disable` deletes and `systemctl mask`
+   * refuses to replace. It is read only if the step has to disable or mask the service.
    */
-  readonly losesAlias?: true;
+  readonly isLocalAlias?: true;
   readonly exists: boolean;
   /**
    * The most similar unit name on the host, for a "did you mean" hint. It is set only if the service does not exist.

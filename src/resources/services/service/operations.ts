@@ -79,7 +79,15 @@ function findPreconditionError(
       detail: `${name} cannot be enabled because ${explainCannotEnable(facts)}. Remove "enabled" from this step.`,
     };
   }
-  if (desired.enabled === false && facts.losesAlias === true && desired.isRemoval !== true) {
+  if (desired.masked === true && facts.isLocalAlias === true) {
+    return {
+      attribute: "name",
+      code: "service-masking-unsupported",
+      summary: "Service masking is not supported",
+      detail: `${name} is an alias of ${facts.id}, and systemd does not replace its link in /etc/systemd/system with a mask. To mask only the alias, delete that link on the host first. To prevent every start of ${facts.id}, use that name instead.`,
+    };
+  }
+  if (desired.enabled === false && facts.isLocalAlias === true && desired.isRemoval !== true) {
     return {
       attribute: "name",
       code: "service-alias-not-disableable",

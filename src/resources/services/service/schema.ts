@@ -23,7 +23,7 @@ export const serviceSettings = {
     computed: true,
     observed: true,
     description:
-      "Whether the service is masked, which prevents it from being started. Masking requires systemd. If unset, the service is neither masked nor unmasked.",
+      "Whether the service is masked, which prevents it from being started. Masking requires systemd. As with `systemctl mask`, masking an alias does not mask the unit behind it. A mask stays if the step is removed, so set this to `false` to remove it. If unset, the service is neither masked nor unmasked.",
   }),
   on_remove: onRemoveKeepByDefault("the service is stopped and disabled"),
 };

@@ -61,9 +61,8 @@ export const serviceKind = defineStep({
         ...claimUnitState(name, settings),
       ];
     },
-    pathClaims({ settings, realNames }) {
-      if (settings.masked !== true) return [];
-      const name = realNames?.[settings.name] ?? settings.name;
+    pathClaims({ settings: { name, masked } }) {
+      if (masked !== true) return [];
       const hasType = /\.(?:service|socket|timer|mount|automount|swap|target|path|slice)$/.test(name);
       // A mask takes the place of the unit file (systemctl(1)).
       const path = `${unitDirectory}/${name}${hasType ? "" : ".service"}`;

@@ -313,7 +313,9 @@ ${verifyStaysUp(unit)}`,
       ? enableAndStart(unit, facts)
       : undefined,
   disable: withCanonicalName("disable"),
-  mask: withCanonicalName("mask"),
+  // Masking an alias such as ctrl-alt-del.target must leave its unit, reboot.target, usable.
+  mask: (unit) => script`systemctl mask -- ${unit}`,
+  // A masked alias is its own canonical name. Any other alias is masked only because its unit is.
   unmask: withCanonicalName("unmask"),
 };
 
