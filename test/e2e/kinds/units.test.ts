@@ -148,6 +148,21 @@ systemctl enable --now logger`);
     });
   });
 
+  test("moves the enabled instances of a template to its new WantedBy", async () => {
+    const template = (target: string) => ({
+      name: "pool@.service",
+      content: `[Service]\n${sleeps}\n[Install]\nWantedBy=${target}\n`,
+    });
+    const stored = await made("systemd_unit", template("multi-user.target timers.target"));
+    await must(String.raw`systemctl enable pool@a 'pool@b\x2dc' pool@masked
+systemctl mask pool@masked; systemctl start pool@disabled`);
+    await settled("systemd_unit", template("graphical.target"), stored);
+    expect(await must("cd /etc/systemd/system; ls -d */pool@* | grep -v masked")).toBe(
+      "graphical.target.wants/pool@a.service\ngraphical.target.wants/pool@b\\x2dc.service\n",
+    );
+    expect(await must("systemctl show -p Wants graphical.target")).toContain("pool@a.service");
+  });
+
   test("a handler reports a missing service on a host with SysV init", async () => {
     await must("mount -t tmpfs none /run/systemd");
     onTestFinished(async () => void (await must("umount /run/systemd")));

@@ -13,7 +13,7 @@ import {
   writeText,
 } from "../../framework/index.ts";
 import { reloadUnitsIfChanged } from "../service/daemon-reload-check.ts";
-import { loadableName, type UnitFacts, unitDirectory } from "./facts.ts";
+import { isTemplate, loadableName, type UnitFacts, unitDirectory } from "./facts.ts";
 
 /**
  * Returns an error if the unit files cannot be written, because systemd is not running or one of the files is a
@@ -81,6 +81,24 @@ export const reloadIfStale = (unit: string): Operation =>
   slowScript("reload the systemd configuration", reloadUnitsIfChanged(loadableName(unit)), {
     isContained: true,
   });
+
+/**
+ * Returns an operation that recreates the links of a unit from its `[Install]` section. For a template, it does so for
+ * each enabled instance, because re-enabling the template itself would disable them all.
+ */
+export function reenableUnit(unit: string): Operation {
+  if (!isTemplate(unit)) return slowScript(`re-enable ${unit}`, script`systemctl reenable -- ${unit}`);
+  const [prefix = "", suffix = ""] = unit.split("@");
+  return slowScript(
+    `re-enable the instances of ${unit}`,
+    script`for link in ${unitDirectory}/*/${prefix}@?*${suffix}; do
+  if [ -L "$link" ] && [ "$(systemctl is-enabled -- "\${link##*/}")" = enabled ]; then
+    systemctl reenable --no-reload -- "\${link##*/}" || exit
+  fi
+done
+systemctl daemon-reload`,
+  );
+}
 
 /**
  * Returns an operation that stops and disables units, and then removes their files. A unit that a package also provides

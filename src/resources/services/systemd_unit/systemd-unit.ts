@@ -26,7 +26,6 @@ import {
   reportReadFailure,
   type Stored,
   script,
-  slowScript,
   suggestName,
   type ValidateRequest,
   warningAt,
@@ -40,6 +39,7 @@ import { changeService, checkService, detectServiceStart } from "../service/oper
 import { isTemplate, type UnitFacts, unitDirectory, unitFacts } from "./facts.ts";
 import {
   checkUnitFiles,
+  reenableUnit,
   reloadIfStale,
   reloadUnits,
   removeUnits,
@@ -249,9 +249,9 @@ function installUnit({
     );
   } else if (prior !== undefined && !editsOnlyState(changing?.changes)) operations.push(reloadIfStale(name));
   else if (prior === undefined && isUnloadedDropIn(desired, unit!)) operations.push(reloadUnits);
-  const staysEnabled = desired.drop_in === null && unit!.enabled && desired.enabled !== false;
-  if (staysEnabled && extractInstallSettings(content) !== extractInstallSettings(getFileText(file!)))
-    operations.push(slowScript(`re-enable ${name}`, script`systemctl reenable -- ${name}`));
+  const mayStayEnabled = isTemplate(name) ? unit!.exists : unit!.enabled && desired.enabled !== false;
+  const changesLinks = extractInstallSettings(content) !== extractInstallSettings(getFileText(file!));
+  if (desired.drop_in === null && mayStayEnabled && changesLinks) operations.push(reenableUnit(name));
   return [...operations, ...changeService(serviceState(desired), predictUnitFacts(desired, unit!), prior)];
 }
 
