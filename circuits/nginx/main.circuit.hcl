@@ -42,12 +42,13 @@ circuit "nginx" {
       action = "reload"
     }
 
-    # Check each port, because a reload reports success even if another program is using the port.
+    # Check each port, because a reload reports success even if another program is using the port. Count the
+    # sockets, because nginx holds those that it could bind for a few seconds before it abandons the reload.
     dynamic "verify" {
       for_each = local.ports
       content {
         wait_for {
-          command = "ss -Hltnp sport = :${verify.value} | grep -q nginx || { echo 'nginx is not listening on port ${verify.value}. Check whether another program uses it.' >&2; exit 1; }"
+          command = "[ $(ss -Hltnp sport = :${verify.value} | grep -c nginx) -ge ${length(local.addresses)} ] || { echo 'nginx is not listening on port ${verify.value}. Check whether another program uses it.' >&2; exit 1; }"
           timeout = 30
         }
       }

@@ -7,12 +7,12 @@ import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createLabProject } from "./lab-project.ts";
 
-describeLab("conn3x//haproxy", { timeout: 600_000 }, () => {
+describeLab("port conflicts", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
   const engines = [["the embedded engine", undefined] as const, ...withTitles(findEngines())];
 
   test.each(engines.map(([title, engine], index) => [title, engine, 8000 + index] as const))(
-    "%s converges after a port conflict",
+    "HAProxy converges under %s",
     async (_, engine, port) => {
       const [host] = lab.hosts;
       const project = createLabProject(mkdtempSync(join(tmpdir(), "conn3x-conflict-")), lab.lab);
@@ -41,4 +41,30 @@ describeLab("conn3x//haproxy", { timeout: 600_000 }, () => {
       await project.expectSettled(...option);
     },
   );
+
+  test("nginx converges after it could bind its new port only for IPv6", async () => {
+    const [host] = lab.hosts;
+    const project = createLabProject(mkdtempSync(join(tmpdir(), "conn3x-conflict-")), lab.lab);
+    onTestFinished(() => rmSync(project.directory, { recursive: true, force: true }));
+    const configure = (port: number) =>
+      project.write(
+        "main.circuit.hcl",
+        `circuit "web" {
+          hosts = { web1 = { address = "${host.address}", user = "deploy", become = true } }
+          module "nginx" {
+            source = "conn3x//nginx"
+            sites  = { shop = { port = ${port}, root = "/var/www/html" } }
+          }
+        }`,
+      );
+    await host.must("systemd-run --unit=other -p Type=forking busybox httpd -p 0.0.0.0:81");
+    configure(80);
+    await project.apply();
+    configure(81);
+    expect(await project.run(1, "apply", "-auto-approve")).toContain("nginx is not listening on port 81");
+
+    await host.must("systemctl stop other");
+    await project.apply();
+    expect(await host.must("ss -Hltnp4 sport = :81")).toContain("nginx");
+  });
 });
