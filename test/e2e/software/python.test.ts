@@ -8,8 +8,21 @@ import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
 import { installScript, setUpSoftwareTests } from "./software-fixture.ts";
 
 describeLab("python", () => {
-  const { lab, sh, fails, settled, converge, imported, drifted, remove, planned, object, provider, ssh } =
-    setUpSoftwareTests();
+  const {
+    lab,
+    sh,
+    fails,
+    settled,
+    converge,
+    again,
+    imported,
+    drifted,
+    remove,
+    planned,
+    object,
+    provider,
+    ssh,
+  } = setUpSoftwareTests();
   beforeAll(() =>
     sh(String.raw`${installScript("python3-venv zip")}
 mkdir /srv/wheels; cd /tmp
@@ -49,21 +62,26 @@ wheel shop_lib 1.0; wheel shop_lib 2.0; wheel shop 1.0 'Requires-Dist: shop-lib'
       "No matching distribution found for shpo",
     );
     await sh(`cd /srv; mkdir lists; echo shop >lists/deep.txt; echo -rdeep.txt >lists/base.txt
-touch -d '1 minute' pins.txt; touch -d '1 hour' unused.txt
+touch pins.txt unused.txt
 printf '%s\\r\\n' '-r lists/base.txt # shared' '--constraint=/srv/pins.txt' '# -r unused.txt' >requirements.txt`);
     const fromFile = { ...venv, packages: null, requirements_file: "/srv/requirements.txt" };
     const third = await converge("python_environment", fromFile, second);
     expect(await sh("cd /opt/venv/lib/*/site-packages; echo *.py")).toBe("shop.py shop_lib.py");
     await sh("touch /opt/venv/notes");
     for (const file of ["requirements.txt", "lists/base.txt", "lists/deep.txt", "pins.txt"]) {
-      await sh(`touch -d '2 minutes' /srv/${file}`);
+      await sh(`echo '# edited' >>/srv/${file}; touch -d '-1 hour' /srv/${file}`);
       expect((await drifted("python_environment", third)).differing, file).toEqual([
         "the requirements file has changed",
       ]);
-      await sh(`touch -d '-1 hour' /srv/${file}`);
+      await sh(`sed -i '$d' /srv/${file}`);
     }
+    await sh("echo extra >/srv/unused.txt");
+    expect(await again("python_environment", fromFile, third)).toBe("none");
+    await sh("echo shop-lib==1.0 >/srv/pins.txt; touch -d '-1 hour' /srv/pins.txt");
+    const fourth = await converge("python_environment", fromFile, third);
+    expect(await sh("/opt/venv/bin/python -Bm shop_lib")).toBe("1.0");
     await sh("cd /opt/venv; su plain -c 'mkdir share; touch bin/serve lib/app.py share/data .gitignore'");
-    expect(await remove("python_environment", third)).toContain("was kept");
+    expect(await remove("python_environment", fourth)).toContain("was kept");
     expect(await sh("cd /opt/venv; echo .[!.]* * */*")).toBe(
       ".gitignore bin lib notes share bin/serve lib/app.py share/data",
     );

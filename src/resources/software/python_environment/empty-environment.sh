@@ -19,4 +19,5 @@ rm -f "$@" bin/python bin/python3 bin/python3.[0-9]* bin/activate bin/activate.c
 rm -rf lib/python3.* lib64/python3.* lib/pypy3.* || exit
 ! grep -qs '^# Created by venv' .gitignore || rm .gitignore || exit
 rmdir include/python3.* bin include lib lib64 share 2>/dev/null
+rm -f conn3x-requirements.sha256 || exit
 rm -f pyvenv.cfg

@@ -1,5 +1,5 @@
 # Reads a virtual environment without running anything in it. Needs sections.sh, programs.sh, report-location.sh, report-owner.sh
-# and newest-requirements.sh.
+# and hash-requirements.sh.
 
 # c3x_environment DIR PYTHON REQUIREMENTS_FILE OWNER
 # Prints the state of the Python virtual environment in DIR, including its installed packages, for facts.ts to parse.
@@ -27,7 +27,9 @@ c3x_environment() {
   c3x_report_owner "$1" "$4"
   # shellcheck disable=SC2015 # The environment is broken if either file is missing.
   [ -x "$1/bin/python" ] && [ -f "$1/bin/activate" ] || c3x_section broken
-  # shellcheck disable=SC3013 # The -nt test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
-  if [ -n "$3" ] && [ "$(c3x_newest_requirements "$3")" -nt "$1/pyvenv.cfg" ]; then c3x_section newer; fi
+  f=$1/conn3x-requirements.sha256
+  if [ -r "$3" ] && [ "$(c3x_hash_requirements "$3")" != "$([ -f "$f" ] && [ -s "$f" ] && head -c 64 "$f" 2>/dev/null)" ]; then
+    c3x_section changed
+  fi
   for f in "$1"/lib/*/site-packages/*.dist-info "$1"/lib/*/site-packages/*.egg-info; do c3x_section project "${f##*/}"; done
 }

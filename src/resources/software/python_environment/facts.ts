@@ -1,5 +1,5 @@
 /**
- * @module Reads virtual environments from file names and ownership alone, without running any code in them. Each
+ * @module Reads virtual environments without running any code in them. Each
  * installed project has a `NAME-VERSION.dist-info` directory (PyPA, "Recording installed projects").
  */
 
@@ -14,12 +14,13 @@ import {
   type ResolvedDirectory,
   raw,
   type Sections,
+  safetyCheckFunctions,
   script,
   unreadable,
 } from "../../framework/index.ts";
 import { parseUnsafeLocation, reportLocation, reportOwner } from "../shared/run-as-owner.ts";
 import factsLibrary from "./facts.sh";
-import newestRequirementsLibrary from "./newest-requirements.sh";
+import hashRequirementsLibrary from "./hash-requirements.sh";
 import { environmentSettings, type PythonEnvironmentSettings, parseProjectName } from "./schema.ts";
 
 export interface VirtualenvFacts extends ResolvedDirectory {
@@ -29,7 +30,7 @@ export interface VirtualenvFacts extends ResolvedDirectory {
    */
   readonly condition: "absent" | "occupied" | "broken" | "working";
   readonly versions: ReadonlyMap<string, string>;
-  readonly hasNewerRequirements: boolean;
+  readonly hasChangedRequirements: boolean;
   /** The owner of the environment's directory. It is undefined unless the step sets `owner`. */
   readonly owner: string | undefined;
   /**
@@ -46,7 +47,13 @@ export type VirtualenvQueryKey = readonly [
   owner: string,
 ];
 
-const functions = lines([reportLocation, reportOwner, raw(newestRequirementsLibrary), raw(factsLibrary)]);
+const functions = lines([
+  reportLocation,
+  reportOwner,
+  safetyCheckFunctions,
+  raw(hashRequirementsLibrary),
+  raw(factsLibrary),
+]);
 
 export const environmentFacts: FactQuery<
   VirtualenvFacts,
@@ -78,7 +85,7 @@ function parseEnvironmentFacts(record: Sections): ReadResult<VirtualenvFacts> {
   const facts = {
     condition: parseCondition(record),
     versions: new Map(projects),
-    hasNewerRequirements: record.has("newer"),
+    hasChangedRequirements: record.has("changed"),
     realPath: record.get("real"),
     owner: record.get("owner"),
     otherInterpreters: record.has("no_python") ? record.all("interpreter") : undefined,

@@ -3,9 +3,16 @@
  * the owner of that directory.
  */
 
-import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
+import {
+  type Desired,
+  lines,
+  raw,
+  type Script,
+  safetyCheckFunctions,
+  script,
+} from "../../framework/index.ts";
 import emptyEnvironmentScript from "./empty-environment.sh";
-import newestRequirementsLibrary from "./newest-requirements.sh";
+import hashRequirementsLibrary from "./hash-requirements.sh";
 import {
   requireTrustedEnvironment,
   requireTrustedReferences,
@@ -79,6 +86,11 @@ rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3.* && ${make
   }
 }
 
+/** Returns a script that sets `requirements_hash` to the hash of a requirements file and its includes. */
+const hashRequirements = (file: string): Script => script`requirements_hash=$(${safetyCheckFunctions}
+${raw(hashRequirementsLibrary)}
+c3x_hash_requirements ${file})`;
+
 /** Returns a script that prepares the environment, and then installs and uninstalls its packages. */
 export function installEnvironment(
   desired: Desired<PythonEnvironmentSettings>,
@@ -114,6 +126,8 @@ c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-vers
     requireTrustedSettings(desired),
     buildVenvScript(desired, change.venv),
     ...(runsPip ? [inDirectory(requireTrustedReferences(desired))] : []),
+    // Hash the files before pip reads them, so that an edit during the installation counts as a change.
+    ...(file === null ? [] : [hashRequirements(file)]),
     // Install first, so that a failure uninstalls nothing. After uninstalling the dropped packages, install again to
     // restore any that are still needed as dependencies.
     ...installs,
@@ -122,11 +136,9 @@ c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-vers
     ...(change.uninstall.length === 0
       ? []
       : [script`c3x_pip uninstall -y ${change.uninstall} || exit`, ...installs]),
-    // Touch pyvenv.cfg to record the time of this installation. If clock skew has given a requirements file a future
-    // timestamp, use that time, or the file would look modified on every run.
-    script`${raw(newestRequirementsLibrary)}
-newest=$(c3x_newest_requirements ${file ?? ""})
-# shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
-if touch pyvenv.cfg && [ "$newest" -nt pyvenv.cfg ]; then touch -r "$newest" pyvenv.cfg; fi`,
+    // A failed or interrupted installation leaves the old hash, so the next plan still reports the change.
+    file === null
+      ? script`rm -f conn3x-requirements.sha256`
+      : script`rm -f conn3x-requirements.sha256 && (umask 077 && echo "$requirements_hash" >conn3x-requirements.sha256)`,
   ]);
 }

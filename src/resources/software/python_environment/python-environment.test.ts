@@ -19,7 +19,7 @@ test.each<[Record<string, string>, string[]]>([
   [working, []],
   [upgraded, ["the version of typing-extensions is 4.13.0 instead of 4.12.2"]],
   [{ environment: "" }, ["typing-extensions 4.12.2 is no longer installed"]],
-  [{ ...working, newer: "" }, ["the requirements file has changed"]],
+  [{ ...working, changed: "" }, ["the requirements file has changed"]],
 ])("reads the host output %j as the drift %j", (sections, differing) => {
   expect(host(sections).observe(applied)).toMatchObject({ versions: applied.versions, differing });
 });

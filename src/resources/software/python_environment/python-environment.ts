@@ -106,12 +106,12 @@ export const pythonEnvironmentKind = defineStep({
 });
 
 const listDrift = (
-  { condition, versions, hasNewerRequirements, owner }: VirtualenvFacts,
+  { condition, versions, hasChangedRequirements, owner }: VirtualenvFacts,
   settings: Pick<Stored<PythonEnvironmentSettings>, "owner" | "versions">,
 ): readonly string[] => [
   ...describeOwnerMismatch(settings.owner, owner),
   ...(condition === "broken" ? ["the interpreter is missing or has a different version"] : []),
-  ...(hasNewerRequirements ? ["the requirements file has changed"] : []),
+  ...(hasChangedRequirements ? ["the requirements file has changed"] : []),
   ...knownEntries(settings.versions)
     .filter(([name, version]) => versions.get(name) !== version)
     .map(([name, version]) =>
@@ -174,7 +174,8 @@ function applyEnvironment(
     return [];
   const venv = chooseVenvChange(request);
   const wanted = new Set(["pip", ...(desired.packages ?? []).map(parseProjectName)]);
-  const isRepair = venv === "keep" && !facts.hasNewerRequirements && !isEdited(request, requirementSettings);
+  const isRepair =
+    venv === "keep" && !facts.hasChangedRequirements && !isEdited(request, requirementSettings);
   const keepsPackages = venv !== "create" && venv !== "rebuild";
   const isTriggered = isEdited(request, ["triggers"]);
   const change = {
@@ -184,7 +185,7 @@ function applyEnvironment(
       : [],
     reinstallsFileUrls:
       keepsPackages &&
-      (isTriggered || facts.hasNewerRequirements || isEdited(request, ["requirements_file"])),
+      (isTriggered || facts.hasChangedRequirements || isEdited(request, ["requirements_file"])),
     uninstall: (prior?.packages ?? []).map(parseProjectName).filter((name) => !wanted.has(name)),
     constraints: isRepair
       ? knownEntries(prior?.versions).map(([name, version]) => `${name}==${version}`)
