@@ -9,6 +9,21 @@ const unchanged = (settings: string) => ({ earlier: settings, settings });
 describeLab("diagnostic codes of overridden values", () => {
   const triggers = defineDiagnosticCases(labHosts(1));
 
+  triggers("hosts_entry", "host-alias-overridden", {
+    when: "in the first plan",
+    setUp: "echo '127.0.1.1 shop' >>/etc/hosts",
+    settings: 'name = "shop.test"; addresses = ["192.0.2.1"]; aliases = ["shop"]',
+    detail: "maps shop to 127.0.1.1",
+  });
+  const mail = 'name = "mail.test"; addresses = ["192.0.2.2"]; aliases = ["mail"]';
+  triggers("hosts_entry", "host-alias-overridden", {
+    when: "in a refresh",
+    earlier: mail,
+    drift: "sed -i '1i 127.0.1.1 mail' /etc/hosts; getent hosts mail | head -n 1 | grep ^127.0.1.1",
+    settings: mail,
+    detail: "Line 1 of /etc/hosts maps mail to 127.0.1.1",
+  });
+
   triggers("limits", "limit-overridden", {
     ...unchanged('name = "50-a"; domain = "plain"; soft = { nofile = 2000 }'),
     drift: `echo 'plain - nofile 3000' >/etc/security/limits.d/60-b.conf; [ "$(su - plain -c 'ulimit -n')" = 3000 ]`,

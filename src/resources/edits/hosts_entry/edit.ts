@@ -2,7 +2,7 @@
  * @module Finds, sets and removes a host name in `/etc/hosts`. Each line has the form `ADDRESS NAME ALIAS… # COMMENT`
  * (hosts(5)).
  */
-import { isIPv6 } from "node:net";
+import { isIP, isIPv6 } from "node:net";
 import {
   canonicalIPv6,
   type FilePart,
@@ -70,6 +70,28 @@ export function findOwnAliases(content: Buffer, host: HostName): readonly string
   const aliases = entries[0] === undefined ? [] : getAliases(entries[0], host);
   const isUniform = entries.every((entry) => haveEquivalentItems(getAliases(entry, host), aliases));
   return isUniform && aliases.length > 0 && !aliases.some(isLoopbackName) ? aliases : null;
+}
+
+/**
+ * Finds a line that gives an alias another address of the same family. Lines with the entry's name are skipped, because
+ * the step rewrites them. Later lines count too, because `multi on` makes the resolver merge all lines (host.conf(5)).
+ *
+ * @returns the line's address and its number, counted from 1, or undefined if there is no such line
+ */
+export function findOtherAddress(
+  content: Buffer,
+  alias: string,
+  { name, addresses }: HostName & { readonly addresses: readonly string[] },
+): { readonly address: string; readonly lineNumber: number } | undefined {
+  if (isLoopbackName(alias)) return undefined;
+  const lines = splitLines(content);
+  const other = findEntries(lines, { name: alias }).find(
+    ({ address, names }) =>
+      !includesEquivalent(names, name) &&
+      !includesEquivalent(addresses, address) &&
+      addresses.some((own) => isIP(own) === isIP(address)),
+  );
+  return other && { address: other.address, lineNumber: lines.indexOf(other.line) + 1 };
 }
 
 const formatEntry = ({ address, names, comment }: Omit<HostsFileLine, "line">): string =>

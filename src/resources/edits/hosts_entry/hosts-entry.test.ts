@@ -4,7 +4,7 @@ import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { hostsEntryKind } from "./hosts-entry.ts";
 
-const { edit, imported } = createEditTester(hostsEntryKind, { name: "db", addresses: ["10.0.0.1"] });
+const { edit, imported, planned } = createEditTester(hostsEntryKind, { name: "db", addresses: ["10.0.0.1"] });
 
 test.each([
   [
@@ -46,6 +46,16 @@ test.each([
     "10.0.0.1\tweb\n",
   ],
 ])("%s", (_, before, settings, after) => expect(edit(before, settings)).toBe(after));
+
+test.each([
+  ["127.0.1.1 other SQL\n", 1],
+  ["10.0.0.1 sql\n", 0],
+  ["fd00::1 sql\n", 0],
+  ["127.0.1.1 db sql\n", 0],
+  ["127.0.1.1 sql2 # sql\n", 0],
+])("checks whether %j overrides an alias", (text, warnings) =>
+  expect(planned(text, { aliases: ["sql"] })).toHaveLength(warnings),
+);
 
 test("imports the addresses and aliases", () =>
   expect(imported("10.0.0.1 db sql\n", "/db")).toMatchObject({

@@ -25,8 +25,9 @@ import {
   occupiesSystemFilePart,
   type Stored,
   type TextFile,
+  warningAt,
 } from "../../framework/index.ts";
-import { findOwnAliases, haveEquivalentItems, hostsFile, hostsPart } from "./edit.ts";
+import { findOtherAddress, findOwnAliases, haveEquivalentItems, hostsFile, hostsPart } from "./edit.ts";
 import { type HostsEntrySettings, hostsEntrySettings } from "./schema.ts";
 
 const file = filePartHooks(hostsPart);
@@ -53,6 +54,7 @@ export const hostsEntryKind = defineStep({
   occupies: {
     ...file.occupies,
     id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
+    provides: ({ settings }) => [settings.name],
     paths: [{ pattern: hostsFile, occupies: occupiesSystemFilePart(hostsPart) }],
     // The claim on the table as a whole makes the names of all other steps part of a request's `shared`.
     claims: ({ settings: { name, state } }) =>
@@ -62,6 +64,20 @@ export const hostsEntryKind = defineStep({
             { key: [tableSegment], value: "", setting: "name" },
             { key: [tableSegment, `host name:${name.toLowerCase()}`], setting: "name" },
           ],
+  },
+  read: { ...file.read, warnings: ({ settings, facts }) => warnOfOverriddenAliases(settings, facts) },
+  plan: {
+    ...file.plan,
+    check({ planned, known, prior, facts, context }) {
+      // The refresh has checked the prior aliases, and a step for an alias removes it from the other lines.
+      const aliases = knownStrings(planned.aliases).filter(
+        (alias) => !prior?.aliases?.includes(alias) && !context?.provided?.("conn3x_hosts_entry").has(alias),
+      );
+      return [
+        ...file.plan.check({ planned, facts }),
+        ...(known ? warnOfOverriddenAliases({ ...known, aliases }, facts) : []),
+      ];
+    },
   },
   apply: ({ desired, facts, prior, shared }) =>
     file.apply({
@@ -91,6 +107,25 @@ function withOwnAliases<S extends Pick<Stored<HostsEntrySettings>, "name" | "ali
   return aliases?.some((alias) => declared.includes(alias.toLowerCase()))
     ? settings
     : { ...settings, aliases };
+}
+
+/** Warns about aliases that have another address. The step leaves those lines alone, because they belong to other names. */
+function warnOfOverriddenAliases(
+  {
+    name,
+    addresses,
+    aliases,
+    state,
+  }: Pick<Stored<HostsEntrySettings>, "name" | "addresses" | "aliases" | "state">,
+  { content }: TextFile,
+): readonly Diagnostic[] {
+  if (state === "absent" || addresses === null || content === undefined) return [];
+  return (aliases ?? []).flatMap((alias) => {
+    const other = findOtherAddress(content, alias, { name, addresses });
+    if (other === undefined) return [];
+    const detail = `Line ${other.lineNumber} of ${hostsFile} maps ${alias} to ${other.address}, so programs may use that address instead of the address of ${name}. To remove the alias from that line, add an earlier hosts_entry step with name = "${alias}" and the same addresses as this step. If two steps declare the alias, remove it from one of them instead.`;
+    return [warningAt("aliases", "host-alias-overridden", "Another line overrides the alias", detail)];
+  });
 }
 
 const localhost = /^(?:localhost[46]?(?:\.localdomain[46]?)?|ip6-localhost|ip6-loopback)\.?$/i;
