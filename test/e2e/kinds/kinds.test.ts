@@ -328,7 +328,11 @@ systemctl daemon-reload`);
 
     test("keeps a modified configuration file until the package is purged", async () => {
       await host().must("echo mine >>/etc/conn3x-demo.conf");
-      const demo = await made("package", { name: "conn3x-demo", version: "1.0" });
+      const demo = await apply("package", { name: "conn3x-demo", version: "1.0" });
+      expect(demo.diagnostics).toMatchObject([
+        { severity: "warning", detail: expect.stringContaining("/etc/conn3x-demo.conf.dpkg-dist") },
+      ]);
+      expect(await cat("/etc/conn3x-demo.conf.dpkg-dist")).toBe("made for 1.0\n");
       expect(await cat("/etc/conn3x-demo.conf")).toContain("mine");
       const absent = await made("package", { name: "conn3x-demo", state: "absent" }, demo);
       await host().must("test -e /etc/conn3x-demo.conf");

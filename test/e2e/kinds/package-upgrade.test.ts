@@ -288,7 +288,7 @@ apt-get -qy install conn3x-demo=1.0 conn3x-lib=1.0 2>&1; echo edited >/etc/conn3
     expect(await apply()).toContain("does not upgrade held packages");
     expect(await version()).toBe("1.0");
     write(latest('name = "conn3x-demo"; hold = false; on_remove = "delete"'));
-    await apply();
+    expect(await apply()).toMatch(/Warning: .* \/etc\/conn3x-demo\.conf\.dpkg-dist/);
     expect([await version(), await must("cat /etc/conn3x-demo.conf")]).toEqual(["2.0", "edited\n"]);
     await plan(0);
     await run(0, "destroy", "-auto-approve");

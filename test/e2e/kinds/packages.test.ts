@@ -253,7 +253,7 @@ ${steps.join("")}}
     write(packageStep("extra", 'name = "x-extra"'));
     const partly = await apply();
     expect(partly.status).toBe(0);
-    expect(partly.output).toContain("Package list update reported problems");
+    expect(partly.output).toContain("Package manager reported warnings");
     expect(partly.output).toContain("/srv/nowhere");
     expect(await must("ls /var/lib/apt/periodic")).not.toContain("update-success-stamp");
     await must("rm /etc/apt/sources.list.d/y.list; apt-get -q -y purge x-extra >/dev/null");

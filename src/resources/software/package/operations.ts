@@ -104,7 +104,7 @@ function runTransaction(
   );
   return {
     ...packageOperation(`${change.verb === "install" ? "install" : "remove"} ${names}`, script),
-    ...(change.verb === "install" ? { warns: "Package list update reported problems" } : {}),
+    ...(change.verb === "install" ? { warns: "Package manager reported warnings" } : {}),
   };
 }
 

@@ -57,7 +57,7 @@ export function buildUpgradeOperations(upgrade: PlannedUpgrade): readonly Operat
   return [
     {
       ...packageOperation(purpose, withPackageManager(manager, getLockOptions(settings), body)),
-      warns: "Package list update reported problems",
+      warns: "Package manager reported warnings",
       advice: "If a planned version is no longer available, create a new plan, then apply it.",
     },
   ];
