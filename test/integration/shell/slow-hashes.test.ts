@@ -4,7 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { slowReadFunction } from "../../../src/host/shell/slow-command-signal.ts";
+import type { StepKind } from "../../../src/resources/framework/kind.ts";
 import { buildPathsScript, parsePaths } from "../../../src/resources/framework/paths/path-facts.ts";
+import { kinds } from "../../../src/resources/index.ts";
+import type { Plain, PlainObject } from "../../../src/values/plain-data.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-slow-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -17,6 +20,33 @@ const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter
 );
 
 describe.each(shells)("with %s", (program, ...args) => {
+  /** Runs the query of a kind in both places, for a sparse file of `size` bytes. */
+  const readSparse = (type: string, settings: PlainObject, size: number) =>
+    places.map((place, i) => {
+      const { facts } = kinds.get(`conn3x_${type}`) as StepKind<unknown, Plain>;
+      spawnSync("chmod", [i === 0 ? "0755" : "1777", place]);
+      const path = join(place, "sparse");
+      writeFileSync(path, "");
+      truncateSync(path, size);
+      const subjects = [facts.subject({ path, ...settings })];
+      const input = `ulimit -t 5\n${facts.buildScript(subjects).text}\n`;
+      return facts.parse(spawnSync(program!, args, { input }).stdout, subjects)[0];
+    });
+
+  test.each([
+    ["line", {}, { why: expect.stringContaining("is larger than the limit") }],
+    ["file", { content: "a" }, { facts: { size: 50e9 } }],
+    ["file", { secret_intact: true }, { facts: { size: 50e9 } }],
+  ])("does not hash a file of 50 GB for a %s step with %j", (type, settings, found) => {
+    expect(readSparse(type, settings, 50e9)).toMatchObject([found, found]);
+  });
+
+  test("hashes a huge file that may equal its source", () => {
+    // From `head -c 100000000 /dev/zero | sha256sum`.
+    const found = { facts: { sha256: "a993f8c574e0fea8c1cdcbcd9408d9e2e107ee6e4d120edcfa11decd53fa0cae" } };
+    expect(readSparse("file", { source: "image" }, 100e6)).toMatchObject([found, found]);
+  });
+
   test.each([
     ["does not report a slow read for a small file", 1_000_000, true, 0],
     ["reports a slow read for a large file", 12_000_000, true, 1],

@@ -114,7 +114,8 @@ export const fileSettings = {
     observed: true,
     follows: ["content", "content_base64", "source"],
     concealed: true,
-    description: "The SHA-256 hash of the content, in lowercase hexadecimal.",
+    description:
+      "The SHA-256 hash of the content, in lowercase hexadecimal. It is null if a file without `source` has grown to 100 MB or more on the host, because such a file is not hashed.",
   }),
   secret_intact: bool({
     computed: true,

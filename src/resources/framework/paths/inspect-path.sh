@@ -1,5 +1,5 @@
 # Safely inspects one path that other users may be able to modify. Requires safe-walk.sh, safety-checks.sh and
-# squatting-check.sh, and for hashes also large-file-hashes.sh. The caller sets:
+# squatting-check.sh, and for hashes also path-facts.sh and large-file-hashes.sh. The caller sets:
 #   c3x_follow       "y" to follow a trusted symbolic link at the path.
 #   c3x_hashes       "y" to print the hash of a readable file, and "n" otherwise.
 #   c3x_print_up_to  The maximum size in bytes of a file whose content is printed. If empty, no content is printed.
@@ -35,7 +35,7 @@ c3x_inspect_path() (
     2) if [ -n "$c3x_linked" ]; then echo '!x'; else echo a; fi; exit ;;
     *) c3x_print_unreadable; exit ;;
   esac
-  p=./$c3x_name c3x_squatted=
+  p=./$c3x_name c3x_inspected=$1 c3x_squatted=
   if c3x_is_squatted . "$p" 2>/dev/null; then c3x_squatted=q; fi
   [ -z "$c3x_squatted_dir" ] || c3x_squatted=${c3x_squatted}p$(c3x_print_owner "$c3x_squatted_dir")
   if [ -L "$p" ]; then
@@ -100,7 +100,7 @@ c3x_describe_fd() {
   if c3x_is_safe_to read "$1" "$2" "$3" "$4"; then h=; else h=h; fi
   # Warn the controller that hashing may be slow if the file is 10 MB or larger (eight digits). See slow-command-signal.ts.
   case $c3x_hashes$9 in
-    y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow; c3x_hash_large <&5 && s=$c3x_hash ;;
+    y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow; c3x_hash_if_useful "$9" <&5 && s=$c3x_hash ;;
     y*) s=$(c3x_sha256 <&5) ;;
   esac || return
   printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}${c3x_enclosed:+e}$h$c3x_squatted" "${r#* * * * * }"

@@ -64,12 +64,27 @@ c3x_hash_all() {
   for p do
     shift "$c3x_count"
     case ${c3x_sizes%%"$c3x_nl"*} in
-      ????????*) c3x_hash_files "$@"; set --; c3x_hash_large <"$p" && echo "$c3x_hash" ;;
+      ????????*)
+        c3x_inspected=$p
+        c3x_hash_files "$@"; set --
+        c3x_hash_if_useful "${c3x_sizes%%"$c3x_nl"*}" <"$c3x_inspected" && echo "$c3x_hash" ;;
       *) set -- "$@" "$p" ;;
     esac
     c3x_sizes=${c3x_sizes#*"$c3x_nl"} c3x_count=0
   done
   c3x_hash_files "$@"
+}
+
+# c3x_hash_if_useful SIZE
+# Sets $c3x_hash to the SHA-256 of the large file on standard input. It is set to "huge" instead if the file has 100 MB
+# or more (nine digits) and its path $c3x_inspected is not a line of $c3x_huge_paths.
+# Any user can create a sparse file of many terabytes.
+c3x_hash_if_useful() {
+  c3x_hash=huge
+  case $c3x_nl${c3x_huge_paths-}$c3x_nl in
+    *"$c3x_nl$c3x_inspected$c3x_nl"*) c3x_hash_large ;;
+    *) [ ${#1} -ge 9 ] || c3x_hash_large ;;
+  esac
 }
 
 # c3x_hash_files PATH...

@@ -51,7 +51,7 @@ export interface PathFacts {
   readonly group: string;
   /**
    * The SHA-256 in lower-case hexadecimal. It is only set for a readable regular file, and only if hashes were
-   * requested.
+   * requested. See {@link PathQueryKey} for huge files.
    */
   readonly sha256?: string;
   /**
@@ -123,6 +123,7 @@ const recentScripts = new RecentResults<{ subjects: readonly PathQueryKey[]; has
 );
 
 function composePathsScript(subjects: readonly PathQueryKey[], hash: boolean): Script {
+  const hugePaths = subjects.flatMap(([path, , mayBeHuge]) => (mayBeHuge ? removeExtraSlashes(path) : []));
   return tidy(
     lines([
       walkFunctions,
@@ -131,7 +132,7 @@ function composePathsScript(subjects: readonly PathQueryKey[], hash: boolean): S
       pathFactsFunctions,
       inspectPathFunction,
       buildSurveyScript(subjects.map(getSubjectPath)),
-      script`c3x_hashes=${hash ? "y" : "n"} c3x_has_large=`,
+      script`c3x_hashes=${hash ? "y" : "n"} c3x_has_large= c3x_huge_paths=${hugePaths.join("\n")}`,
       ...groupSubjects(subjects).map((group) => {
         const describe = script`set -- ${group.map(encodeSubject)}; c3x_print_types "$@"; c3x_stat_all "$@"`;
         return hash ? script`${describe}; c3x_hash_all "$@"` : describe;
@@ -319,7 +320,8 @@ function parseStat(kind: string, numbers: string, owner: string, group: string):
 }
 
 /** Parses a line of sha256sum(1) output. A leading backslash indicates that the file name is escaped. */
-function parseHash(line: string): string {
+function parseHash(line: string): string | undefined {
+  if (line === "huge") return undefined;
   const hash = /^\\?([0-9a-f]{64})(?: |$)/.exec(line)?.[1];
   if (hash === undefined)
     throw new ResponseError(`could not be read: expected a hash, but the host returned "${line}"`);

@@ -12,8 +12,16 @@ import type { Ignored } from "../typed-settings.ts";
  */
 export type OptionalSetting<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
 
-/** A path to query, and whether to follow a symbolic link at that path. */
-export type PathQueryKey = readonly [path: string, follow: boolean];
+/**
+ * A path to query, and whether to follow a symbolic link at that path. A file of {@link hugeFileBytes} or more is hashed
+ * only with `mayBeHuge`, because its size otherwise shows that it has the wrong content.
+ */
+export type PathQueryKey =
+  | readonly [path: string, follow: boolean]
+  | readonly [path: string, follow: boolean, mayBeHuge: true];
+
+/** The smallest size in bytes that has nine digits, which `c3x_hash_if_useful` tests for. */
+export const hugeFileBytes = 100_000_000;
 
 /** The `path` and `follow` settings of a step. */
 export type PathSettings = { readonly path: string; readonly follow?: OptionalSetting<boolean> };

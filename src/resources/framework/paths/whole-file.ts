@@ -19,6 +19,7 @@ import { pathConflictWarning } from "./path-conflict.ts";
 import { buildPathsScript, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "./path-facts.ts";
 import {
   getSubjectPath,
+  hugeFileBytes,
   type PathQueryKey,
   type PathSettings,
   pathSubject,
@@ -71,8 +72,21 @@ export interface FetchedContent {
 /** The metadata and hash of a file, plus its content if that was fetched. */
 export type FileFacts = (PathFacts & FetchedContent) | DanglingLink;
 
-const fileFacts: FactQuery<FileFacts, PathQueryKey, PathSettings> = {
-  subject: pathSubject,
+type InlineSettings = Partial<
+  Record<"content" | "content_base64" | "secret_content" | "secret_intact", unknown>
+>;
+
+/** Checks whether the content is part of the configuration, and is not huge. A refresh only has `secret_intact` of a secret. */
+function hasSmallContent(settings: InlineSettings): boolean {
+  const inline = settings.content ?? settings.content_base64 ?? settings.secret_content;
+  // A UTF-16 code unit takes at most three bytes in UTF-8.
+  if (typeof inline === "string") return 3 * inline.length < hugeFileBytes;
+  return inline instanceof Unknown || typeof settings.secret_intact === "boolean";
+}
+
+const fileFacts: FactQuery<FileFacts, PathQueryKey, PathSettings & InlineSettings> = {
+  subject: (settings) =>
+    hasSmallContent(settings) ? pathSubject(settings) : [settings.path, shouldFollowLink(settings), true],
   split: useSharedQuery(pathsQuery),
   buildScript: (subjects, acts) =>
     tidy(
@@ -207,5 +221,6 @@ export function describeWholeFileRemoval({
   if (hasAppliedContent(facts, prior)) return [];
   if (facts.link) return describeKeptFiles([prior.path]);
   const isComparable = prior.secret_intact === false || (facts.sha256 !== undefined && Boolean(prior.sha256));
-  return isComparable ? describeLostEdits([prior.path]) : [];
+  const hasGrown = facts.size >= hugeFileBytes && hasSmallContent(prior);
+  return isComparable || hasGrown ? describeLostEdits([prior.path]) : [];
 }
