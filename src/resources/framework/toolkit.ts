@@ -157,7 +157,7 @@ export {
   type TextLine,
   normalizeLineEndings,
 } from "./text/lines.ts";
-export { keepOutsideBlocks, moveOutsideBlocks } from "./text/marked-blocks.ts";
+export { findBlocks, keepOutsideBlocks, moveOutsideBlocks } from "./text/marked-blocks.ts";
 export { parseTextFile, printTextFileFunction } from "./text/read-dynamic-path.ts";
 export { defineTextQuery, defineTextFileQuery } from "./text/read.ts";
 export { planRenderedText, renderedFileHooks, renderedText } from "./text/rendered-file.ts";

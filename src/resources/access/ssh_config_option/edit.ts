@@ -2,7 +2,7 @@
  * @module Reads and edits one option in the `Host` blocks of an ssh_config(5) file.
  */
 
-import { moveOutsideBlocks, type TextLine } from "../../framework/index.ts";
+import { findBlocks, moveOutsideBlocks, type TextLine } from "../../framework/index.ts";
 import { parseOption, startsBlock } from "../shared/openssh/config-line.ts";
 import { insertLines } from "../shared/openssh/ssh-file.ts";
 
@@ -70,10 +70,11 @@ export function setOption(
     const { index, indent } = findEndOfOptions(first.lines);
     const start = flattenBlocks(blocks.slice(0, blocks.indexOf(first))).length;
     const added = values.map((value) => `${indent}${name} ${value}`);
+    const body = new Set(first.lines.slice(1));
     return insertLines(
       lines,
       added,
-      avoidMarkers(lines, start + index, (line) => first.lines.indexOf(line) > 0),
+      avoidMarkers(lines, start + index, (line) => body.has(line)),
     );
   }
   return blocks.flatMap((block) =>
@@ -140,10 +141,7 @@ function findNewBlockIndex(
     .map(({ text }) => parseOption(text))
     .find(Boolean);
   if (startsBlock(firstOption)) index = start;
-  while (
-    lines[index - 1]?.text.startsWith("#") &&
-    moveOutsideBlocks(lines, index - 1, "before") === index - 1
-  )
-    index--;
+  const lastMarked = findBlocks(lines).findLast(({ begin }) => begin < index - 1)?.end ?? -1;
+  while (index - 1 > lastMarked && lines[index - 1]!.text.startsWith("#")) index--;
   return index;
 }

@@ -51,7 +51,7 @@ const readFileSettings = {
 export const readFileKind = defineRead({
   name: "read_file",
   description:
-    "Reads a regular file of up to 4 MiB. A symbolic link is followed unless another user can modify it. In a world-writable directory such as `/tmp`, the file must be owned by root or the effective user.",
+    "Reads a regular file of up to 4 MiB and 250,000 lines. A symbolic link is followed unless another user can modify it. In a world-writable directory such as `/tmp`, the file must be owned by root or the effective user.",
   example: `step "release" {
   read_file {
     path = "/etc/debian_version"

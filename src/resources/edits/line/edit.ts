@@ -123,13 +123,10 @@ export function withLine(content: Buffer, settings: LineEditSettings, before: st
   const old =
     before === undefined || before === line ? -1 : lines.findLastIndex(({ text }) => text === before);
   if (found.state === "up_to_date") return old < 0 ? content : joinLines(lines.toSpliced(old, 1));
-  if (found.state === "other")
-    return joinLines(
-      [...listReplacements(lines, settings)].reduce(
-        (edited, [index, wanted]) => replaceLine(edited, index, wanted),
-        lines,
-      ),
-    );
+  if (found.state === "other") {
+    const texts = listReplacements(lines, settings);
+    return joinLines(lines.map((one, i) => (texts.has(i) ? { text: texts.get(i)!, end: one.end } : one)));
+  }
   return joinLines(
     old >= 0 ? replaceLine(lines, old, line) : insertLine(lines, insertionIndex(lines, settings), line),
   );

@@ -51,6 +51,17 @@ describe("facts", () => {
   });
   afterAll(() => rmSync(root, { recursive: true, force: true }));
 
+  test.each([
+    [250_000, { state: "present" }],
+    [3_000_000, { state: "unreadable", why: "is longer than the limit of 250000 lines" }],
+  ])("limits the number of lines in a file of %d line feeds", (count, expected) => {
+    const paths: PathQueryKey[] = [[join(root, "feeds"), true]];
+    writeFileSync(join(root, "feeds"), "\n".repeat(count));
+    const { stdout } = spawnSync("sh", { input: lineKind.facts.buildScript(paths).text, maxBuffer: 2 ** 23 });
+    const { facts: _, ...found } = { facts: undefined, ...lineKind.facts.parse(stdout, paths)[0] };
+    expect(found).toMatchObject(expected);
+  });
+
   const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter(
     ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,
   );

@@ -21,7 +21,8 @@ export const findUnmatchedAnchor = (lines: readonly TextLine[], anchors: InsertP
   (["insert_before", "insert_after"] as const).find((name) => {
     const regexp = anchors[name];
     if (typeof regexp !== "string" || regexp === "BOF" || regexp === "EOF") return false;
-    return !lines.some(({ text }) => compileRegexp(regexp).test(text));
+    const compiled = compileRegexp(regexp);
+    return !lines.some(({ text }) => compiled.test(text));
   });
 
 /**

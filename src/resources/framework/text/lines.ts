@@ -7,7 +7,8 @@ export interface TextLine {
    * The decoded line without its line ending. Invalid UTF-8 is replaced in this string but preserved in {@link bytes}.
    */
   readonly text: string;
-  readonly bytes: Buffer;
+  /** The original bytes, if decoding may have changed them. A buffer for every line would be much slower. */
+  readonly bytes?: Buffer;
   /** The line ending, which is empty for a final line without a newline. */
   readonly end: "\n" | "\r\n" | "";
 }
@@ -18,19 +19,34 @@ export function splitLines(content: Buffer): readonly TextLine[] {
     const newline = content.indexOf(0x0a, start);
     const stop = newline < 0 ? content.length : newline;
     const carriage = newline > start && content[newline - 1] === 0x0d;
-    const bytes = content.subarray(start, carriage ? stop - 1 : stop);
-    lines.push({ text: bytes.toString("utf8"), bytes, end: newline < 0 ? "" : carriage ? "\r\n" : "\n" });
+    const textEnd = carriage ? stop - 1 : stop;
+    const text = content.toString("utf8", start, textEnd);
+    const end = newline < 0 ? "" : carriage ? "\r\n" : "\n";
+    lines.push(
+      text.includes("\ufffd") ? { text, end, bytes: content.subarray(start, textEnd) } : { text, end },
+    );
     start = stop + 1;
   }
   return lines;
 }
 
-export const joinLines = (lines: readonly TextLine[]): Buffer =>
-  Buffer.concat(lines.flatMap(({ bytes, end }) => [bytes, Buffer.from(end)]));
+export function joinLines(lines: readonly TextLine[]): Buffer {
+  const size = lines.reduce(
+    (sum, { text, bytes, end }) => sum + Buffer.byteLength(bytes ?? text) + end.length,
+    0,
+  );
+  const content = Buffer.alloc(size);
+  let position = 0;
+  for (const { text, bytes, end } of lines) {
+    position += bytes?.copy(content, position) ?? 0;
+    position += content.write(bytes === undefined ? text + end : end, position);
+  }
+  return content;
+}
 
 /** Creates a line that uses the same line ending as the first line of the file. */
 export function newLine(text: string, neighbours: readonly TextLine[]): TextLine {
-  return { text, bytes: Buffer.from(text, "utf8"), end: neighbours[0]?.end === "\r\n" ? "\r\n" : "\n" };
+  return { text, end: neighbours[0]?.end === "\r\n" ? "\r\n" : "\n" };
 }
 
 /**
@@ -54,7 +70,7 @@ export const insertLine = (lines: readonly TextLine[], index: number, text: stri
   spliceLines(lines, index, 0, [text]);
 
 export const replaceLine = (lines: readonly TextLine[], index: number, text: string): readonly TextLine[] =>
-  lines.map((line, i) => (i === index ? { ...line, text, bytes: Buffer.from(text, "utf8") } : line));
+  lines.map((line, i) => (i === index ? { text, end: line.end } : line));
 
 /**
  * Converts text that uses only CRLF line endings to LF for editing. Returns the converted text and a function that

@@ -15,7 +15,7 @@ const otherDelimiters = /^-----(?:BEGIN|END) |^### (?:BEGIN|END) INIT INFO$/;
  * Finds the blocks in a file. The marker template is a setting of another step, so any two lines count as markers if
  * they contain a name and differ only in the words BEGIN and END.
  */
-function findBlocks(lines: readonly TextLine[]): readonly MarkedBlock[] {
+export function findBlocks(lines: readonly TextLine[]): readonly MarkedBlock[] {
   const open = new Map<string, number>();
   const blocks: MarkedBlock[] = [];
   for (const [index, { text }] of lines.entries()) {

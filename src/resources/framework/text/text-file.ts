@@ -26,7 +26,7 @@ import { isPrivateFile } from "../plan-display.ts";
  * file without entries may be the desired state.
  */
 export interface TextFile {
-  /** The content of at most 4 MiB, or undefined if the file does not exist. */
+  /** The content of at most 4 MiB and 250,000 lines, or undefined if the file does not exist. */
   readonly content: Buffer | undefined;
   /** The file's metadata, such as its mode and owner. It is set whenever `content` was read from the host. */
   readonly file?: PathFacts;
@@ -73,6 +73,16 @@ export function asHashedTextFile(found: ReadResult<FileFactsWithContent>): ReadR
 
 const missing: ReadResult<TextFile> = { state: "present", facts: { content: undefined } };
 
+/** The cost of an edit grows with the number of lines, and a file within the size limit can have four million. */
+const maxLines = 250_000;
+
+function hasTooManyLines(content: Buffer): boolean {
+  let position = 0;
+  for (let count = 0; count < maxLines && position < content.length; count++)
+    position = content.indexOf(0x0a, position) + 1 || content.length;
+  return position < content.length;
+}
+
 function classify(found: ReadResult<FileFactsWithContent>): ReadResult<TextFile> {
   if (found.state === "unreadable") return found;
   if (found.state === "absent") return missing;
@@ -83,6 +93,8 @@ function classify(found: ReadResult<FileFactsWithContent>): ReadResult<TextFile>
       : unreadable("is a symbolic link, which is only followed if you set follow = true");
   if (facts.kind !== "file") return unreadable("is not a regular file");
   const { content, ...file } = facts;
+  if (content !== undefined && hasTooManyLines(content))
+    return unreadable(`is longer than the limit of ${maxLines} lines`);
   if (content !== undefined) return { state: "present", facts: { content, file } };
   if (facts.hidden) return unreadable(hiddenContentReason);
   if (facts.size > maxContentBytes) return unreadable(`is larger than the limit of ${maxContentBytes} bytes`);
