@@ -13,6 +13,7 @@ import {
   hostLogOptions,
   htmlOutOption,
   json,
+  keepGoing,
   limit,
   planModes,
   runOptions,
@@ -92,6 +93,7 @@ export const hostCommands: readonly CommandDefinition[] = [
     options: [
       ...variableOptions,
       ...selectionOptions,
+      keepGoing,
       state,
       engine("Engine to use for detecting drift"),
       ...fleetOptions,
@@ -120,6 +122,7 @@ export const hostCommands: readonly CommandDefinition[] = [
     options: [
       ...sessionOptions.filter((option) => option.name !== "engine"),
       limit,
+      keepGoing,
       ...analyzerOptions,
       flag("dry-run", "Show the plan without running the procedure"),
       autoApprove,

@@ -5,7 +5,8 @@
 
 import type { Configuration } from "../compiler/index.ts";
 import { isHostLevelDiagnostic } from "../core/index.ts";
-import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
+import { appendDetail, type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
+import { formatNameList } from "../diagnostics/name-list.ts";
 import type { ApplyDescription, ApplyRecorder } from "../engine/history/index.ts";
 import {
   type ApplyOutcome,
@@ -152,6 +153,7 @@ async function planWithSessions(
     if (root !== undefined && configuration.fleet === undefined)
       maskConfiguredSecrets({ ...root, provider: connections.provider });
     const parallelism = options.value("parallelism");
+    const keepsGoing = options.declaring<RunOption>("keep-going")?.flag("keep-going");
     let recorder: ApplyRecorder | undefined;
     const run = await (saved ?? engine).startRun({
       ...planning,
@@ -163,6 +165,7 @@ async function planWithSessions(
       refresh: options.flag("refresh"),
       replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],
       adopts: options.declaring<PlanModeOption>("adopt")?.flag("adopt"),
+      keepsGoing,
       lockTimeout: getLockTimeout(options),
       parallelism: parallelism === undefined ? undefined : Number(parallelism),
       events(event) {
@@ -186,7 +189,11 @@ async function planWithSessions(
       return { ...outcome, diagnostics: [...outcome.diagnostics, ...warnings] };
     };
     return withRunCleanup(run, view, () =>
-      handlePlanResult(run, { configuration, view, interrupts, applyAndRecord }, callback),
+      handlePlanResult(
+        keepsGoing === false ? withKeepGoingAdvice(run) : run,
+        { configuration, view, interrupts, applyAndRecord },
+        callback,
+      ),
     );
   });
 }
@@ -202,7 +209,18 @@ async function handlePlanResult(
     return 1;
   }
   context.view.report([...run.diagnostics, ...(plan?.diagnostics ?? [])]);
-  return plan === undefined ? 1 : callback({ run, plan, ...context });
+  if (plan === undefined) return 1;
+  const code = await callback({ run, plan, ...context });
+  return hasErrors(plan.diagnostics) ? 1 : code;
+}
+
+/** Names `-keep-going` in the last error if hosts have prevented the plan. */
+function withKeepGoingAdvice(run: RunAwaitingApply): RunAwaitingApply {
+  const { diagnostics, failedHosts = [] } = run;
+  if (failedHosts.length === 0) return run;
+  const last = diagnostics.findLast(({ severity }) => severity === "error");
+  const advice = `To continue without ${formatNameList(failedHosts.toSorted())}, use -keep-going.`;
+  return { ...run, diagnostics: diagnostics.map((one) => (one === last ? appendDetail(one, advice) : one)) };
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import type { Configuration } from "../compiler/index.ts";
 import { decodePrivate, lastApplied, type Provider } from "../core/index.ts";
+import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { parseDriftPolicy } from "../revision/drift-policy.ts";
 import { type InstanceKey, instanceAddress } from "../values/address.ts";
 import { isEntries } from "../values/compact-entries.ts";
@@ -13,6 +14,7 @@ import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
 import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
+import { isHostFailure } from "./plan/failed-hosts.ts";
 import type { ShardPlanning } from "./plan/shard-planning.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
 import { withConfiguredDrift } from "./plan/stored/classify-drift.ts";
@@ -42,6 +44,8 @@ export interface DriftOptions extends RunFilterOptions {
   readonly variables: readonly VariableInput[];
   readonly statePath: StateLocation;
   readonly events: EventSink;
+  /** Whether to return a plan despite the errors that hosts have caused. */
+  readonly keepsGoing?: boolean | undefined;
   /** Restricts the check to one shard of a fleet. */
   readonly shard?: ShardBoundary & Pick<ShardPlanning, "unmatched">;
   /** Returns the errors that prevent the check, before any host is read. */
@@ -88,7 +92,9 @@ export async function detectDrift(
     { loaded, provider, resources: chosen, reads: () => true, logins, events, isFinal: true },
     problems,
   );
-  if (problems.failed) return failure();
+  // A check changes nothing, so it reports the objects of a failed host as unread, like those of an unreachable one.
+  const isTolerated = (one: Diagnostic) => options.keepsGoing && one.host !== undefined && isHostFailure(one);
+  if (hasErrors(problems.all.filter((one) => !isTolerated(one)))) return failure();
   const stored = listStoredAddresses(state, loaded);
   const isMissing: MissingInstancePredicate = (resource, subject) =>
     !stored.has(subject.address) && selection.includes(resource, subject);

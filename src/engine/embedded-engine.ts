@@ -40,8 +40,9 @@ import {
 import { withoutReads } from "./event.ts";
 import { skipUnreachableHosts } from "./hosts.ts";
 import { importInstance } from "./import-instance.ts";
+import { startRunAndKeepGoing } from "./keep-going.ts";
 import { type RunAwaitingApply, startRun } from "./run.ts";
-import { defaultParallelism } from "./run-options.ts";
+import { defaultParallelism, type RunOptions } from "./run-options.ts";
 import { readSavedPlan, type SavedPlan } from "./saved/saved-plan.ts";
 import { normalizeSelection } from "./select/selection-options.ts";
 import { initBackend } from "./state/backend/init-backend.ts";
@@ -56,7 +57,7 @@ import { checkNotSharded } from "./state/sharded-marker.ts";
 import type { StateFile } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
 import { listStoredInstances, type StoredInstance } from "./state/stored-instances.ts";
-import { validateConfiguration, withUnreadVariables } from "./validate.ts";
+import { maskConfiguredSecrets, validateConfiguration, withUnreadVariables } from "./validate.ts";
 import { deleteCheckedWorkspace, selectCheckedWorkspace } from "./workspace-changes.ts";
 
 /** The built-in engine. It supports only Conn3x's provider. */
@@ -104,10 +105,11 @@ export const embeddedEngine: Engine = {
     ],
   }),
 
-  async detectDrift({ project, connections, selection }) {
+  async detectDrift({ project, connections, selection, keepsGoing }) {
     const reachable = await skipUnreachableHosts(project, selection, connections);
     return detectDrift({
       ...reachable,
+      keepsGoing,
       configuration: project.configuration,
       variables: project.variables,
       provider: connections.provider,
@@ -262,7 +264,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
   const { mode, refresh, replace, lockTimeout, operation, saves = false, onPlanned } = request;
   const { provider, sessions, signal, forceSignal } = connections;
   const readsHosts = refresh && saved === undefined;
-  const run = await startRun({
+  const options: RunOptions = {
     ...(readsHosts
       ? await skipUnreachableHosts(project, selection, connections)
       : { ...normalizeSelection(selection), skipped: [] }),
@@ -288,7 +290,13 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     ...(saved === undefined ? { events } : { saved, events: withoutReads(events) }),
     ...(signal !== undefined && { signal }),
     cleanup: { createProvider: () => createProvider({ sessions }), signal: forceSignal },
-  });
+  };
+  const renewProvider = () => {
+    const renewed = createProvider({ sessions, sharesOwnership: true, seesAllInstances: true });
+    if (project.root !== undefined) maskConfiguredSecrets({ ...project.root, provider: renewed });
+    return renewed;
+  };
+  const run = await (request.keepsGoing ? startRunAndKeepGoing(options, renewProvider) : startRun(options));
   return { ...run, diagnostics: [...run.diagnostics, ...(await checkUnencryptedFallback(project))] };
 }
 

@@ -232,6 +232,8 @@ export interface DriftRequest {
    * detects unreachable hosts itself.
    */
   readonly selection: Omit<RunFilterOptions, "skipped">;
+  /** Whether to continue without the hosts that cause errors (`-keep-going`). The default is false. */
+  readonly keepsGoing?: boolean | undefined;
   /** The options that apply only to a configuration with a `fleet` block. */
   readonly fleet?: FleetRunOptions;
 }

@@ -41,7 +41,7 @@ export interface Plan {
   /** The addresses of data sources that cannot be read until the apply. */
   readonly deferredReads?: readonly string[];
   readonly outputs: readonly OutputChange[];
-  /** The warnings from planning, such as unreachable hosts. Errors never appear here, because they prevent a plan. */
+  /** The warnings from planning, such as unreachable hosts. Errors prevent a plan, except with `-keep-going`. */
   readonly diagnostics: readonly Diagnostic[];
   /** Whether the refresh found a difference between the hosts and the state. */
   readonly stateChanged: boolean;
@@ -71,6 +71,8 @@ export type SelectedStepAndHostCounts = Readonly<
 > & {
   /** The unreachable hosts that were excluded because of `on_unreachable = "skip"`. */
   readonly skipped?: readonly string[];
+  /** The hosts that `-keep-going` has excluded because of their errors. */
+  readonly failed?: readonly string[];
   /** Whether an instance of a selected step is excluded on a selected host, which the counts do not show. */
   readonly omitsInstances?: true;
 };

@@ -5,6 +5,7 @@ import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { applyPlan } from "./apply/apply-plan.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import { getInventory } from "./evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
 import { checkMaintenance } from "./maintenance-warnings.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
@@ -36,6 +37,8 @@ export interface RunAwaitingApply {
   /** The plan, or undefined if planning failed. */
   readonly plan: Plan | undefined;
   readonly diagnostics: readonly Diagnostic[];
+  /** The hosts whose errors have prevented the plan. It is empty or absent if the configuration has no other host. */
+  readonly failedHosts?: readonly string[];
   /** Applies the plan, and saves the state as each instance completes. Call it at most once. */
   apply(): Promise<ApplyOutcome>;
   /**
@@ -117,7 +120,13 @@ async function planUnderLock(
   const drainedByProcedures = (await options.procedureMaintenance?.read()) ?? [];
   const decided = await planState({ ...options, provider }, loaded, store, drainedByProcedures, problems);
   if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
-  if (decided === undefined || problems.failed) return createFailedRun(problems.all, lock);
+  if (decided === undefined || problems.failed) {
+    const hasOthers = getInventory(loaded).hosts.some((host) => !problems.failedHosts.has(host));
+    return {
+      ...createFailedRun(problems.all, lock),
+      failedHosts: hasOthers ? [...problems.failedHosts] : [],
+    };
+  }
   const unfinished = options.configuration.procedure
     ? await checkUnfinishedApplies(decided.others, backend)
     : [];

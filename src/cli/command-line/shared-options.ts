@@ -283,10 +283,16 @@ export const selectionOptions = [
   limit,
 ] as const satisfies readonly OptionSpec[];
 
+export const keepGoing = flag(
+  "keep-going",
+  "If reading or planning a host fails, continue with the other hosts, and exit with an error",
+);
+
 /** The options that `plan`, `apply` and `destroy` share. */
 export const runOptions = [
   ...sessionOptions,
   ...selectionOptions,
+  keepGoing,
   flag("refresh", "Plan from the stored state without reading the hosts", true),
   {
     kind: "list",

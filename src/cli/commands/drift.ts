@@ -13,6 +13,7 @@ import type {
   FleetOption,
   HostConnectionOption,
   json,
+  keepGoing,
   StateOption,
   TargetingOption,
 } from "../command-line/shared-options.ts";
@@ -40,6 +41,7 @@ type DriftOption =
   | HostConnectionOption
   | TargetingOption
   | typeof json
+  | typeof keepGoing
   | (typeof driftDisplayOptions)[number];
 
 /**
@@ -73,6 +75,7 @@ async function showDrift(
       project,
       connections,
       fleet,
+      keepsGoing: options.flag("keep-going"),
       selection: getSelectionNames(options),
     });
     const all = [...diagnostics, ...found.diagnostics];
@@ -88,6 +91,7 @@ async function showDrift(
       terminal.json(`${formatDriftJson(plan, drifted, all, createUrnResolver(engine.workspace()))}\n`);
     else terminal.out(renderDrift(plan, { ...terminal, expand: options.flag("expand") }));
     publish(() => planReport(plan));
+    if (hasErrors(plan.diagnostics)) return 1;
     if (drifted.length > 0 || findPendingInstances(plan.changes).length > 0) return 2;
     return wereAllHostsReached(plan) ? 0 : 3;
   });

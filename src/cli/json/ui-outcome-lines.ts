@@ -27,7 +27,7 @@ function formatSummaryLine(
     remove: deleted + replaced,
     forget: kept,
   };
-  const title = `${operation === "destroy" ? "Destroy" : "Apply"} ${isComplete(outcome) ? "complete!" : "incomplete:"}`;
+  const title = `${operation === "destroy" ? "Destroy" : "Apply"} ${isComplete(outcome) && !plan.coverage?.failed ? "complete!" : "incomplete:"}`;
   const imports = imported === 0 ? "" : `${imported} imported, `;
   const text = `${title} Resources: ${imports}${counts.add} added, ${counts.change} changed, ${counts.remove} destroyed.`;
   const conn3x = {
@@ -41,6 +41,7 @@ function formatSummaryLine(
     ...(plan.procedure !== undefined && { procedure: plan.procedure }),
     ...(outcome.inMaintenance && { in_maintenance: outcome.inMaintenance.hosts }),
     ...(plan.coverage?.skipped && { skipped_hosts: plan.coverage.skipped }),
+    ...(plan.coverage?.failed && { failed_hosts: plan.coverage.failed }),
   };
   return line("info", text, "change_summary", { changes: plainJson({ ...counts, operation, conn3x }) });
 }

@@ -63,9 +63,10 @@ function formatSummaryLine(plan: Plan, line: JsonLineFormatter): string {
   const counts = countChanges(plan);
   const imports = counts.import === 0 ? "" : `${counts.import} to import, `;
   const text = `Plan: ${imports}${counts.add} to add, ${counts.change} to change, ${counts.remove} to destroy.`;
-  const skipped = plan.coverage?.skipped && { conn3x: { skipped_hosts: plan.coverage.skipped } };
+  const { skipped, failed } = plan.coverage ?? {};
+  const conn3x = { ...(skipped && { skipped_hosts: skipped }), ...(failed && { failed_hosts: failed }) };
   return line("info", text, "change_summary", {
-    changes: plainJson({ ...counts, operation: "plan", ...skipped }),
+    changes: plainJson({ ...counts, operation: "plan", ...((skipped ?? failed) && { conn3x }) }),
   });
 }
 

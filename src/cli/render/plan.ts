@@ -131,6 +131,8 @@ function renderNoChanges(plan: Plan, colors: Colors): string {
   const { changes, mode, isPartial } = plan;
   const coverage = describeCoverage(plan);
   const heading = `\n${colors.bold(colors.green("No changes."))}`;
+  if (changes.length === 0 && plan.coverage?.failed !== undefined)
+    return `\n${colors.bold("Every selected step depends on a failed host.")}${coverage}\n`;
   if (changes.length === 0 && plan.coverage?.skipped !== undefined)
     return `\n${colors.bold("No host was read.")}${coverage}\n`;
   if (mode === "destroy") return `${heading} There is nothing to destroy.${coverage}\n`;

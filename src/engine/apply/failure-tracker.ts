@@ -107,10 +107,14 @@ export class FailureTracker {
    * @param batch the zero-based number of the batch
    */
   admitBatch(
-    { circuit, maxFailures }: Pick<HostRolloutSchedule, "circuit" | "maxFailures">,
+    {
+      circuit,
+      maxFailures,
+      failedInPlan = 0,
+    }: Pick<HostRolloutSchedule, "circuit" | "maxFailures" | "failedInPlan">,
     batch: number,
   ): boolean {
-    const failed = this.countFailedHosts(circuit);
+    const failed = failedInPlan + this.countFailedHosts(circuit);
     if (failed <= maxFailures) return true;
     const hosts = failed === 1 ? "1 host" : `${failed} hosts`;
     this.replay({

@@ -6,6 +6,7 @@ import { evaluateCheckBlocks, variableCheckResults } from "../plan/checks/checks
 import { listCheckables } from "../plan/checks/configured-checks.ts";
 import { conditionResult } from "../plan/checks/instance-conditions.ts";
 import { evaluateOutputConditions } from "../plan/checks/output-conditions.ts";
+import { excludedHostsError } from "../plan/failed-hosts.ts";
 import { evaluateOutputs } from "../plan/outputs.ts";
 import { hasGlobalValues } from "../plan/shard-planning.ts";
 import { refreshedToStateInstance } from "../plan/stored/refresh.ts";
@@ -21,7 +22,9 @@ import { type ApplyContext, locateDiagnostics, reportAll } from "./apply-context
 
 /** Saves the outputs and check results after the last task. */
 export function storeFinalResults(context: ApplyContext): void {
-  const { mode, isPartial = false } = context.decided.plan;
+  const { mode, isPartial = false, coverage } = context.decided.plan;
+  if (coverage?.failed && hasGlobalValues(context))
+    context.counter.reportAll([excludedHostsError(coverage.failed)]);
   const changesOutputs = mode === "normal" || (mode === "destroy" && !isPartial);
   if (changesOutputs && hasGlobalValues(context)) storeOutputs(context);
   storeChecks(context);

@@ -40,6 +40,9 @@ export class DiagnosticCollector {
   readonly #evaluated = new Map<object, Set<string>>();
   #failed = false;
 
+  /** The hosts that have caused an error, as opposed to the configuration. See `blameHost`. */
+  readonly failedHosts = new Set<string>();
+
   /**
    * The unique diagnostics in the order in which they were reported. A diagnostic that occurred on several hosts lists
    * those hosts.

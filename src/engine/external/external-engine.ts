@@ -25,6 +25,7 @@ import type {
   ValidateRequest,
 } from "../engine.ts";
 import { skipUnreachableHosts } from "../hosts.ts";
+import { createFailedRun } from "../run.ts";
 import { defaultParallelism } from "../run-options.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
@@ -63,6 +64,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
     validate: (request) => validate(program, request),
 
     async startRun(request) {
+      if (request.keepsGoing) return createFailedRun([keepGoingError]);
       const { project, connections, selection, refresh } = request;
       const names = refresh ? await skipUnreachableHosts(project, selection, connections) : selection;
       const { startExternalRun } = await import("./run/external-run.ts");
@@ -88,7 +90,8 @@ export function createExternalEngine(program: string, selectingOptions: readonly
       );
     },
 
-    async detectDrift({ project, connections, selection }) {
+    async detectDrift({ project, connections, selection, keepsGoing }) {
+      if (keepsGoing) return { plan: undefined, diagnostics: [keepGoingError] };
       const names = await skipUnreachableHosts(project, selection, connections);
       const { detectDriftWithEngine } = await import("./state/external-drift.ts");
       const options = buildProjectOptions(program, project, connections);
@@ -392,4 +395,10 @@ const unsupportedStateOption: Diagnostic = errorDiagnostic(
   "option-requires-embedded-engine",
   "The -state option requires the embedded engine",
   "OpenTofu and Terraform can only unlock the state in the configured backend. Remove either -state or -engine.",
+);
+
+const keepGoingError = errorDiagnostic(
+  "conflicting-options",
+  "Conflicting options",
+  "The -keep-going option requires the embedded engine, because OpenTofu and Terraform cannot apply a plan that has an error. Remove the option, or use -engine=embedded.",
 );

@@ -12,6 +12,7 @@ import { isUnknown, nullValue } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { findReferencedInstances, indexByResource } from "./change-reasons.ts";
+import { blameHost } from "./failed-hosts.ts";
 import {
   getRevision,
   hasOnlyIdleTriggerChanges,
@@ -45,6 +46,7 @@ export function applyForecasts(
   );
   for (const [{ instance }, errors] of failing) {
     const { subject, loaded, config, marks } = instance;
+    blameHost(problems, subject, errors);
     for (const error of withoutSecrets(errors, config, marks))
       problems.escalate(withInstanceLocation(subject, loaded?.resource, error));
   }

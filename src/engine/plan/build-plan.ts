@@ -104,7 +104,12 @@ export async function buildPlan(
     ...findDuplicateHosts(staying),
   ]);
   const outputs = planOutputsForMode(planning, problems);
-  const hostSchedules = buildHostSchedules(planning, [...staying, ...deletes], problems);
+  const hostSchedules = buildHostSchedules(
+    planning,
+    [...staying, ...deletes],
+    problems,
+    selection.coverage()?.failed,
+  );
   if (problems.failed) return undefined;
   const done = assemblePlan({ ...planning, neighbours }, deletes, outputs, hostSchedules, problems);
   problems.reportAll(

@@ -24,6 +24,7 @@ export function buildHostSchedules(
   }: Pick<PlannerWorkingState, "loaded" | "scopes" | "drainedByProcedures">,
   instances: readonly PlannedInstance[],
   problems: DiagnosticCollector,
+  failedHosts: readonly string[] = [],
 ): ReadonlyMap<string, HostRolloutSchedule> {
   const hostSchedules = new Map<string, HostRolloutSchedule>();
   for (const { circuit, module } of loaded.circuits.values()) {
@@ -56,7 +57,10 @@ export function buildHostSchedules(
       ...priority,
       inventory: getInventory(loaded),
     };
-    hostSchedules.set(name, evaluateHostSchedule(circuit, found, scope, problems));
+    const failedInPlan = failedHosts.filter(
+      (host) => hosts.has(host) || found.inventory.has(name, host),
+    ).length;
+    hostSchedules.set(name, { ...evaluateHostSchedule(circuit, found, scope, problems), failedInPlan });
     if (order === "host") problems.reportAll(checkCrossHostReferences(own));
   }
   return hostSchedules;

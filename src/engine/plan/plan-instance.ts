@@ -34,6 +34,7 @@ import {
   unmetPreconditions,
 } from "./checks/instance-conditions.ts";
 import { chooseAction, forcedReplacement } from "./choose-action.ts";
+import { blameHost } from "./failed-hosts.ts";
 import { type EvaluatedInstanceConfig, evaluateSharedConfig } from "./instance-config.ts";
 import { createInstanceReporter, instanceLocation } from "./instance-diagnostics.ts";
 import { internLogin, type ValueInterner } from "./objects/value-interner.ts";
@@ -59,6 +60,8 @@ export interface InstanceToPlan {
   readonly unsettled: boolean;
   /** See `PlanRequest.followsOtherHosts`. */
   readonly followsOtherHosts: boolean;
+  /** Whether the configuration refers to a live read, such as `read_file`. */
+  readonly usesReads?: boolean;
   readonly removals?: PlanRequest["removals"];
   /** See `PlanRequest.checksGuards`. */
   readonly checksGuards?: boolean;
@@ -94,7 +97,13 @@ export async function planInstance(
 ): Promise<PlannedInstance | undefined> {
   const { loaded, subject, self, refreshed } = instance;
   const { type, resource } = loaded;
-  const report = createInstanceReporter(problems, subject, resource.body, resource.range);
+  const reportAny = createInstanceReporter(problems, subject, resource.body, resource.range);
+  const reportFromHost = (diagnostics: readonly Diagnostic[]): boolean => {
+    blameHost(problems, subject, diagnostics);
+    return reportAny(diagnostics);
+  };
+  // An expression such as `jsondecode(step.read.content)` fails because of the content that was read.
+  const report = instance.usesReads ? reportFromHost : reportAny;
   // All instances share the source location of a condition, so each diagnostic must name its instance.
   const withLocation = (reported: readonly Diagnostic[]) =>
     reported.map((one) => ({ ...instanceLocation(subject), ...one }));
@@ -115,11 +124,14 @@ export async function planInstance(
   const dependencies = existing === undefined ? [] : instance.dependencies({ accesses, subject });
   const forced = existing && forcedReplacement(existing, getReplaceReason(instance, existing.object, config));
   const responses = await requestPlans(provider, { forced, instance, config, marks, existing, dependencies });
-  if (!report(hide(responses.first.diagnostics)) || !report(hide(responses.final.diagnostics)))
+  if (
+    !reportFromHost(hide(responses.first.diagnostics)) ||
+    !reportFromHost(hide(responses.final.diagnostics))
+  )
     return undefined;
   const decision = buildDecision(responses, instance, { existing, forced }, dependencies);
   if (decision.action === "replace" && loaded.lifecycle.preventDestroy) {
-    report([destroyPreventedError(subject, "replaced")]);
+    reportAny([destroyPreventedError(subject, "replaced")]);
     return undefined;
   }
   const planned = toPlannedInstance(responses, { instance, config, marks, existing, decision, accesses });
@@ -127,7 +139,7 @@ export async function planInstance(
     loaded.lifecycle.postconditions.length === 0
       ? []
       : unmetPostconditions(loaded, self, markedObject(type, planned.planned, planned.marks), scopes);
-  if (!report(withLocation(conditionErrors(after)))) return undefined;
+  if (!reportFromHost(withLocation(conditionErrors(after)))) return undefined;
   const conditions = plannedCheckResult(loaded, subject.address, [...before, ...after]);
   return conditions === undefined ? planned : { ...planned, conditions };
 }

@@ -220,6 +220,9 @@ function expandInstances(
     changingDependencies(referring, (other) => listFleetInstances(planning, other, false));
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
   const listRemovals = isLiveReadType(type.name) ? indexPendingRemovals(planning, loaded) : undefined;
+  const usesReads = loaded.uses.some((used) =>
+    isLiveReadType(planning.loaded.resources.get(used)!.type.name),
+  );
   const isRecordable = planning.adopts === true && !getUsedResults(planning.loaded).has(address);
   const keys = planning.bypassed.omit(address, listInstanceKeys(expansion));
   adaptOptimization(keys.length * planning.loaded.resources.size);
@@ -239,6 +242,7 @@ function expandInstances(
       interruptedCreate: planning.interruptedCreates.get(address)?.get(key),
       unsettled: isUnsettled(planning, address, key),
       followsOtherHosts,
+      usesReads,
       ...(listRemovals && { removals: listRemovals(subject.host) }),
       ...(planning.adopts && { checksGuards: true }),
       ...(isRecordable &&

@@ -19,6 +19,8 @@ export interface InstanceSelectionContext {
   readonly relations: ResourceRelations;
   readonly inventory: Inventory;
   readonly destroys: boolean;
+  /** The resources that must wait for a failed host. */
+  readonly blocked: readonly SelectableResource[];
 }
 
 interface ExcludedInstances {
@@ -33,7 +35,10 @@ export function computeExclusions(context: InstanceSelectionContext): ExcludedIn
   const skipped = byTag(context.names.skipTags);
   const tagged = context.candidates.filter((candidate) => matchesAllInstances(skipped, candidate));
   return {
-    resources: addUnusedResources([...tagged, ...steps.resources, ...hosts.resources], context),
+    resources: addUnusedResources(
+      [...tagged, ...steps.resources, ...hosts.resources, ...context.blocked],
+      context,
+    ),
     matches: (candidate, subject) => hosts.matches(candidate, subject) || steps.matches(candidate, subject),
   };
 }
@@ -71,7 +76,7 @@ function computeStepExclusions(context: InstanceSelectionContext): ExcludedInsta
  */
 function computeHostExclusions(context: InstanceSelectionContext): ExcludedInstances {
   const { names, candidates, inventory } = context;
-  const skipped = new Set(names.skipped);
+  const skipped = new Set([...names.skipped, ...names.failed]);
   const isExcluded = (host: string): boolean =>
     skipped.has(host) ||
     names.exclude.some((pattern) => matchesHost(pattern, host, inventory.groupsOf(host)));

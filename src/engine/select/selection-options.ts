@@ -31,6 +31,8 @@ export interface RunFilterOptions {
    * a command-line flag.
    */
   readonly skipped?: readonly string[];
+  /** The hosts to exclude because they have caused errors. The engine sets it for `-keep-going`. */
+  readonly failed?: readonly string[];
   /**
    * Whether `-step` and `-tags` also include all earlier steps, in addition to the matching steps and handlers. The
    * default is false.
@@ -51,6 +53,7 @@ export const normalizeSelection = (options: RunFilterOptions): Required<RunFilte
   exclude: options.exclude ?? [],
   limit: options.limit ?? [],
   skipped: options.skipped ?? [],
+  failed: options.failed ?? [],
   withEarlier: options.withEarlier ?? false,
 });
 

@@ -9,6 +9,7 @@ import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { narrowPlan, type Plan, type SelectedStepAndHostCounts } from "../plan.ts";
 import { parseHostKey } from "../step-address.ts";
+import { findBlockedResources } from "./blocked-resources.ts";
 import { listConfiguredInstances } from "./configured-instances.ts";
 import { computeExclusions, type InstanceSelectionContext } from "./exclusions.ts";
 import { buildRelations, ReachableResources, type RelatedResourcesLookup } from "./reachability.ts";
@@ -81,6 +82,7 @@ export function createSelection(
       relations,
       inventory,
       destroys: mode === "destroy",
+      blocked: findBlockedResources(names.failed, { loaded, candidates, relations, inventory, mode }),
     },
     state,
     options.listForeignDeletions,
@@ -89,6 +91,7 @@ export function createSelection(
   const coverage = () => ({
     ...computeCoverage([...seen.values()]),
     ...(names.skipped.length > 0 && { skipped: names.skipped }),
+    ...(names.failed.length > 0 && { failed: names.failed }),
   });
   return {
     isPartial: true,

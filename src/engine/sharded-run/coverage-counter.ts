@@ -10,6 +10,8 @@ export class CoverageCounter {
   readonly #chosen = createNameSets();
   readonly #all = createNameSets();
   readonly #skipped: string[] = [];
+  /** Every shard lists the failed hosts of the whole fleet. */
+  #failed: readonly string[] | undefined;
   #isPartial = false;
   #omitsInstances = false;
 
@@ -17,6 +19,7 @@ export class CoverageCounter {
     for (const step of removedSteps) this.#all.steps.add(step);
     this.#isPartial ||= coverage !== undefined;
     this.#omitsInstances ||= coverage?.omitsInstances === true;
+    this.#failed ??= coverage?.failed;
     this.#skipped.push(...(coverage?.skipped ?? []));
     for (const change of changes) for (const names of [this.#chosen, this.#all]) addNames(names, change);
     for (const change of leftOut) addNames(this.#all, change);
@@ -40,6 +43,7 @@ export class CoverageCounter {
       steps: { chosen: this.#chosen.steps.size, all: new Set([...this.#all.steps, ...configured]).size },
       hosts: { chosen: this.#chosen.hosts.size, all: new Set([...this.#all.hosts, ...hosts]).size },
       ...(this.#skipped.length > 0 && { skipped: this.#skipped }),
+      ...(this.#failed && { failed: this.#failed }),
     };
   }
 }

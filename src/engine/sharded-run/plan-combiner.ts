@@ -149,9 +149,12 @@ export class PlanCombiner {
     const others = sortChanges([...changes.filter((one) => !isDelete(one)), ...this.#leftOut], order).map(
       convert,
     );
+    const coverage = this.#coverage.count(loaded);
     const scheduling = { loaded, scopes: getEarlyScopes(loaded.evalContext), drainedByProcedures };
     const hostSchedules =
-      mode === "refresh-only" ? new Map() : buildHostSchedules(scheduling, [...others, ...deletes], problems);
+      mode === "refresh-only"
+        ? new Map()
+        : buildHostSchedules(scheduling, [...others, ...deletes], problems, coverage?.failed);
     const reads = this.#reads.map((change) => ({ instance: convert(change), object: undefined }));
     const substitutes = this.#folder.unfold(hostSchedules).map(({ shard, change }) => {
       this.#shardOf.set(change, shard);
@@ -165,7 +168,6 @@ export class PlanCombiner {
       getShard: (instance) => shardOf.get(instance)!,
       getFamily: (resource) => this.#families.get(resource),
     });
-    const coverage = this.#coverage.count(loaded);
     const global = { ...toPlanRollouts(hostSchedules.values()), ...(coverage && { coverage }) };
     const plan: Plan = {
       ...global,

@@ -41,6 +41,8 @@ export interface PlanShardOptions extends ShardRunOptions, ShardAssignment {
   readonly backend: StateBackend;
   /** Whether to compare the hosts with the last applied values, as `conn3x drift` does, instead of planning. */
   readonly isDriftCheck: boolean;
+  /** The hosts of all shards that have failed in earlier rounds, and are excluded. */
+  readonly failed: readonly string[];
   /** The data sources that an earlier round has read. They are not read again, so that the rounds converge. */
   readonly dataReads: RecordedResponses;
 }
@@ -48,6 +50,8 @@ export interface PlanShardOptions extends ShardRunOptions, ShardAssignment {
 export interface PlanShardResult {
   readonly plan: ShardPlan;
   readonly needs: ShardNeeds;
+  /** The hosts whose errors have prevented the plan. */
+  readonly failedHosts?: readonly string[];
   readonly dataReads: RecordedResponses;
   /** Returns the inputs for applying the plan. It is absent if there is no plan to apply. */
   readonly record?: () => ShardRecording;
@@ -71,13 +75,18 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
       ...parts,
     },
     needs: imports.needs,
+    failedHosts: [...problems.failedHosts],
     dataReads: new Map(),
     ...more,
   });
-  const { project, connections, selection, refresh, zones, isDriftCheck } = options;
+  const { project, connections, selection, refresh, zones, isDriftCheck, failed } = options;
   const circuits = loadCircuitsOfProcedure(options);
   const loaded = await loadForRun(
-    { ...toPlanStateOptions(options, []), shard: imports, ...(isDriftCheck && { mode: "refresh-only" }) },
+    {
+      ...toPlanStateOptions(options, { failed }),
+      shard: imports,
+      ...(isDriftCheck && { mode: "refresh-only" }),
+    },
     options.planTime,
     problems,
   );
@@ -88,11 +97,12 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   const { skipped = [] } = refresh
     ? await skipUnreachableHosts({ ...project, shard: imports }, selection, connections)
     : {};
-  const planning = toPlanStateOptions(options, skipped);
+  const planning = toPlanStateOptions(options, { skipped, failed });
   if (isDriftCheck) {
     const { plan, diagnostics } = await detectDrift({
       ...planning,
       statePath: options.backend,
+      keepsGoing: options.keepsGoing,
       shard: imports,
       checkState: (file) => checkStoredHosts(file, undefined, loaded, options),
     });
@@ -133,6 +143,7 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   const record = () => ({
     ...recordPriorState(store),
     skipped,
+    failed,
     responses: indexResponses(
       connections.provider,
       isIncomplete ? [] : recording.calls(decided.plan.coverage, neighbours),

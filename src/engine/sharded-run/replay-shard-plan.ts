@@ -48,7 +48,7 @@ export async function replayShardPlan(
   problems: DiagnosticCollector,
 ): Promise<{ readonly loaded: LoadedConfiguration; readonly decided: PlanningResult } | undefined> {
   const { recording, approved } = options;
-  const planning = { ...toPlanStateOptions(options, recording.skipped), events: () => {} };
+  const planning = { ...toPlanStateOptions(options, recording), events: () => {} };
   const circuits = loadCircuitsOfProcedure(options);
   const loaded = await loadForRun({ ...planning, shard: imports }, options.planTime, problems);
   if (options.zones !== undefined && !problems.failed)

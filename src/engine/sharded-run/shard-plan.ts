@@ -63,6 +63,8 @@ export interface ShardRecording {
   readonly journal: readonly string[];
   /** The hosts that `on_unreachable = "skip"` has excluded. */
   readonly skipped: readonly string[];
+  /** The hosts of all shards that `-keep-going` has excluded. */
+  readonly failed: readonly string[];
   readonly responses: RecordedResponses;
 }
 

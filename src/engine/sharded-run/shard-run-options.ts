@@ -19,6 +19,8 @@ export interface FleetRunSettings {
   readonly replace: readonly string[];
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;
+  /** Whether to continue without the hosts that cause errors (`-keep-going`). The default is false. */
+  readonly keepsGoing?: boolean | undefined;
   readonly selection: RunFilterOptions;
   readonly planTime: Date;
   readonly runCache: RunCache;
@@ -47,13 +49,13 @@ export interface EventLog {
 
 /**
  * Converts the options of a shard to those of the planner.
- * @param skipped the unreachable hosts to exclude
+ * The second argument names the unreachable and the failed hosts to exclude.
  */
 export const toPlanStateOptions = (
   { project, mode, refresh, replace, adopts, selection, connections, events }: ShardRunOptions,
-  skipped: readonly string[],
+  { skipped = [], failed = [] }: Pick<RunFilterOptions, "skipped" | "failed">,
 ): Omit<PlanStateOptions, "shard"> => ({
-  ...normalizeSelection({ ...selection, skipped }),
+  ...normalizeSelection({ ...selection, skipped, failed }),
   configuration: project.configuration,
   variables: project.variables,
   provider: connections.provider,

@@ -24,7 +24,7 @@ import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { readHistorySettings } from "../../plugins/settings-file.ts";
 import { kinds } from "../../resources/index.ts";
 
-export interface PlanOptions extends Omit<RunFilterOptions, "skipped"> {
+export interface PlanOptions extends Omit<RunFilterOptions, "skipped" | "failed"> {
   /**
    * The values of input variables. Strings are interpreted like `-var` arguments. Other values must be
    * JSON-serializable.

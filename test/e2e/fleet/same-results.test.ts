@@ -90,6 +90,41 @@ describeLab("a sharded run", () => {
       expect(await inspect("cat /srv/members; ls -d /srv/pool")).toEqual(["", "", ""]);
     });
 
+    test("with -keep-going, when a user has broken her files on one host", longTest, async () => {
+      const { write, run, inspect, forBoth, start, single, sharded } = await createTwins(servers);
+      const asUser = (script: string) =>
+        forBoth(({ hosts }) => hosts.web1.must(`su - mallory -c '${script}'`));
+      const value = (text: string) =>
+        step("value", "json_value", `path = "/home/mallory/a.json" ; key = ["a"] ; value = "${text}"`);
+      const key = (state: string) =>
+        step("key", "authorized_key", `user = "mallory" ; key = "${keyData} a" ; state = "${state}"`);
+      const render = (text: string, state: string) =>
+        circuit("web", key(state) + value(text) + file("patch", "/srv/patch", text));
+      await inspect("useradd -m mallory; su - mallory -c 'echo {} >a.json'");
+      write(render("one", "present"));
+      await run("apply -auto-approve");
+
+      await asUser("echo { >a.json");
+      write(render("two", "present"));
+      expect(await run("apply -auto-approve", 1)).toContain("To continue without web1, use -keep-going.");
+      expect(await inspect("cat /srv/patch")).toEqual(["one", "one", ""]);
+      const output = await run("apply -auto-approve -keep-going", 1);
+      expect(output).toMatch(/not\s+valid\s+JSON/);
+      expect(output).toMatch(/Skipped\s+1\s+failed\s+host:\s+web1/);
+      expect(await inspect("cat /srv/patch")).toEqual(["one", "two", ""]);
+
+      await asUser("echo {} >a.json; mv .ssh keys; ln -s keys .ssh");
+      write(render("three", "absent"));
+      for (const [twin, commandLine] of [
+        [single, "plan -keep-going -out=saved"],
+        [single, "apply saved"],
+        [sharded, "apply -auto-approve -keep-going"],
+      ] as const)
+        expect(await start(twin, commandLine).ended).toMatchObject({ status: 1 });
+      const readHosts = "cat /srv/patch; grep -so ssh-ed25519 /home/mallory/.ssh/authorized_keys";
+      expect(await inspect(readHosts)).toEqual(["one\nssh-ed25519", "three", ""]);
+    });
+
     test("when objects move between steps", longTest, async () => {
       const { write, apply, run, inspect } = await createTwins(servers);
       const user = step("user", "user", 'name = "alice"');

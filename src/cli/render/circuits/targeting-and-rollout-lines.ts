@@ -19,9 +19,13 @@ export function describeCoverage({ coverage }: Pick<Plan, "coverage">): string {
 /** Returns a sentence such as ` Skipped 1 unreachable host: web3.`, or an empty string if no host was skipped. */
 export function describeSkippedHosts({
   skipped = [],
-}: Pick<NonNullable<Plan["coverage"]>, "skipped"> = {}): string {
-  if (skipped.length === 0) return "";
-  return ` Skipped ${skipped.length} unreachable ${skipped.length === 1 ? "host" : "hosts"}: ${formatNameList(skipped)}.`;
+  failed = [],
+}: Pick<NonNullable<Plan["coverage"]>, "skipped" | "failed"> = {}): string {
+  const describe = (hosts: readonly string[], state: string) =>
+    hosts.length === 0
+      ? ""
+      : ` Skipped ${hosts.length} ${state} ${hosts.length === 1 ? "host" : "hosts"}: ${formatNameList(hosts)}.`;
+  return describe(skipped, "unreachable") + describe(failed, "failed");
 }
 
 function describeSelection({ steps, hosts }: NonNullable<Plan["coverage"]>): string {

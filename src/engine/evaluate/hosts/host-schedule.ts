@@ -37,6 +37,8 @@ export interface HostRolloutSchedule {
   readonly batches: number;
   /** The number of hosts that may fail. If more than this fail, the rollout stops before the next batch. */
   readonly maxFailures: number;
+  /** The number of hosts that have already failed in the plan (`-keep-going`). The default is 0. */
+  readonly failedInPlan?: number;
   /** The pause between host batches, in milliseconds. */
   readonly pause: number;
 }

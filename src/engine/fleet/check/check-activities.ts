@@ -88,7 +88,7 @@ export function createCheckActivities(options: RunActivityOptions): ZoneCheckAct
   );
   const poolOptions = { ...options.poolOptions, fallbackTimeout };
   const context: ActivityContext = {
-    ...createActivityContext({ ...options, poolOptions }),
+    ...createActivityContext({ ...options, poolOptions, request: { ...request, keepsGoing: true } }),
     records,
     events: () => {},
   };

@@ -5,6 +5,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { addHostFailures, type HostFailures, noHostFailures } from "../../../diagnostics/host-failures.ts";
 import {
   type CombinedPlan,
   ExportCollector,
@@ -31,6 +32,12 @@ type ExportSource = Parameters<ExportCollector["addState"]>[3];
 
 export async function runCombinePlans(context: ActivityContext, round: number): Promise<CombinedPlanResult> {
   const { records, request } = context;
+  const failures = (request.keepsGoing && (await records.read("failures", round))?.record) || noHostFailures;
+  const repeat = async (imports: ReadonlyMap<string, ImportReferences>, next: HostFailures) => {
+    if (next.hosts.length > 0) await records.write("failures", round + 1, next);
+    await records.write("rounds", round + 1, imports);
+    return { status: "incomplete" } as const;
+  };
   const fail = async (errors: readonly Diagnostic[]): Promise<CombinedPlanResult> => {
     await records.write("errors", round, errors);
     return { status: "failed" };
@@ -43,10 +50,13 @@ export async function runCombinePlans(context: ActivityContext, round: number): 
     if (loaded === undefined) return await fail(errors);
     const outdated = await exchangeImports(context, shards, { loaded, provider });
     if (outdated.size > 0) {
-      if (round + 1 >= maxRounds) return await fail([unstableValuesError([...outdated.keys()])]);
-      await records.write("rounds", round + 1, outdated);
-      return { status: "incomplete" };
+      if (round + 1 >= maxRounds + failures.hosts.length)
+        return await fail([unstableValuesError([...outdated.keys()])]);
+      return await repeat(outdated, failures);
     }
+    const next = request.keepsGoing && (await collectFailures(context, [...shards.values()], failures));
+    // Any shard can have steps that depend on a failed host.
+    if (next) return await repeat(new Map([...shards].map(([id, { imports }]) => [id, imports])), next);
     if ([...shards.values()].some(({ hasFailed }) => hasFailed)) return { status: "failed" };
     const combiner = new PlanCombiner(loaded, getRunSettings(context));
     for (const [id, { plan, needs }] of shards)
@@ -57,7 +67,11 @@ export async function runCombinePlans(context: ActivityContext, round: number): 
     const references = [...shards].map(
       ([id, { plan, recording, imports }]) => [id, { plan, recording, imports }] as const,
     );
-    const digest = await records.writePlan({ combined, diagnostics, shards: new Map(references) });
+    const digest = await records.writePlan({
+      combined,
+      diagnostics: [...failures.errors, ...diagnostics],
+      shards: new Map(references),
+    });
     return {
       status: "planned",
       digest,
@@ -68,6 +82,22 @@ export async function runCombinePlans(context: ActivityContext, round: number): 
   } finally {
     await close();
   }
+}
+
+/** Adds the hosts that have failed in this round. Returns undefined if there are none. */
+async function collectFailures(
+  { records }: ActivityContext,
+  shards: readonly PlannedShard[],
+  earlier: HostFailures,
+): Promise<HostFailures | undefined> {
+  const diagnostics: Diagnostic[] = [];
+  for (const { plan, failedHosts = [] } of shards)
+    if (failedHosts.length > 0) diagnostics.push(...(await records.readBlob(plan)).diagnostics);
+  return addHostFailures(
+    earlier,
+    shards.flatMap(({ failedHosts = [] }) => failedHosts),
+    diagnostics,
+  );
 }
 
 /** Stores the instances that the shards need from each other, and returns the shards whose imports have changed. */
@@ -134,10 +164,10 @@ function summarizeStages(
       .map(({ circuit }) => rollouts.findIndex((one) => one.circuit === circuit))
       .map((rollout) => ({
         rollout,
-        maxFailures: rollouts[rollout]!.maxFailures,
+        maxFailures: rollouts[rollout]!.maxFailures - (rollouts[rollout]!.failedInPlan ?? 0),
         milliseconds: rollouts[rollout]!.pause,
       }))
-      .filter(({ milliseconds }) => milliseconds > 0);
+      .filter(({ milliseconds, maxFailures }) => milliseconds > 0 && maxFailures >= 0);
     return {
       shards: shards.map((id) => ids.indexOf(id)).sort((a, b) => a - b),
       ...(isExclusive && { isExclusive }),

@@ -88,7 +88,7 @@ export async function followRun(options: FollowRunOptions): Promise<RunAwaitingA
   });
   if (!("plan" in planned)) {
     const apply = () => Promise.reject(new Error("Cannot apply because planning did not produce a plan"));
-    return { plan: undefined, diagnostics: [planned].flat(), apply, close };
+    return { plan: undefined, ...("code" in planned ? { diagnostics: [planned] } : planned), apply, close };
   }
   const apply = async (): Promise<ApplyOutcome> => {
     isSubmitted = true;
@@ -158,7 +158,7 @@ async function readPlanErrors(
   records: RunRecords,
   request: FleetRunRequest,
   status: ObservedRunStatus,
-): Promise<readonly Diagnostic[]> {
+): Promise<Pick<RunAwaitingApply, "diagnostics" | "failedHosts">> {
   const found = [...status.diagnostics];
   const planned = await Promise.all(
     request.shards.map(async ({ id }) => (await records.read("planned", id))?.record),
@@ -172,7 +172,12 @@ async function readPlanErrors(
   }
   for (const round of await records.list("errors"))
     found.push(...(await records.read("errors", round))!.record);
-  return mergeDiagnostics(hasErrors(found) ? found : [...found, cancelledError(request)]);
+  if (!hasErrors(found)) found.push(cancelledError(request));
+  for (const round of await records.list("failures"))
+    found.unshift(...(await records.read("failures", round))!.record.errors);
+  const failedHosts = failed.flatMap((shard) => shard.failedHosts ?? []);
+  const hasOthers = request.shards.some(({ hosts }) => hosts.some((host) => !failedHosts.includes(host)));
+  return { diagnostics: mergeDiagnostics(found), failedHosts: hasOthers ? failedHosts : [] };
 }
 
 function explainEnd(

@@ -12,7 +12,8 @@ import type { ShardPlanResult } from "./protocol.ts";
 import type { PlannedShard } from "./run-records.ts";
 
 /**
- * Plans a shard and stores the result. After the first round, it does so only if the shard's imports have changed.
+ * Plans a shard and stores the result. After the first round, it does so only if the shard's imports or the
+ * failed hosts have changed.
  * @param onPlanned receives the plan while it is in memory
  */
 export async function runPlanShard(
@@ -27,10 +28,11 @@ export async function runPlanShard(
   // A drift check has no reservation, so access to Temporal would otherwise be enough to run its commands again.
   if (request.isDriftCheck && previous !== undefined && previous.round >= round) {
     await onPlanned?.(await records.readBlob(previous.plan));
-    return summarize(previous);
+    return summarize(previous, context);
   }
   const imports = round === 0 ? new Map() : (await records.read("rounds", round))?.record.get(id);
   if (imports === undefined) return { status: "planned" };
+  const failed = (request.keepsGoing && (await records.read("failures", round))?.record.hosts) || [];
   const plan = (lease: ShardLease | undefined) =>
     withShardOptions(context, { shard, imports, phase: "plan", lease }, async (options) => {
       const map = await readShardMap(context.storage);
@@ -43,7 +45,7 @@ export async function runPlanShard(
       const backend = lease?.backend ?? context.storage.openState(id);
       const isDriftCheck = request.isDriftCheck === true;
       const dataReads = previous?.dataReads ?? new Map();
-      return planShard({ ...options, backend, isDriftCheck, dataReads, findOtherShard });
+      return planShard({ ...options, backend, isDriftCheck, dataReads, findOtherShard, failed });
     });
   const refusal = checkShardZone(context, shard);
   const result = refusal
@@ -58,21 +60,25 @@ export async function runPlanShard(
       "Check is no longer valid",
       `Temporal has abandoned an attempt of this check, which also stopped the shard ${id}. Temporal repeats the shard unless the check has ended.`,
     );
-  const { needs, dataReads } = result;
+  const { needs, dataReads, failedHosts = [] } = result;
   const planned: PlannedShard = {
-    ...{ round, needs, imports, dataReads },
+    ...{ round, needs, imports, dataReads, failedHosts },
     hasFailed: result.plan.plan === undefined,
     plan: await records.writeBlob(result.plan),
     recording: needsApply(context, shard, result) ? await records.writeBlob(result.record!()) : undefined,
   };
   await onPlanned?.(result.plan);
   await records.write("planned", id, planned);
-  return summarize(planned);
+  return summarize(planned, context);
 }
 
-function summarize({ needs, hasFailed }: PlannedShard): ShardPlanResult {
+function summarize(
+  { needs, hasFailed, failedHosts = [] }: PlannedShard,
+  { request }: ActivityContext,
+): ShardPlanResult {
   // An error may only be the consequence of a missing import.
   if (needs.imports.length > 0) return { status: "incomplete" };
+  if (request.keepsGoing && failedHosts.length > 0) return { status: "incomplete" };
   return { status: hasFailed ? "failed" : "planned" };
 }
 

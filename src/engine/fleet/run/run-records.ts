@@ -2,6 +2,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import type { Configuration } from "../../../compiler/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { HostFailures } from "../../../diagnostics/host-failures.ts";
 import type { SourceFile } from "../../../diagnostics/source.ts";
 import {
   type CombinedPlan,
@@ -33,7 +34,7 @@ export interface BlobReference<T> {
 export type ImportReferences = ReadonlyMap<ImportName, BlobReference<readonly SharedChange[]>>;
 
 /** The latest result of planning a shard. */
-export interface PlannedShard extends Pick<PlanShardResult, "dataReads"> {
+export interface PlannedShard extends Pick<PlanShardResult, "dataReads" | "failedHosts"> {
   readonly round: number;
   readonly hasFailed: boolean;
   readonly needs: ShardNeeds;
@@ -66,6 +67,8 @@ interface RecordTypes {
   readonly planned: PlannedShard;
   /** By round: the shards to plan again, with their new imports. */
   readonly rounds: ReadonlyMap<string, ImportReferences>;
+  /** By round: the hosts that `-keep-going` excludes from it. */
+  readonly failures: HostFailures;
   /** By round: the errors that prevented the plans from being combined. */
   readonly errors: readonly Diagnostic[];
   /** By shard. */

@@ -26,6 +26,8 @@ export interface FleetRunRequest {
   readonly replace: readonly string[];
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;
+  /** Whether to continue without the hosts that cause errors (`-keep-going`). The default is false. */
+  readonly keepsGoing?: boolean | undefined;
   readonly selection: RunFilterOptions;
   /** The time to wait for a shard that another run has reserved, in milliseconds. */
   readonly lockTimeout: number;

@@ -6,6 +6,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { createSessionPool } from "../../../host/ssh/index.ts";
 import { CompactEntries } from "../../../values/compact-entries.ts";
 import type { ApplyOutcome, EventSink, Plan, RunAwaitingApply } from "../../index.ts";
+import { startRunAndKeepGoing } from "../../keep-going.ts";
 import { startRun } from "../../run.ts";
 import type { RunOptions } from "../../run-options.ts";
 import { peekState } from "../../sharded-state/index.ts";
@@ -23,7 +24,9 @@ import { updateShardMap } from "../shards/shard-map.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { connectMemoryStorage, type MemoryData } from "./memory-storage.ts";
 
-export type TestRunOptions = Partial<Pick<FleetRunRequest, "mode" | "refresh" | "replace" | "selection">>;
+export type TestRunOptions = Partial<
+  Pick<FleetRunRequest, "mode" | "refresh" | "replace" | "selection" | "keepsGoing">
+>;
 
 interface TestRun extends TestRunOptions {
   readonly configuration: Configuration;
@@ -70,7 +73,9 @@ export async function runUnsharded(
   options: TestRun & Pick<RunOptions, "procedureMaintenance"> & { readonly statePath: string },
 ): Promise<RunResult> {
   const { selection, createProvider, events = () => {}, ...rest } = options;
-  const run = await startRun({
+  const start = (all: RunOptions) =>
+    options.keepsGoing ? startRunAndKeepGoing(all, createProvider) : startRun(all);
+  const run = await start({
     ...defaults,
     ...rest,
     ...selection,

@@ -9,6 +9,7 @@ import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
 import { withoutSecrets } from "../../evaluate/redact-diagnostics.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
+import { blameHost } from "../failed-hosts.ts";
 import { createInstanceReporter } from "../instance-diagnostics.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { RefreshedInstance } from "./refresh.ts";
@@ -43,6 +44,7 @@ export async function planDelete(
     ...(refreshed.login === undefined ? {} : { login: refreshed.login }),
     forgets,
   });
+  blameHost(problems, subject, response.diagnostics);
   if (!report(withoutSecrets(response.diagnostics, object, refreshed.marks))) return undefined;
   return {
     subject,

@@ -33,6 +33,7 @@ import { getEventId } from "../../event-object-id.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateInstance, StateResource } from "../../state/state.ts";
 import { encodeInstance } from "../../state/stored-object.ts";
+import { blameHost } from "../failed-hosts.ts";
 import { createHostLimiter, type HostConcurrencyLimiter } from "../host-limiter.ts";
 import { instanceLocation } from "../instance-diagnostics.ts";
 import { createValueInterner, internLogin, loginKey, type ValueInterner } from "../objects/value-interner.ts";
@@ -67,7 +68,7 @@ export interface RefreshedInstance {
    * false for handlers, which have nothing to read.
    */
   readonly unread: boolean;
-  /** True if a read was attempted but the host was unreachable. */
+  /** True if a read was attempted but failed, for example because the host was unreachable. */
   readonly unreached?: true;
   /** See `ReadResponse.isHostUnreachable`. */
   readonly isHostUnreachable?: true;
@@ -307,7 +308,9 @@ function withReadResponse(
   // warning.
   if (response.rebuilt !== true || unread.movedFrom === undefined)
     problems.reportAll(reported.map((diagnostic) => attributeToHost(diagnostic, subject)));
-  if (hasErrors(response.diagnostics)) return undefined;
+  blameHost(problems, subject, response.diagnostics);
+  if (hasErrors(response.diagnostics))
+    return unread.importing === undefined ? { ...unread, unreached: true } : undefined;
   if (unread.importing !== undefined && isNull(response.state)) {
     problems.report(importNotFoundError(subject, unread.importing));
     return undefined;
