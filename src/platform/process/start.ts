@@ -6,6 +6,7 @@
 import { execFile, spawn, spawnSync } from "node:child_process";
 import { accessSync, constants } from "node:fs";
 import { join } from "node:path";
+import { Readable, Writable } from "node:stream";
 import { DisplayableError } from "../../diagnostics/internal-error.ts";
 
 let isDisabled = false;
@@ -44,7 +45,7 @@ function assertExecutionAllowed(program: string): void {
 /** Starts a program like Node's `spawn`, but throws {@link ExecutionDisabledError} if execution is disabled. */
 export const startProgram = ((program: string, ...rest: []) => {
   assertExecutionAllowed(program);
-  return spawn(program, ...rest);
+  return startPermittedProgram(program, ...rest);
 }) as typeof spawn;
 
 /**
@@ -53,8 +54,17 @@ export const startProgram = ((program: string, ...rest: []) => {
  * the programs of key providers in `src/engine/encryption/external-provider.ts`, Git for `init` in
  * `src/cli/modules/download-package.ts`, AWS credential programs in `src/engine/state/backend/s3/credential-source.ts`,
  * and `ssh-keygen` in `src/engine/fleet/trust/ssh-keygen.ts`.
+ *
+ * If no file descriptors are left, Node returns a process without streams. This function adds empty ones, so that callers
+ * receive the failure through the `error` event, as they do for a missing program.
  */
-export const startPermittedProgram = spawn;
+export const startPermittedProgram = ((program: string, ...rest: []) => {
+  const child = spawn(program, ...rest);
+  if (child.stdio !== undefined) return child;
+  const stdin = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const [stdout, stderr] = [Readable.from([]), Readable.from([])];
+  return Object.assign(child, { stdin, stdout, stderr, stdio: [stdin, stdout, stderr], kill: () => false });
+}) as typeof spawn;
 
 /** Runs a program like Node's `execFile`, but throws {@link ExecutionDisabledError} if execution is disabled. */
 export const runProgram = ((program: string, ...rest: []) => {

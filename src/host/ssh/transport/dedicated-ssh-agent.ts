@@ -5,7 +5,7 @@
 import type { ChildProcessByStdio } from "node:child_process";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
-import { systemReason } from "../../../diagnostics/system-error.ts";
+import { isResourceExhaustion, systemErrorAdvice, systemReason } from "../../../diagnostics/system-error.ts";
 import { makeShortRunDirectory } from "../../../platform/files/run-directory.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { loadConfiguredKey, normalizeKeyText } from "../auth/private-key.ts";
@@ -103,7 +103,7 @@ function waitForAgent(
   command: ChildProcessByStdio<Writable, Readable, null>,
 ): Promise<number> {
   return new Promise((resolve, reject) => {
-    const fail = (why: string): void => {
+    const fail = (why: string, cause?: Error): void => {
       clearTimeout(timer);
       const message = `Failed to start ssh-agent, which the "openssh" transport needs for private_key: ${why}`;
       reject(
@@ -111,12 +111,16 @@ function waitForAgent(
           "login_settings",
           login.host,
           message,
-          "Use private_key_file instead, or add the key to your own SSH agent.",
+          cause && isResourceExhaustion(cause)
+            ? systemErrorAdvice(cause)
+            : "Use private_key_file instead, or add the key to your own SSH agent.",
+          false,
+          { cause },
         ),
       );
     };
     const timer = setTimeout(() => fail("it did not respond"), startTimeoutMs);
-    command.on("error", (error) => fail(systemReason(error)));
+    command.on("error", (error) => fail(systemReason(error), error));
     command.on("exit", () => fail("it exited unexpectedly"));
     command.stdin.on("error", ignore);
     command.stdout.once("data", (chunk: Buffer) => {

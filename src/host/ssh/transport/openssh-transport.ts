@@ -6,7 +6,7 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { systemReason } from "../../../diagnostics/system-error.ts";
+import { isResourceExhaustion, systemErrorAdvice, systemReason } from "../../../diagnostics/system-error.ts";
 import { makeShortRunDirectory } from "../../../platform/files/run-directory.ts";
 import { isProgramMissing, startProgram } from "../../../platform/process/start.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
@@ -293,6 +293,10 @@ function sshStartError(login: SshLoginSettings, error: Error): HostError {
     "login_settings",
     login.host,
     message,
-    'Install the OpenSSH client, or set transport = "ssh2" to use the built-in client.',
+    isResourceExhaustion(error)
+      ? systemErrorAdvice(error)
+      : 'Install the OpenSSH client, or set transport = "ssh2" to use the built-in client.',
+    false,
+    { cause: error },
   );
 }
