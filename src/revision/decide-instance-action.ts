@@ -24,7 +24,7 @@ import { type PlanHookResult, ResourceDiff, type ResourceDiffInput } from "./res
 import { type SettingChange, toSettingChanges } from "./setting-change.ts";
 import {
   differingPaths,
-  hasLiveCondition,
+  isKeptByLiveCondition,
   isSkippedByCondition,
   planSkipAttributes,
   planSkippedFields,
@@ -40,8 +40,6 @@ export interface PlannableResourceType {
    */
   readonly role: "step" | "action";
   readonly schema: ResourceSchema;
-  /** Whether the object stays on the host if `on_remove` is not set. */
-  readonly keepsByDefault?: boolean;
   readonly plan?: (diff: ResourceDiff) => void;
   readonly changed?: (input: ChangeHookInput) => ChangeAction;
 }
@@ -166,18 +164,13 @@ function decideCreate(
 }
 
 function decideSkipped(
-  { schema, keepsByDefault }: PlannableResourceType,
+  { schema }: PlannableResourceType,
   config: ResourceAttributesAndBlocks,
   { prior }: InstancePlanInput,
 ): PlannedValuesAndAction {
   const stored = getFields(prior);
   const planned = planSkippedFields(schema, config, stored);
-  if (
-    stored !== undefined &&
-    !wasSkipped(stored) &&
-    hasLiveCondition(config) &&
-    [config, stored].every((object) => removesNothing(object, keepsByDefault))
-  ) {
+  if (stored !== undefined && !wasSkipped(stored) && isKeptByLiveCondition(config)) {
     // The plugin protocol lets a provider plan the prior value of `when`, so the instance can stay as it is (rule L3).
     const edited = differingPaths(stored, proposeFields(schema, config, stored));
     if (edited.every((path) => getRootName(path) === "when"))
@@ -197,10 +190,6 @@ function decideSkipped(
         };
   return { planned: objectOfSchema(schema, planned), diagnostics: [], decision };
 }
-
-/** Checks whether disabling a step is certain to leave its host unchanged. */
-const removesNothing = (object: ResourceAttributesAndBlocks, keepsByDefault = false): boolean =>
-  !object.has("on_remove") || (object.get("on_remove")!.data ?? (keepsByDefault && "keep")) === "keep";
 
 function decideExisting(
   kind: PlannableResourceType,

@@ -28,6 +28,13 @@ export function hasUnknownCondition(planned: Value): boolean {
 export const hasLiveCondition = (config: ResourceAttributesAndBlocks): boolean =>
   config.get("live_when")?.data === true;
 
+/** Checks whether a live condition is false and leaves the object of its step on the host (rule L3). */
+export function isKeptByLiveCondition(config: ResourceAttributesAndBlocks | undefined): boolean {
+  if (config === undefined || !hasLiveCondition(config) || !isSkippedByCondition(config)) return false;
+  const onRemove = config.get("on_remove");
+  return onRemove === undefined || isNull(onRemove) || onRemove.data === "keep";
+}
+
 /** Checks whether the last apply skipped this resource because its `when` condition was false. */
 export const wasSkipped = (stored: ResourceAttributesAndBlocks | undefined): boolean =>
   stored?.get("skipped")?.data === true;

@@ -128,6 +128,27 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       if (runner !== "plain") expect(await apply(text(true), 1)).toContain("from_a_role");
     });
 
+    test(`${runner} switches a path between steps with opposite live conditions`, async () => {
+      const { apply, read, write, path, expectEmptyPlan } = openProject(engine, runner);
+      const variant = (name: string, when: string) =>
+        step(name, "file", `path = ${at("mode")}\ncontent = "${name}"`, `when = ${when}`);
+      const text = circuit(
+        step("s", "stat", `path = ${at("flag")}`) +
+          variant("off", "!step.s.exists") +
+          variant("on", "step.s.exists") +
+          step("present", "file", `path = ${at("extra")}\ncontent = ""`, "when = !step.s.exists") +
+          step("gone", "absent", `path = ${at("extra")}`, "when = step.s.exists"),
+      );
+      await apply(text);
+      write("flag", "");
+      await apply(text);
+      expect(read("mode")).toBe("on");
+      expect(existsSync(path("extra"))).toBe(false);
+      await apply(text);
+      expect(read("mode")).toBe("on");
+      await expectEmptyPlan();
+    });
+
     // The remaining tests concern the compiled files and the provider, which the plain engine covers.
     if (runner === "driven") continue;
 
@@ -151,6 +172,25 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(read("log")).toBe("ran\nhandler\n".repeat(2));
       await apply(text);
       expect(read("log")).toBe("ran\nhandler\n".repeat(2));
+    });
+
+    test(`${runner} keeps an object when its live condition becomes false`, async () => {
+      const { apply, read, write, path, expectEmptyPlan } = openProject(engine, runner);
+      const seed = (name: string, args = "notify = [handler.note]") =>
+        step(name, "file", `path = ${at(name)}\ncontent = "seed"`, `when = !step.s.exists\n${args}`);
+      const text = circuit(
+        step("s", "stat", `path = ${at("kept")}`) +
+          seed("kept") +
+          seed("edited") +
+          seed("deleted", 'on_remove = "delete"') +
+          handler,
+      );
+      await apply(text);
+      write("edited", "mine");
+      await apply(text);
+      expect(["kept", "edited", "log"].map(read)).toEqual(["seed", "mine", "handler\n"]);
+      expect(existsSync(path("deleted"))).toBe(false);
+      await expectEmptyPlan();
     });
 
     test(`${runner} repeats a step for the results of find`, async () => {

@@ -68,7 +68,8 @@ async function removeObject(
   request: ApplyRequest,
   data: PrivateData,
 ): Promise<ApplyResponse> {
-  if (getKeepReason(kind, plainObject(request.prior), data) !== undefined) return deletedResponse(request);
+  if (getKeepReason(kind, plainObject(request.prior), data, request.planned) !== undefined)
+    return deletedResponse(request);
   const instance = { prior: request.prior, private: request.plannedPrivate, config: request.config };
   const restored = await restoreCredentials(context, kind, instance, "delete");
   const prior = plainObject(restored.object);

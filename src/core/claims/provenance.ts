@@ -169,7 +169,7 @@ export function recordPlannedProvenance(
   if (scope === undefined) return;
   recordWhenNeeded(scope, () => {
     const stored = plainObject(prior);
-    const keeps = forgets ? "forgotten" : getKeepReason(kind, stored, data);
+    const keeps = forgets ? "forgotten" : getKeepReason(kind, stored, data, planned);
     if (keeps !== "no_object") useDirectories(scope, prior, data, keeps !== undefined && !isApplied(planned));
     if (forgets) return;
     recordProvenance(scope, stored, data);

@@ -46,5 +46,9 @@ export async function withRemovalCredentials(
 const isLeftAlone = (context: ProviderContext, kind: Kind, request: PlanRequest): boolean =>
   kind.role === "action"
     ? !isBeforeAction(request.prior) || findReasonNotToRun(context, request) !== undefined
-    : getKeepReason(kind, plainObject(request.prior), decodePrivate(kind.schema, request.priorPrivate)) !==
-      undefined;
+    : getKeepReason(
+        kind,
+        plainObject(request.prior),
+        decodePrivate(kind.schema, request.priorPrivate),
+        request.config,
+      ) !== undefined;

@@ -65,7 +65,12 @@ export async function checkGuardedPlan(
   const check = (ssh: Value | undefined, proposal: Proposal) =>
     checkProposal(context, kind, ssh, { ...proposal, isQuiet, mayFollow: request.mayFollow === true });
   const checks: Promise<GuardPlanResult>[] = [];
-  if (stored && !request.forgets && endsManagement(decision, planned) && !getKeepReason(kind, stored, data)) {
+  if (
+    stored &&
+    !request.forgets &&
+    endsManagement(decision, planned) &&
+    !getKeepReason(kind, stored, data, planned)
+  ) {
     const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
     const operate: Proposal["operate"] = (found) =>
       kind.remove(applied, found, data.holderMade, undefined, data.parents);

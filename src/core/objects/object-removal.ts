@@ -5,7 +5,7 @@
 import { kinds } from "../../resources/index.ts";
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import { isKeptByLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -59,16 +59,20 @@ export function keepObject(
 /**
  * Returns the reason for leaving an object on the host when its resource is destroyed, or undefined if it should be
  * deleted. By default, objects that Conn3x did not create are left in place.
+ *
+ * @param next the configuration or the planned object, if the removal may be caused by a false `when`
  */
 export function getKeepReason(
   kind: AnyStepImplementation,
   prior: PlainObject,
   { existedBefore, added = [], abandoned }: PrivateData,
+  next?: Value,
 ): KeepOnHostReason | undefined {
   // Resource types without `on_remove`, such as `command`, have nothing to delete on the host.
   if (prior.on_remove === undefined) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";
   if (abandoned !== undefined) return abandoned;
+  if (next !== undefined && isKeptByLiveCondition(getFields(next))) return "default";
   if (prior.on_remove === "delete") return undefined;
   if (kind.keepsByDefault === true) return "default";
   return existedBefore === false || added.length > 0 ? undefined : "there_before";

@@ -75,9 +75,7 @@ function decideWith(
   const schema = getPlanSchema(kind, input.prior, input.config, data);
   const { type, role, changed } = kind;
   const plan = (diff: ResourceDiff) => planWithId(kind, diff, local, tree);
-  const keepsByDefault = kind.role === "step" && kind.keepsByDefault === true;
-  const compute = () =>
-    decide({ type, role, schema, plan, keepsByDefault, ...(changed && { changed }) }, input);
+  const compute = () => decide({ type, role, schema, plan, ...(changed && { changed }) }, input);
   return schema === kind.schema
     ? decideOnce(context.shared(kind).decisions, kind, { input, local, tree }, compute)
     : compute();

@@ -175,7 +175,7 @@ function getKeepDecision(
   const keeps =
     kind.role === "action"
       ? findReasonNotToRun(context, request)
-      : getKeepReason(kind, plainObject(prior), data);
+      : getKeepReason(kind, plainObject(prior), data, config);
   return keeps === undefined ? {} : { keeps };
 }
 

@@ -53,7 +53,7 @@ export async function checkRemoval(
     return emptyCheckResult;
   const stored = plainObject(prior);
   const data = decodePrivate(kind.schema, priorPrivate);
-  const keeps = getKeepReason(kind, stored, data);
+  const keeps = getKeepReason(kind, stored, data, planned);
   if (keeps === "no_object") return emptyCheckResult;
   if (keeps !== undefined && !editsDeliveredFile(context, kind, prior, "restoring")) return emptyCheckResult;
   // Removing a step that keeps an object absent does not bring the object back.

@@ -49,7 +49,7 @@ export function buildHostResourceSchema(
       when: bool({
         optional: true,
         hostEffect: false,
-        description: `Whether to apply the step on this host. If false, the step is skipped and does not read or change the host. ${"on_remove" in attributes ? "Changing it from true to false removes the object according to `on_remove`." : "Changing it from true to false does not affect the host."}`,
+        description: `Whether to apply the step on this host. If false, the step is skipped and does not read or change the host. ${"on_remove" in attributes ? "Changing it from true to false removes the object according to `on_remove`. A condition that uses a read, such as `stat`, keeps the object by default." : "Changing it from true to false does not affect the host."}`,
       }),
       live_when: bool({
         optional: true,
