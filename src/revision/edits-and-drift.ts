@@ -3,7 +3,7 @@
  * edits from drift.
  */
 
-import { isWhollyKnown } from "../values/nested-values.ts";
+import { getStringAt, isWhollyKnown } from "../values/nested-values.ts";
 import { at, type Path } from "../values/path.ts";
 import { toPlain } from "../values/plain-data.ts";
 import { attributeEntries, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
@@ -103,6 +103,7 @@ export function compareObjects(schema: BlockSchema, objects: EditsAndDriftInput)
   });
   const equivalentEdits = new Set([
     ...findEquivalentEdits(schema, objects),
+    ...(haveSameHostId(prior, planned) ? ["ssh"] : []),
     ...released,
     ...(released.size === 0 ? [] : listRecomputedAttributes(schema, objects)),
   ]);
@@ -124,6 +125,14 @@ export function compareObjects(schema: BlockSchema, objects: EditsAndDriftInput)
       ) ||
       edits.some(({ path }) => !equivalentEdits.has(getRootName(path)) && editTouchesHost(schema, path)),
   };
+}
+
+/** Checks whether `host_id` confirms that two logins lead to the same machine, whatever their addresses are (rule C3). */
+function haveSameHostId(prior: ResourceAttributesAndBlocks, planned: ResourceAttributesAndBlocks): boolean {
+  const [before, after] = [prior.get("ssh"), planned.get("ssh")].map(
+    (ssh) => ssh && getStringAt(ssh, at("host_id")),
+  );
+  return before !== undefined && before === after;
 }
 
 /**

@@ -157,7 +157,9 @@ async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
   const [{ found, directories }, machine] = await Promise.all([
     readInitialState(work),
     context.machines.getId(session),
-    moved ? undefined : assertUnchangedSincePlan(context, kind, session, request),
+    moved && isUnknown(getFields(request.planned)!.get("revision")!)
+      ? undefined
+      : assertUnchangedSincePlan(context, kind, session, request),
   ]);
   const recreate = moved && needsRecreation(work, machine, found);
   if (reportBegin(work, { found, machine, recreate, directories })) {

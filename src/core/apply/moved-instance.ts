@@ -1,9 +1,11 @@
 /** @module Determines whether an instance has moved to another machine, where it must be created again. */
 
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { hasEndpointChanged, mayBeClone } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { nullValue } from "../../values/value.ts";
 import type { ApplyRequest } from "../provider.ts";
+import { InstanceFailure } from "../provider-context.ts";
 import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
 import { isAnotherMachine, type MachineId } from "../stored/machine-id.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
@@ -21,15 +23,28 @@ export function hasMoved(kind: AnyStepImplementation, request: ApplyRequest): bo
   );
 }
 
-/** Checks whether an instance that has moved must be created again, because the machine is new or lacks the object. */
+/**
+ * Checks whether an instance that has moved must be created again, because the machine is new or lacks the object.
+ * @throws InstanceFailure if the machine is new although the plan relied on `host_id`, so that no handler would run
+ */
 export function needsRecreation(
-  { kind, request }: StepApplyContext,
+  { kind, request, session }: StepApplyContext,
   machine: MachineId | undefined,
   found: ReadResult<unknown>,
 ): boolean {
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   const hasNewAddress = mayBeClone(getSshBlock(request.prior), getSshBlock(request.planned), data.readAt);
-  if (request.isMissing || isAnotherMachine(data.machine, machine, hasNewAddress)) return true;
+  if (request.isMissing) return true;
+  if (isAnotherMachine(data.machine, machine, hasNewAddress)) {
+    if (hasNewAddress) return true;
+    throw new InstanceFailure(
+      errorDiagnostic(
+        "host-changed-since-plan",
+        "Host has changed since the plan",
+        `${session.login.host} has the same host_id as in the last apply, but another /etc/machine-id. If you expected a new machine, change its host_id and apply again.`,
+      ),
+    );
+  }
   const applied = plainObject(lastApplied(request.prior, data));
   return found.state === "present"
     ? !belongsToInstance(kind, found.facts, applied)

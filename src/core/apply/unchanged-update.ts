@@ -1,6 +1,6 @@
 /** @module Decides whether an update has left its object unchanged, so that the step keeps its revision (rule C5). */
 
-import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
+import { getHostIdentity, mayBeClone } from "../../host/login/index.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
@@ -27,7 +27,7 @@ export async function isUnchangedUpdate(
 ): Promise<boolean> {
   if (outcome?.changed === false) return true;
   const { kind, request } = work;
-  if (!wasUpToDate || hasEndpointChanged(getSshBlock(request.prior), getSshBlock(request.planned), undefined))
+  if (!wasUpToDate || mayBeClone(getSshBlock(request.prior), getSshBlock(request.planned), undefined))
     return false;
   // The step that delivers the file has already made this step's edit, so the file has changed all the same.
   if (editsDeliveredFile(work.context, kind, request.planned, "restored")) return false;

@@ -6,7 +6,7 @@
  * in the process that applies the instance, so the correction is kept in memory.
  */
 
-import { hasEndpointChanged } from "../../host/login/index.ts";
+import { hasEndpointChanged, mayBeClone } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull } from "../../values/value.ts";
@@ -21,9 +21,10 @@ import { decodePrivate } from "../stored/private-data.ts";
 import type { PriorCorrection } from "./prior-correction.ts";
 
 /**
- * Reads the configured machine if the refresh could not log in, and identifies it if this is the plan during the apply.
+ * Reads the configured machine if the refresh could not log in or used another address, and identifies it if this
+ * is the plan during the apply.
  * @param request a request with a prior state and a configuration. Its `login` is the login that the refresh used.
- * @returns undefined if the prior state is correct, or if the address has changed, which the apply handles
+ * @returns undefined if the prior state is correct, or if the address has changed without `host_id`, which the apply handles
  */
 export async function correctPrior(
   context: ProviderContext,
@@ -34,11 +35,11 @@ export async function correctPrior(
     return undefined;
   const data = decodePrivate(kind.schema, priorPrivate);
   const configured = getSshBlock(config);
-  if (configured === undefined || hasEndpointChanged(getSshBlock(prior), configured, data.readAt))
-    return undefined;
+  if (configured === undefined || mayBeClone(getSshBlock(prior), configured, data.readAt)) return undefined;
   const session = findSession(context, configured);
   if (session === undefined) return undefined;
-  if (data.unread && (login === undefined || !valuesEqual(login, configured))) {
+  const isUnread = data.unread && (login === undefined || !valuesEqual(login, configured));
+  if (isUnread || hasEndpointChanged(getSshBlock(prior), configured, data.readAt)) {
     const read = await readResource(
       context,
       { type, current: prior, private: priorPrivate, login: configured },
@@ -46,7 +47,8 @@ export async function correctPrior(
     );
     const { diagnostics } = read;
     if (read.unread) return { diagnostics };
-    return isNull(read.state) ? { isMissing: true, diagnostics } : { refreshed: read, diagnostics };
+    if (isNull(read.state)) return { isMissing: true, diagnostics };
+    return isUnread ? { refreshed: read, diagnostics } : undefined;
   }
   // Only the apply plans without a refresh, apart from `-refresh=false`.
   if (context.run.hasRefreshed || context.getApplyPhase() === "no") return undefined;

@@ -1,6 +1,6 @@
 /** @module Collects the inputs from which `src/revision` decides on the action of one instance. */
 
-import { hasEndpointChanged, hasUnknownIdentity } from "../../host/login/index.ts";
+import { compareHostIds, hasEndpointChanged, hasUnknownIdentity } from "../../host/login/index.ts";
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import {
@@ -108,8 +108,9 @@ const toPlanInput = (
 
 /** Checks whether the apply may find another machine than the refresh, so that computed attributes are unknown. */
 const mayBeElsewhere = (prior: Value, config: Value, { readAt }: PrivateData): boolean =>
-  hasEndpointChanged(getSshBlock(prior), getSshBlock(config), readAt) ||
-  hasUnknownIdentity(getSshBlock(config));
+  compareHostIds(getSshBlock(prior), getSshBlock(config)) !== "same" &&
+  (hasEndpointChanged(getSshBlock(prior), getSshBlock(config), readAt) ||
+    hasUnknownIdentity(getSshBlock(config)));
 
 /**
  * Plans the `id` attribute, then runs the resource type's own planning logic. The `id` is known as soon as the settings

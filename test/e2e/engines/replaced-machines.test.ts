@@ -8,6 +8,8 @@ import {
   inspect,
   listRunners,
   machineResource,
+  type Project,
+  type Runner,
   reinstall,
   renderHost,
   renderLogin,
@@ -130,6 +132,50 @@ describeLab("a replaced machine", () => {
       await project.configure(renderHost({ ...host, address: second }, key) + renderLogin(lab.lab));
       await project.converge();
       expect(await inspect(host)).toBe(`${configured}reloaded\n`);
+    },
+  );
+
+  /** Configures a host with a constant `host_id`. Under an external engine, each new size makes its address unknown. */
+  const resize = (project: Project, { engine }: Runner, size: number, address: string, key: string) =>
+    project.configure(
+      `hosts = { web = { address = ${engine ? "terraform_data.machine.output.address" : `"${address}"`}, host_id = "i-1", host_key = "${key}" } }${renderLogin(lab.lab)}`,
+      {
+        resources: engine
+          ? `resource "terraform_data" "machine" {\ninput = { size = ${size}, address = "${address}" }\n}\n`
+          : "",
+      },
+    );
+
+  test.each(listRunners("embedded", "plain", "module", "cli"))(
+    "runs no handler for an unknown or new address with the same host_id ($title)",
+    async (runner) => {
+      const [host] = lab.hosts;
+      const project = createProject(runner);
+      const second = host.address.replace(/\d+$/, "251");
+      await host.must(`ip address add ${second}/24 dev host0`);
+      for (const [size, address] of [host.address, host.address, second].entries()) {
+        await resize(project, runner, size, address, host.hostKey);
+        await project.converge();
+        expect(await inspect(host)).toBe(configured);
+      }
+    },
+  );
+
+  test.each(listRunners("plain"))(
+    "loses no handler if another machine has the same host_id ($title)",
+    async (runner) => {
+      const [old, next] = lab.hosts;
+      const project = createProject(runner);
+      await resize(project, runner, 1, old.address, old.hostKey);
+      await project.converge();
+      await resize(project, runner, 2, next.address, next.hostKey);
+      expect(await project.run(["apply", "-auto-approve"])).toEqual({
+        status: 1,
+        output: expect.stringContaining("Host has been replaced or reinstalled"),
+      });
+      expect(await inspect(next)).toBe("");
+      await project.converge();
+      expect([await inspect(old), await inspect(next)]).toEqual([configured, configured]);
     },
   );
 
