@@ -101,6 +101,7 @@ export {
   toSshBlock,
   withSshSettings,
 } from "../host/login/index.ts";
+export { addressChangedWarning } from "./login/address-change.ts";
 export { isDelegated } from "./login/forget-removed-host.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
 export { describeStoredHost, describeWeakening } from "./objects/weakened-security.ts";

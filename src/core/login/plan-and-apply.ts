@@ -12,6 +12,7 @@ import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "../
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { extractRemovedPrivateData, updatePrivate } from "../stored/planned-private-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
+import { warnAboutAddressChange } from "./address-change.ts";
 import { correctPrior } from "./correct-prior.ts";
 import { getCurrentLogin } from "./current-login.ts";
 import { findGoneHost, withGoneHostAdvice } from "./forget-gone-host.ts";
@@ -25,7 +26,7 @@ export function planInstance(context: ProviderContext, request: PlanRequest): Pr
   return planning.then((response) => {
     context.run.hostIds.record(request.type, response.planned);
     context.run.removalScopes.record(response.planned);
-    return response;
+    return prependDiagnostics(warnAboutAddressChange(context, request), response);
   });
 }
 

@@ -113,6 +113,7 @@ describeLab("a replaced machine", () => {
       await project.configure(renderHost(old) + renderLogin(lab.lab));
       await project.converge();
       await project.configure(renderHost(clone) + renderLogin(lab.lab));
+      expect((await project.plan()).output).toContain("Warning: Host address changed");
       await project.converge();
       expect([await inspect(old), await inspect(clone)]).toEqual([configured, configured]);
     },

@@ -1,6 +1,7 @@
 /** @module Detects hosts whose address has changed since their instances were created. */
 
-import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { addressChangedWarning } from "../../../core/index.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, type SshEndpoint } from "../../../host/login/index.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
@@ -38,10 +39,9 @@ export function hostAddressChangedWarning({
   const now = getEndpoint(login) ?? "";
   // If the new address is sensitive, hide the old one too. It may not have been registered for redaction.
   const before = findRegisteredSecrets([now]).length > 0 ? "another address" : formatEndpoint(movedFrom);
-  return warningDiagnostic(
-    "host-address-changed",
-    "Host address changed",
-    `The address of ${host ?? subject.address} changed from ${before} to ${formatEndpoint(now)}. If this is a different machine, the objects at ${before} stay there and are no longer managed. To remove them, restore the old address, destroy them, and then change the address.`,
-    host === undefined ? { address: subject.address } : { host },
-  );
+  const change = `The address of ${host ?? subject.address} changed from ${before} to ${formatEndpoint(now)}.`;
+  return {
+    ...addressChangedWarning(change, before),
+    ...(host === undefined ? { address: subject.address } : { host }),
+  };
 }
