@@ -133,7 +133,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       const variant = (name: string, when: string) =>
         step(name, "file", `path = ${at("mode")}\ncontent = "${name}"`, `when = ${when}`);
       const text = circuit(
-        step("s", "stat", `path = ${at("flag")}`) +
+        step("s", "stat", `path = ${at("flag")}\nknown_in_plan = true`) +
           variant("off", "!step.s.exists") +
           variant("on", "step.s.exists") +
           step("present", "file", `path = ${at("extra")}\ncontent = ""`, "when = !step.s.exists") +
