@@ -3,7 +3,7 @@ variable "allow" {
   type = map(object({
     ports    = set(string) # 443, or "8000-8100"
     protocol = optional(string, "tcp")
-    from     = optional(set(string), ["anywhere"]) # addresses and networks
+    from     = set(string) # addresses, networks or "anywhere"
   }))
   default  = {}
   nullable = false
@@ -44,9 +44,9 @@ variable "ssh_from" {
 }
 
 variable "container_subnets" {
-  description = "The networks that may query the host's DNS port, which Podman containers need to resolve names. The default is the range from which Podman assigns subnets to new networks."
+  description = "The networks that may query the host's DNS port, which Podman containers need to resolve names. Podman assigns the subnets of new networks from 10.89.0.0/16."
   type        = set(string)
-  default     = ["10.89.0.0/16"]
+  default     = []
   nullable    = false
 }
 

@@ -65,14 +65,15 @@ describeVm("a real boot", () => {
     }
     const serve = 'CMD ["/bin/busybox", "sh", "-c", "trap exit TERM; /bin/busybox httpd -f & wait"]';
     await host.must(`podman import -c '${serve}' /srv/lab/busybox.tar localhost/web:1`);
-    const withoutDns = firewall("container_subnets = []");
+    const withoutDns = firewall();
+    const withDns = firewall('container_subnets = ["10.89.0.0/16"]');
     const { run, directory } = createCircuitFixture(vm, steps + withoutDns);
     await run("apply -auto-approve");
     expect.soft(await output(resolvesName)).not.toBe("0");
 
     const file = join(directory, "main.circuit.hcl");
     const reboot = step("boot", "reboot", "timeout = 900");
-    writeFileSync(file, readFileSync(file, "utf8").replace(withoutDns, firewall() + reboot));
+    writeFileSync(file, readFileSync(file, "utf8").replace(withoutDns, withDns + reboot));
     const firstBoot = await host.bootId();
     await run("apply -auto-approve");
     await host.ready();

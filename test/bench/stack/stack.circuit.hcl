@@ -50,10 +50,9 @@ circuit "stack" {
   }
 
   module "firewall" {
-    source            = "conn3x//firewall"
-    container_subnets = []
+    source = "conn3x//firewall"
     allow = {
-      web     = { ports = [80, 443] }
+      web     = { ports = [80, 443], from = ["anywhere"] }
       metrics = { ports = [9100], from = ["192.0.2.0/24"] }
     }
   }

@@ -9,7 +9,7 @@ const forget = 'on_host_removed = "forget"';
 const hardening = (more = "", ports = "80, 443") => `
   module "firewall" {
     source = "conn3x//firewall"
-    allow  = { web = { ports = [${ports}] } }
+    allow  = { web = { ports = [${ports}], from = ["anywhere"] } }
     ${more}
   }
   module "sshd" {

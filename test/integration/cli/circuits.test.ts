@@ -112,6 +112,18 @@ test("rejects a misspelt optional attribute instead of using the default", async
   expect(stderr).toContain('"from"?');
 });
 
+test("the firewall requires the sources of a rule", async () => {
+  configure({ firewall: 'allow = true ? { db = { ports = [5432], form = ["10.0.0.0/8"] } } : {}' });
+  const { status, stderr } = await conn3x("validate");
+  expect([status, stderr]).toEqual([1, expect.stringMatching(/"from"\s+is\s+required/)]);
+});
+
+test("the firewall opens only the SSH port by default", async () => {
+  configure({ firewall: "" });
+  const { stdout, stderr } = await program.run(["console"], { cwd, input: "module.web__m0.open\n" });
+  expect(stdout.match(/\d+\/\w+ from [^"]+/g), stderr).toEqual(["22/tcp from anywhere"]);
+});
+
 const backup = (url: string) =>
   ["backup", `repository = "${url}"\npaths = ["/"]\npassword = "long enough to pass"`] as const;
 const redis = (setting: string) => ["redis", `settings = { ${setting} }`] as const;
