@@ -47,6 +47,7 @@ import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import type { RecordedResourceReference } from "./evaluate/resources/resource-values.ts";
 import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
+import { isDroppedAttributeWarning } from "./evaluate/variables/dropped-attributes.ts";
 import { checkRootVariables } from "./evaluate/variables/early-validation.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { type EvaluatedInstanceConfig, evaluateInstanceConfig } from "./plan/instance-config.ts";
@@ -256,12 +257,14 @@ export type HostValidationOptions = Omit<ValidateOptions, "provider"> & {
 
 /**
  * Validates the host settings of every `circuit` block. The configuration must have compiled without errors. It may use
- * features that only OpenTofu supports.
+ * features that only OpenTofu supports. The result includes the warnings about dropped attributes of module arguments,
+ * which OpenTofu reports only for literal objects.
  */
 export function validateHosts(options: HostValidationOptions): readonly Diagnostic[] {
-  const ignoredProblems = new DiagnosticCollector();
-  const { modules, evalContext } = loadTolerantly(options, ignoredProblems);
+  const loadProblems = new DiagnosticCollector();
+  const { modules, evalContext } = loadTolerantly(options, loadProblems);
   const problems = new DiagnosticCollector();
+  problems.reportAll(loadProblems.all.filter(isDroppedAttributeWarning));
   problems.reportAll(checkCircuitHosts(modules, evalContext, options.provider.schema));
   return problems.all;
 }

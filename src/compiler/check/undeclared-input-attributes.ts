@@ -1,7 +1,6 @@
 /**
  * @module Reports attributes in a module input that the variable's type does not declare. Type conversion drops them
- * silently, so a misspelt optional attribute would get its default. For example, a firewall rule with `form` instead of
- * `from` would allow every source address.
+ * silently, so a misspelt optional attribute would get its default.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";

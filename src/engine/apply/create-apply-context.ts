@@ -7,6 +7,7 @@ import { createFunctions } from "../evaluate/names/functions.ts";
 import type { ValueLoader } from "../evaluate/names/resource-value-store.ts";
 import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { isDroppedAttributeWarning } from "../evaluate/variables/dropped-attributes.ts";
 import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
@@ -50,7 +51,8 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
     { ...loaded.evalContext, functions, fixed: new Map() },
     values,
     (problem) => {
-      if (problems.report(problem)) reportAll(context, [problem]);
+      // The plan has already warned about dropped attributes.
+      if (!isDroppedAttributeWarning(problem) && problems.report(problem)) reportAll(context, [problem]);
     },
   );
   const context: ApplyContext = {

@@ -271,9 +271,8 @@ async function validate(
     const { provider } = connections;
     const hostProblems = validateHosts({ configuration, provider, variables: variables.inputs });
     if (hasErrors(hostProblems)) return hostProblems;
-    return validateWithEngine(
-      buildSessionOptions(program, { configuration, statePath: undefined }, connections),
-    );
+    const session = buildSessionOptions(program, { configuration, statePath: undefined }, connections);
+    return [...hostProblems, ...(await validateWithEngine(session))];
   });
 }
 

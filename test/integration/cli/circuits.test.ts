@@ -112,6 +112,31 @@ test("rejects a misspelt optional attribute instead of using the default", async
   expect(stderr).toContain('"from"?');
 });
 
+test("warns about a misspelt attribute that is not written in the module call", async () => {
+  await conn3x("circuits", "copy", "firewall", "copy");
+  const rule = (name: string) => `{ db = { ports = [53], from = ["anywhere"], ${name} = "udp" } }`;
+  const calls = [
+    ["conn3x//firewall", "local.rules"],
+    ["conn3x//firewall", `host.name == "a" ? ${rule("protocoll")} : {}`],
+    ["./copy", rule("protokol")],
+    ["./copy", rule("protocol")],
+  ].map(
+    ([source, allow], i) =>
+      `circuit "c${i}" {\nhosts = { a = "10.0.0.${i}" }\nmodule "m" {\nsource = "${source}"\nallow = ${allow}\n}\n}\n`,
+  );
+  writeFileSync(join(cwd, "main.circuit.hcl"), `locals {\nrules = ${rule("protocl")}\n}\n${calls.join("")}`);
+  for (const command of ["validate", "compile"]) {
+    const { status, stdout, stderr } = await conn3x(command);
+    expect(status, stderr).toBe(0);
+    expect(stdout.match(/(?<=Warning: Unknown attribute ")\w+/g)).toEqual([
+      "protocl",
+      "protocoll",
+      "protokol",
+    ]);
+    expect(stdout).toContain('"protocol"?');
+  }
+});
+
 test("the firewall requires the sources of a rule", async () => {
   configure({ firewall: 'allow = true ? { db = { ports = [5432], form = ["10.0.0.0/8"] } } : {}' });
   const { status, stderr } = await conn3x("validate");

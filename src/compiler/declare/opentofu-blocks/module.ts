@@ -114,8 +114,8 @@ function checkInputs(
   // A variable that appears to be missing may be in a part of the module that could not be parsed.
   if (incomplete || gaps !== undefined) return;
   const declared = [...variables.keys()].filter((one) => !isGeneratedName(one)).sort();
-  // Unknown attributes in an input object are an error only for the modules that ship with Conn3x. For other modules
-  // they are ignored, as in OpenTofu.
+  // Unknown attributes in an input object are an error only for the modules that ship with Conn3x. For other circuit
+  // modules, the evaluator warns about them.
   const isReadyMade = readyMadeName(readModuleSource(block) ?? "") !== undefined;
   for (const input of inputs) {
     if (declared.includes(input.name)) {

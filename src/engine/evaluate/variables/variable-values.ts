@@ -2,7 +2,12 @@
  * @module Resolves references to input variables. The root module's values are supplied by the user, and a child
  * module's values come from its module call.
  */
-import { hostEntryAttribute, type VariableBlock, whenVariable } from "../../../compiler/index.ts";
+import {
+  hostEntryAttribute,
+  isGeneratedName,
+  type VariableBlock,
+  whenVariable,
+} from "../../../compiler/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import type { Expression, ObjectExpression } from "../../../lang/hcl/syntax-tree.ts";
@@ -18,6 +23,7 @@ import { evaluateInModule, type NamedValueResolver } from "../names/named-values
 import { undeclaredReferenceError } from "../names/reference-errors.ts";
 import { qualifiedValueName } from "../names/reference-index.ts";
 import type { RecordedResourceReference } from "../resources/resource-values.ts";
+import { warnAboutDroppedAttributes } from "./dropped-attributes.ts";
 import { findSubexpression } from "./input-value.ts";
 import { checkVariable, prepareModuleInput } from "./variables.ts";
 
@@ -133,6 +139,9 @@ function evaluateModuleVariable(
     source: `module "${call.member?.name ?? call.name}"`,
     rangeOf,
   };
+  // Modules without circuits behave as in OpenTofu, where passing a larger object is common.
+  if (argument && module.configuration.circuits.length > 0 && !isGeneratedName(variable.name))
+    problems.reportAll(warnAboutDroppedAttributes(variable, constraint.type, argument, expression!));
   const value = prepareModuleInput(variable, input, { constraint, functions }, problems);
   keep(value);
   for (const rules of [variable, ...(variable.hostValidations ?? [])])

@@ -8,6 +8,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import { isNull } from "../../../values/value.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
+import { isDroppedAttributeWarning } from "../../evaluate/variables/dropped-attributes.ts";
 import { checkMaintenance } from "../../maintenance-warnings.ts";
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
 import { checkSkippedReplacements, replacesSkippedInstance } from "../../plan/requested-handlers.ts";
@@ -83,7 +84,7 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
       options,
       known,
       await resolveSelection(session, known, options),
-      session.warnings.filter(isJournalWarning),
+      session.warnings.filter((one) => isJournalWarning(one) || isDroppedAttributeWarning(one)),
     ),
   );
 }
