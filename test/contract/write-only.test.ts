@@ -69,6 +69,18 @@ test("keeps the secret and its hash out of plans and state", async () => {
   expect(object(drifted.state)).toMatchObject({ sha256: null, content: null, secret_intact: false });
 });
 
+test.each([
+  ["a new file", "true", {}, "600"],
+  ["a file that replaces a link", "ln -s /etc/passwd key", {}, "600"],
+  ["an existing file", "install -m 640 /dev/null key", {}, "640"],
+  ["a new file whose mode is set", "true", { mode: "0644" }, "644"],
+])("chooses the mode of %s", async (_, prepare, more, mode) => {
+  const { path, settings } = await file(more);
+  await shell(`cd "$(dirname '${path}')" && ${prepare}`);
+  await driver().apply(undefined, settings);
+  await shell(`[ "$(stat -c %a '${path}')" = ${mode} ]`);
+});
+
 test("does not reveal the secret in the output of a failed validation", async () => {
   const { settings } = await file({ validate: "cat %s >&2; false" });
   const { diagnostics } = await driver().apply(undefined, settings);
@@ -108,9 +120,9 @@ test("produces a consistent plan if the secret differs when the plan is repeated
   const { settings } = await file();
   const made = await driver().apply(undefined, settings);
   const edits = [
-    { ...settings, mode: "0600" },
+    { ...settings, mode: "0640" },
     { ...settings, secret_content: "another" },
-    { ...settings, mode: "0600", secret_content: "another" },
+    { ...settings, mode: "0640", secret_content: "another" },
   ];
   const plans: PlanResponse[] = [];
   for (const edited of edits) plans.push(await driver().plan(made, edited));

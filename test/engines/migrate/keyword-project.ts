@@ -77,7 +77,7 @@ vault_token: !vault |
   "roles/two/meta/main.yml": "dependencies: [base]\n",
   "roles/two/handlers/main.yml": `- name: ended\n  ${log("handler")}\n`,
   "roles/two/tasks/main.yml": `
-- copy: { dest: "{{ root }}/secret-in-role", content: "{{ token }}" }
+- copy: { dest: "{{ root }}/secret-in-role", content: "{{ token }}", mode: "0640" }
   notify: ended
 - meta: end_role
 - ${log("after the end")}
@@ -91,7 +91,7 @@ vault_token: !vault |
     - { role: one, when: inventory_hostname == 'web1' }
     - two
   tasks:
-    - copy: { dest: "{{ root }}/secret", content: "token={{ token }}" }
+    - copy: { dest: "{{ root }}/secret", content: "token={{ token }}", mode: "0640" }
     - { include_tasks: included.yml, tags: [never, extra] }
     - { set_fact: { outcome: never }, tags: never }
     - { copy: { dest: "{{ root }}/outcome", content: "{{ outcome }}" }, tags: [never, always] }

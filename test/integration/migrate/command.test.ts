@@ -285,12 +285,14 @@ test("keeps encrypted values in secret settings, or reports that the state store
   tasks:
     - { name: line, lineinfile: { path: /a, line: "{{ token }}" } }
     - { name: user, user: { name: shop, password: "{{ token }}" } }
-    - { name: content, copy: { dest: /b, content: "{{ hostvars.web.token }}" } }
-    - { name: template, template: { dest: /c, src: token.j2 } }
+    - { name: content, copy: { dest: /b, content: "{{ hostvars.web.token }}", mode: "0640" } }
+    - { name: template, template: { dest: /c, src: token.j2, mode: "0640" } }
+    - { name: modeless, copy: { dest: /d, content: "{{ token }}" } }
 `,
   });
   await run("migrate", "ansible", "site.yml", "-inventory", "hosts", "-vault-password-file", "password");
   expect(read("MIGRATION.md")).toMatch(/\| line \| different .*`stored-secret`: It may be in line\./);
+  expect(read("MIGRATION.md")).toMatch(/\| modeless \| different .*`secret-mode`/);
   expect(listResults()).toMatchObject({ user: "translated", content: "translated", template: "translated" });
   expect(read("main.circuit.hcl")).toMatch(/secret_content += .*secret += true/s);
 });

@@ -143,11 +143,14 @@ function writeFile({ desired, facts }: ApplyRequest<FileSettings, FileFacts | nu
   const { path } = desired;
   const body = getDesiredContent(desired);
   if (body === undefined) return setMetadataOnly(desired, facts);
-  const put = putContent(body.content, toWriteOptions(desired));
+  const options = toWriteOptions(desired);
+  const isNew = facts === null || !isFile(facts, desired);
+  const mode = options.mode ?? (isNew && typeof desired.secret_content === "string" ? "0600" : undefined);
+  const put = putContent(body.content, { ...options, mode });
   if (facts === null) return [{ ...put, parents: true, isNew: true }];
   const problem = describeNonFile(path, desired, facts);
   if (problem !== undefined) return [refuseWrite(problem)];
-  if (!isFile(facts, desired) || facts.kind !== "file" || facts.sha256 !== body.sha256) return [put];
+  if (isNew || facts.kind !== "file" || facts.sha256 !== body.sha256) return [put];
   const squatted = refuseUntrustedFile(path, facts, desired);
   if (squatted) return [squatted];
   const adjust = adjustMetadata(path, desired, facts);

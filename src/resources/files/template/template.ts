@@ -81,7 +81,7 @@ export const templateStep: KindReference = {
       secret: bool({
         optional: true,
         description:
-          "Whether to keep the rendered text out of plans and the state, like the `secret_content` of a file. The value must be a literal. Defaults to `false`.",
+          "Whether to keep the rendered text out of plans and the state, like the `secret_content` of a file. A new file then gets mode `0600` by default. The value must be a literal. Defaults to `false`.",
       }),
       ...shared,
     },

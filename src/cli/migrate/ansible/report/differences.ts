@@ -43,6 +43,8 @@ const keywordDifferences = {
   "never-tag": "Conn3x has no tag `never`. The step runs if an input variable is true.",
   "message-omitted":
     "Conn3x does not print messages during an apply, so the task became a comment. Use an `output` block to show a value.",
+  "secret-mode":
+    "The content is secret and the task has no `mode`, so a new file gets `0600`. Set `mode` if users other than its owner must read it.",
   "stored-secret":
     "A setting contains an encrypted value, and the state stores the setting in plain text. Use a secret setting if the step has one, or encrypt the state.",
   "visible-settings":

@@ -94,6 +94,18 @@ function listStoredSecrets({ frame }: TaskContext, { kind, settings }: StepDraft
   });
 }
 
+/** Makes the content of a `file` or `template` draft write-only. */
+function withSecretContent(context: TaskContext, draft: StepDraft): StepDraft {
+  // Setting Ansible's usual 0644 would also open up an existing file, whose mode Ansible keeps.
+  if (draft.settings.mode === undefined) context.differ("secret-mode");
+  if (draft.kind === "template") return { ...draft, settings: { ...draft.settings, secret: true } };
+  const settings = Object.entries(draft.settings).map(([name, value]) => [
+    name === "content" ? "secret_content" : name,
+    value,
+  ]);
+  return { ...draft, settings: Object.fromEntries(settings) };
+}
+
 /** Returns a draft with the settings that the task's keywords require. A command that only reads becomes a query. */
 export function applyKeywords(context: TaskContext, draft: StepDraft): StepDraft {
   const { frame, task } = context;
@@ -101,18 +113,9 @@ export function applyKeywords(context: TaskContext, draft: StepDraft): StepDraft
   const holdsSecret =
     Object.values(draft.settings).some((value) => value !== undefined && isSecret(frame, toExpr(value))) ||
     (frame.loop !== undefined && isSecret(frame, frame.loop.items));
-  if (draft.kind === "template" && (hidesLog || holdsSecret))
-    return { ...draft, settings: { ...draft.settings, secret: true } };
-  if (draft.kind === "file" && draft.settings.content !== undefined && (hidesLog || holdsSecret))
-    return {
-      ...draft,
-      settings: Object.fromEntries(
-        Object.entries(draft.settings).map(([name, value]) => [
-          name === "content" ? "secret_content" : name,
-          value,
-        ]),
-      ),
-    };
+  const hasContent =
+    draft.kind === "template" || (draft.kind === "file" && draft.settings.content !== undefined);
+  if (hasContent && (hidesLog || holdsSecret)) return withSecretContent(context, draft);
   if (hidesLog && !readKinds.has(draft.kind)) context.differ("visible-settings");
   const environment = buildEnvironment(context);
   const stored = listStoredSecrets(context, {
