@@ -23,7 +23,7 @@ beforeAll(async () => {
   const key = join(host.root, "login-key");
   writeFileSync(key, host.privateKey, { mode: 0o600 });
   mkdirSync(join(host.root, "a b:c"), { mode: 0o750 });
-  writeFileSync(join(host.root, "a b:c/file"), "content\n", { mode: 0o640 });
+  writeFileSync(join(host.root, "a b:c/file"), "content\n", { mode: 0o644 });
   symlinkSync("file", join(host.root, "a b:c/link"));
   provider = createProvider({ sessions: createSessionPool() });
   const defaults = { private_key_file: key, host_key: host.hostKey, agent: false };

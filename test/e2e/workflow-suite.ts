@@ -61,7 +61,7 @@ ${entries.join("")}  }
     file {
       path    = "/etc/lab-web/config"
       content = templatefile("\${path.module}/config.tftpl", { greeting = local.greeting[host.name], host = host.name })
-      mode    = "0640"
+      mode    = "0604"
     }
     notify = [handler.restart]
   }
@@ -135,7 +135,7 @@ export function defineWorkflowTests(
     for (const [i, host] of [one, two].entries()) {
       expect(await host.must("cat /etc/lab-web/config")).toBe(`greeting = hello\nhost = ${host.name}\n`);
       expect(await host.must("stat -c '%a %U %F' /etc/lab-web/config /srv/pages/site /srv/pages")).toBe(
-        "640 root regular file\n750 root directory\n755 root directory\n",
+        "604 root regular file\n750 root directory\n755 root directory\n",
       );
       expect(await host.must("cat /srv/pages/site/note")).toBe(`kept by Conn3x on ${host.address}\n`);
       const seen = await readServiceStatus(host);

@@ -6,7 +6,7 @@ import { line, type PlanOutputLine } from "./plan-line.ts";
 import { revealTrailingWhitespace } from "./text-diff.ts";
 
 const hiddenReasons: Readonly<Record<HiddenDiffReason, string>> = {
-  private: "only the file's owner can read it",
+  private: "the file is not world-readable",
   sensitive: "the file may contain a sensitive value",
   too_large: "the change is too large",
 };

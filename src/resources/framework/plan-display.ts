@@ -41,10 +41,10 @@ export interface UntypedPlanDisplayHooks {
   readonly removal?: (object: PlainObject) => string | undefined;
 }
 
-/** Checks whether a mode denies read access to the group and others. Plans must not show the content of such a file. */
-export const isPrivateMode = (mode: number): boolean => (mode & 0o044) === 0;
+/** Checks whether a mode is not world-readable. Plans must not show the content of such a file. */
+export const isPrivateMode = (mode: number): boolean => (mode & 0o004) === 0;
 
-/** Checks whether the mode of a file, or that of a directory above it, keeps the group and others from reading it. */
+/** Checks whether a file is not world-readable, or is below a directory that only its owner can enter. */
 export const isPrivateFile = ({ mode, enclosed }: Pick<PathFacts, "mode" | "enclosed">): boolean =>
   enclosed === true || isPrivateMode(mode);
 

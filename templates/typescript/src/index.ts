@@ -55,7 +55,7 @@ const kind = defineStep({
     // For an object that is not a file, write your own query with `subject`, `buildScript` and `parse`.
     query: defineTextFileQuery((settings: Location) => [filePath(settings), true]),
     exists: ({ facts }) => facts.content !== undefined,
-    // The content of a file that only its owner may read must not appear in a plan.
+    // The content of a file that is not world-readable must not appear in a plan.
     values: ({ facts, settings }) => ({
       text: redactPrivateText(facts, settings.text) ?? getFileText(facts),
     }),

@@ -31,13 +31,13 @@ export const contract: KindContract = {
   ],
   life: [
     {
-      settings: (root) => ({ path: `${root}/a b/it's`, content: "one\ntwo\n", mode: "0640" }),
+      settings: (root) => ({ path: `${root}/a b/it's`, content: "one\ntwo\n", mode: "0604" }),
       known: "path",
-      edited: (root) => ({ path: `${root}/a b/it's`, content: "one\nthree", mode: "0640" }),
+      edited: (root) => ({ path: `${root}/a b/it's`, content: "one\nthree", mode: "0604" }),
       another: (root) => ({ path: `${root}/other`, content: "one\nthree" }),
       drift: { script: (root) => `echo by hand >>'${root}/a b/it'"'"s`, paths: ["content", "sha256"] },
       proof: (root) =>
-        `[ "$(cat '${root}/a b/it'"'"s; echo x)" = "$(printf 'one\\ntwo\\nx')" ] && [ -n "$(find '${root}/a b' -name 'it*' -perm 640)" ]`,
+        `[ "$(cat '${root}/a b/it'"'"s; echo x)" = "$(printf 'one\\ntwo\\nx')" ] && [ -n "$(find '${root}/a b' -name 'it*' -perm 604)" ]`,
       vanish: (root) => `rm '${root}/a b/it'"'"s`,
     },
     {

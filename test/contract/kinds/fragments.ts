@@ -2,7 +2,7 @@ import { invalidOwners, invalidPaths, labTest } from "../file-parts.ts";
 import type { KindContract } from "../kind-contract.ts";
 import { metadataOwnershipCases } from "../shared-cases.ts";
 
-const ours = (root: string) => ({ path: `${root}/conf`, parts: { a: "1", c: "3" }, mode: "0640" });
+const ours = (root: string) => ({ path: `${root}/conf`, parts: { a: "1", c: "3" }, mode: "0604" });
 const withOthers = (root: string) => ({ ...ours(root), directory: `${root}/d` });
 
 export const contract: KindContract = {

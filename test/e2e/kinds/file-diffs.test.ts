@@ -73,10 +73,10 @@ step "other" {\n replace {\n path = "/srv/again/url.conf"\n regexp = "http:"\n r
   });
 
   test("does not print or save the lines of a file with write-only content", async () => {
-    await host().must("echo 'url=http://hunter22@db' >/srv/url.conf; chmod 640 /srv/url.conf");
+    await host().must("echo 'url=http://hunter22@db' >/srv/url.conf; chmod 644 /srv/url.conf");
     const { run, directory } = createCircuitFixture(
       lab,
-      `step "secret" {\n file {\n path = "/srv/url.conf"\n mode = "0640"\n secret_content = "url=http://hunter22@db\\n"\n }\n}
+      `step "secret" {\n file {\n path = "/srv/url.conf"\n mode = "0644"\n secret_content = "url=http://hunter22@db\\n"\n }\n}
 step "other" {\n replace {\n path = "/srv/url.conf"\n regexp = "http:"\n replacement = "https:"\n }\n}\n`,
     );
     const text = await run("plan -step=other");
@@ -91,11 +91,11 @@ step "other" {\n replace {\n path = "/srv/url.conf"\n regexp = "http:"\n replace
     ["-exclude of one instance", "embedded", '-exclude=conn3x_file.test__secret["web1/url"]'],
     ...findEngines().map(({ program }) => ["-target", program, "-target=conn3x_replace.test__other"]),
   ])("keeps an unselected secret out of a plan with %s (%s)", async (_, engine, selection) => {
-    await host().must("echo 'url=http://hunter22@db' >/srv/url.conf; chmod 640 /srv/url.conf");
+    await host().must("echo 'url=http://hunter22@db' >/srv/url.conf; chmod 644 /srv/url.conf");
     const { run, directory } = createCircuitFixture(
       lab,
       `step "other" {\n replace {\n path = "/srv/url.conf"\n regexp = "http:"\n replacement = "https:"\n }\n}
-step "secret" {\n for_each = { url = "hunter22", spare = "unrelated" }\n file {\n path = "/srv/\${each.key}.conf"\n mode = "0640"\n secret_content = "url=https://\${each.value}@db\\n"\n }\n}\n`,
+step "secret" {\n for_each = { url = "hunter22", spare = "unrelated" }\n file {\n path = "/srv/\${each.key}.conf"\n mode = "0644"\n secret_content = "url=https://\${each.value}@db\\n"\n }\n}\n`,
     );
     const text = await run(`plan ${selection} -engine=${engine} -out=saved`);
     expect(text).toContain("1 line removed and 1 line added, not shown");

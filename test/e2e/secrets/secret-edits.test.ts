@@ -46,7 +46,8 @@ const withDrift = (text: string, policy: string) => text.replace(/}\n$/, `drift 
 
 describeLab("secret forms of edits", () => {
   const { lab, host, cat, made, settled, apply, again, driver, planProblems } = createKindFixture();
-  const write = (name: string, text: string) => host().must(`umask 027; cat >/srv/s/${name}`, text);
+  const write = (name: string, text: string, umask = "027") =>
+    host().must(`umask ${umask}; cat >/srv/s/${name}`, text);
   beforeEach(() =>
     host()
       .must("rm -rf /srv/s; mkdir /srv/s")
@@ -87,7 +88,8 @@ describeLab("secret forms of edits", () => {
         expect(await readFiles()).toEqual(kinds.map((kind) => edits[kind][4].replace("@", secret)));
         expect(await cat("/srv/s/runs")).toBe("run\n".repeat(runs));
       };
-      const writeOriginals = () => Promise.all(kinds.map((kind) => write(kind, edits[kind][3])));
+      // The files are world-readable, because a plan would hide their content anyway otherwise.
+      const writeOriginals = () => Promise.all(kinds.map((kind) => write(kind, edits[kind][3], "022")));
 
       test("writes, repairs, rotates and removes a secret without revealing it", async () => {
         await writeOriginals();
@@ -104,7 +106,9 @@ describeLab("secret forms of edits", () => {
         await run("apply -auto-approve");
         await expectFiles(secrets.first, 2);
 
-        expect(await run("plan -out=saved", 0, secrets.second)).not.toContain("Warning");
+        expect(await run("plan -out=saved", 0, secrets.second)).not.toMatch(
+          /Warning(?!: Secret is written to a world-readable)/,
+        );
         await run("apply saved", 0, secrets.second);
         await expectFiles(secrets.second, 3);
         await run("plan -detailed-exitcode", 0, secrets.second);
@@ -134,9 +138,10 @@ describeLab("secret forms of edits", () => {
         );
         configure(
           renderEdits("secret_") +
-            step("whole", "file", 'path = "/srv/s/whole"; mode = "0640"; secret_content = var.pw') +
+            step("whole", "file", 'path = "/srv/s/whole"; mode = "0644"; secret_content = var.pw') +
             step("marked", "block", 'path = "/srv/s/marked"; name = "db"; secret_content = var.pw'),
         );
+        await host().must("chmod 644 /srv/s/*");
         for (const kind of imported) await run(`import test/${kind} /srv/s/${kind}:${names[kind]}`);
         await run("import test/whole /srv/s/whole");
         await run("import test/marked /srv/s/marked:db");
@@ -166,7 +171,7 @@ describeLab("secret forms of edits", () => {
 
       test("keeps the secret out of the plans of other steps on its file", async () => {
         const { configure, run, evidence } = createProject(program);
-        const file = step("file", "file", 'path = "/srv/s/app"; mode = "0640"; content = "{}"');
+        const file = step("file", "file", 'path = "/srv/s/app"; mode = "0644"; content = "{}"');
         const port = step("port", "json_value", 'path = "/srv/s/app"; key = ["port"]; value = 80');
         configure(file + secretKey);
         expect(await run("plan", 1)).toContain("Conflicting file contents");

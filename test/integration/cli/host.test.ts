@@ -66,7 +66,7 @@ circuit "web" {
     file {
       path    = "${host.root}/srv/site/page"
       content = "\${var.text}\\n"
-      mode    = "0640"
+      mode    = "0644"
     }
     notify = [handler.restart]
   }

@@ -2,7 +2,7 @@
  * Tests where Markdown and HTML reports are written, and the other output of those commands. test/engines/browser tests
  * the HTML page.
  */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { bundleProgram, type Program } from "../../support/program.ts";
@@ -52,6 +52,7 @@ test("prints the apply result to standard output, and the plan and approval prom
 
 test("drift exits with 2 when it reports drift as Markdown", async () => {
   writeFileSync(site.path("srv/site/page"), "by hand\n");
+  chmodSync(site.path("srv/site/page"), 0o644);
   const { status, stdout } = await conn3x("drift", "-format=markdown");
   expect([status, stdout]).toEqual([
     2,

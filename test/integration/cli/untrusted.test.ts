@@ -242,7 +242,7 @@ describe("on a host", () => {
       }),
     ],
   ])("does not show a host's file through %s", async (_, files) => {
-    writeFileSync(onHost("shadow"), `root:${secret}\n`, { mode: 0o640 });
+    writeFileSync(onHost("shadow"), `root:${secret}\n`, { mode: 0o644 });
     add(files());
     expect((await run(["plan", "-no-exec"])).output).toContain(secret);
     expect((await run(["plan", "-untrusted", "-verbose", "-plan-json=/dev/null"])).output).not.toContain(

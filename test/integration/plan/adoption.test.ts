@@ -66,6 +66,13 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
     ["- (6 bytes, 3 lines on the host, not shown)", "+ a", "+ b"],
   ],
   [
+    "a file that only its owner and group can read",
+    "x\ny\nz\n",
+    0o640,
+    text,
+    ["- (6 bytes, 3 lines on the host, not shown)", "+ a", "+ b"],
+  ],
+  [
     "sensitive content",
     "a\n",
     0o644,

@@ -1,5 +1,5 @@
 /**
- * Tests that no plan format shows the host's content of a file that only its owner can read, because plans are pasted
+ * Tests that no plan format shows the host's content of a file that is not world-readable, because plans are pasted
  * into pull requests.
  */
 import { appendFileSync, readFileSync, statSync, writeFileSync } from "node:fs";

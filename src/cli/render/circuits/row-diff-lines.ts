@@ -228,7 +228,7 @@ function renderChangedSettings(
  */
 const withheldLine = ({ decision: { contents } }: PlannedChange): PlanOutputLine =>
   contents === undefined
-    ? line(0, "-", "(current content not shown because only the file's owner can read it)")
+    ? line(0, "-", "(current content not shown because the file is not world-readable)")
     : renderHiddenContent(contents.before);
 
 /** Returns the default value for a setting that is being unset, so that the plan shows the default instead of null. */

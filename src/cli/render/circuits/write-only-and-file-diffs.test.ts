@@ -17,7 +17,7 @@ test("does not show an imported owner-only file as empty or as an edited secret"
   const { why, body } = createPlanListing([imported]).describe(imported, false);
   expect([why, ...body.map(lineText)]).toEqual([
     "will be updated because its content differs from the imported object",
-    "- (current content not shown because only the file's owner can read it)",
+    "- (current content not shown because the file is not world-readable)",
     "+ new",
   ]);
 });

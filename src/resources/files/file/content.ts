@@ -143,7 +143,7 @@ function measureContent(
 
 /**
  * Returns the old and new file content for the plan's diff when the state does not store it. This applies to files
- * copied from `source` and files that only their owner can read. If either version cannot be shown, both are summarised
+ * copied from `source` and files that are not world-readable. If either version cannot be shown, both are summarised
  * by size.
  */
 export function compareContents({

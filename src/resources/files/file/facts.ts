@@ -78,7 +78,7 @@ export const contentFollowUp: FollowUpHooks<FileSettings, FileFacts> = {
 
 /**
  * Decides how much of a drifted file to download for the diff if the step defines its content inline. For a private
- * file (readable only by its owner), only the line count is fetched.
+ * file (one that is not world-readable), only the line count is fetched.
  */
 function selectInlineFetch(
   facts: PathFacts,
@@ -100,8 +100,6 @@ export const hasDifferentContent = (facts: PathFacts, { sha256 }: Planned<FileSe
   facts.sha256 !== sha256 &&
   facts.hidden !== true;
 
-const isWorldReadable = (mode: number): boolean => (mode & 0o004) !== 0;
-
 /**
  * Decides whether to fetch the content or the line count of a file that is copied from `source`. Such files often
  * contain keys, so the content is only fetched if the file is world-readable both before and after the change.
@@ -115,7 +113,7 @@ function selectCopyFetch(
     return undefined;
   const mode = definiteValue(settings.mode);
   const plannedBits = mode === undefined ? facts.mode : Number.parseInt(mode, 8);
-  return !facts.enclosed && isWorldReadable(facts.mode) && isWorldReadable(plannedBits) ? "content" : "lines";
+  return isPrivateFile(facts) || isPrivateFile({ mode: plannedBits }) ? "lines" : "content";
 }
 
 const contentKeyword = "content\n";
@@ -130,7 +128,7 @@ const canShowContent = (facts: PathFacts, settings: Planned<FileSettings>): bool
 
 /**
  * Checks whether a file's content is secret and must not be downloaded. This is true if the step uses `secret_content`,
- * or if the file is being imported and only its owner can read it.
+ * or if the file is being imported and is not world-readable.
  */
 function isSecret(facts: PathFacts, settings: Planned<FileSettings>): boolean {
   if (typeof settings.secret_content === "string" || typeof settings.secret_intact === "boolean") return true;

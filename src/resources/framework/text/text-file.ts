@@ -39,7 +39,7 @@ export interface TextFile {
 export const getFileText = ({ content }: TextFile): string => content?.toString("utf8") ?? "";
 
 /**
- * Returns a placeholder for the drifted content of a file that only its owner can read, so that plans do not reveal it.
+ * Returns a placeholder for the drifted content of a file that is not world-readable, so that plans do not reveal it.
  * Use it in `read.values`.
  *
  * @param known the applied or desired text, or null during an import
