@@ -42,7 +42,8 @@ circuit "accounts" {
       run_as   = "ALL:ALL"
       nopasswd = each.value.sudo == "passwordless"
     }
-    on_remove = "delete"
+    on_remove      = "delete"
+    allow_findings = { "security/open-sudoers" = "The caller requests passwordless sudo explicitly for each person." }
   }
 
   step "absent" {

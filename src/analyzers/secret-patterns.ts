@@ -71,7 +71,7 @@ const isHarmlessValue = (text: string): boolean =>
   // Ignore name service sources, so that a line such as `passwd: files` in nsswitch.conf(5) is not mistaken for a
   // password.
   /^(?:files|compat|cache|ldap|systemd|winbind)$/i.test(text) ||
-  /^(?:[$%{<`(/~@!=\\\s-]|\.\.?\/|\w+:\/|(?:env|file|vault):|process\.env\.|[\w.]+[([])|\u2026|\$[{(]/.test(
+  /^(?:[$%{<`(/~@!=\\\s-]|\.\.?\/|\w+:\/|(?:env|file|vault):|(?:process\.env|var|local)\.|[\w.]+[([])|\u2026|\$[{(]/.test(
     text,
   );
 

@@ -13,6 +13,7 @@ import { missingHandler } from "../rules/missing-handler.ts";
 import { openSudoers } from "../rules/open-sudoers.ts";
 import { pipeToShell } from "../rules/pipe-to-shell.ts";
 import { plainSecret } from "../rules/plain-secret.ts";
+import { readableSecret } from "../rules/readable-secret.ts";
 import type { BuiltInRule } from "../rules/rule.ts";
 import { unencryptedState } from "../rules/unencrypted-state.ts";
 import { unguardedCommand } from "../rules/unguarded-command.ts";
@@ -32,6 +33,7 @@ export const builtInAnalyzers: ReadonlyMap<string, readonly BuiltInRule[]> = new
       hostKeyCheckingOff,
       keyOptionsPrefix,
       unencryptedState,
+      readableSecret,
     ],
   ],
   [

@@ -62,6 +62,9 @@ export function groupByMachine({ resource_changes, conn3x }: Snapshot): Iterable
   }).values();
 }
 
+/** The settings that the compiler fills with values of other steps. */
+export const generatedSettings = ["managed", "later_edits"];
+
 /** The step kinds (resource types) that write or edit the file named by their `path` setting. */
 export const fileKinds = [
   "file",
@@ -87,4 +90,20 @@ export function readFirewallRule(step: ResourceChange): FirewallRule | undefined
   return settings.every(([, value]) => value !== undefined)
     ? ruleFromSettings(Object.fromEntries(settings))
     : undefined;
+}
+
+/** Returns the names of the configured settings whose planned values are wholly or partly sensitive. */
+export function listSensitiveSettings(resource: ResourceChange): readonly string[] {
+  const { after, after_sensitive: mask } = resource.change;
+  if (after === null) return [];
+  return Object.entries(asObject(mask))
+    .filter(([name, inner]) => isSet(resource, name) && holdsSensitiveValue(inner, after[name]))
+    .map(([name]) => name);
+}
+
+/** Checks a value against its mask from `after_sensitive`. An unknown value is absent, and an unset one is null. */
+function holdsSensitiveValue(mask: unknown, value: unknown): boolean {
+  if (typeof mask !== "object" || mask === null) return mask === true && value !== null;
+  const values = (value ?? {}) as Readonly<Record<string, unknown>>;
+  return Object.entries(mask).some(([key, inner]) => holdsSensitiveValue(inner, values[key]));
 }

@@ -1,7 +1,13 @@
 /** @module The `plain-secret` rule reports secrets that are hard-coded or not marked as sensitive. */
 import { at, formatPath } from "../../values/path.ts";
 import { findSecrets } from "../secret-patterns.ts";
-import { getKindName, getUncommentedText, isPresentResource, isSet } from "./instance-helpers.ts";
+import {
+  generatedSettings,
+  getKindName,
+  getUncommentedText,
+  isPresentResource,
+  isSet,
+} from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 /**
@@ -22,8 +28,7 @@ const excludedSettings = [
   "after",
   "before",
   "ssh",
-  "managed",
-  "later_edits",
+  ...generatedSettings,
 ];
 
 export const plainSecret: BuiltInRule = {

@@ -10,7 +10,8 @@ const lintMembers = async (members: string, rest = "") =>
 test.each([...builtInAnalyzers.values()].flat().filter(({ needsPlan }) => !needsPlan))(
   "$id reports its incorrect example and accepts the corrected one",
   async ({ id, example }) => {
-    expect(await lintMembers(example!.wrong + step("timezone", 'name = "UTC"'))).toEqual([id]);
+    const state = id === "readable-secret" ? encrypted : "";
+    expect(await lintMembers(example!.wrong + step("timezone", 'name = "UTC"'), state)).toEqual([id]);
     expect(await lintMembers(example!.right + step("timezone", 'name = "UTC"'))).toEqual([]);
   },
 );
@@ -45,6 +46,14 @@ const sshUsers = (...hosts: string[]) =>
 const deny = 'action = "deny"';
 
 const cases: Record<string, { readonly wrong: readonly string[]; readonly right: readonly string[] }> = {
+  "readable-secret": {
+    wrong: [
+      step("cron", 'name = "a";;schedule = "@daily";;command = "a ${var.password}";;crontab = "a"'),
+      cron('environment = { MAILTO = "a", A = var.password }'),
+      step("timer", 'name = "a";;interval = "1h";;command = "a ${var.password}"'),
+    ],
+    right: [step("timer", 'name = "a";;interval = "1h";;command = "a ${var.open}"')],
+  },
   "plain-secret": {
     wrong: [
       ...[
@@ -78,6 +87,7 @@ const cases: Record<string, { readonly wrong: readonly string[]; readonly right:
       `ssh {\npassword = "hunter2"\n}\n${text("x")}`,
     ],
     right: [
+      text("passphrase = var.passphrase"),
       ...[
         "password=${var.password}",
         "password=${var.open}",
@@ -327,6 +337,7 @@ describe("unencrypted-state", () => {
 
   test.each([
     [stored, ""],
+    [text("x") + step("line", 'path = "/srv/x";;line = var.password'), ""],
     [stored, encryption("state { method = method.unencrypted.a }")],
     [stored, encryption("plan { method = method.aes_gcm.a }")],
     [command('creates = "/x";;environment = { A = var.password }'), ""],
@@ -339,6 +350,8 @@ describe("unencrypted-state", () => {
   test.each([
     [stored, encryption("state { method = method.aes_gcm.a }")],
     [stored, encryption("state { enforced = true }")],
+    [file("/srv/x", "x", 'when = var.password != ""'), ""],
+    [step("assert", "condition = length(var.password) > 8"), ""],
     [step("file", 'path = "/srv/x";;secret_content = var.unset'), 'variable "unset" { sensitive = true }'],
     [`ssh {\nbecome_password = var.password\n}\n${text("x")}`, ""],
   ])("accepts %j with %j", async (members, rest) => expect(await lintMembers(members, rest)).toEqual([]));

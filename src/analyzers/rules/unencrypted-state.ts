@@ -1,9 +1,7 @@
 /** @module The `unencrypted-state` rule reports sensitive values that would be stored in a state that is not encrypted. */
 import { providerSchema } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
-import { asObject } from "../../values/json/json-tree.ts";
-import type { ResourceChange } from "../analyzer.ts";
-import { isSet } from "./instance-helpers.ts";
+import { generatedSettings, listSensitiveSettings } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const encryptionAdvice = "encrypt the state with an encryption block";
@@ -32,10 +30,14 @@ export const unencryptedState: BuiltInRule = {
   },
   *analyze({ resource_changes, conn3x }) {
     if (conn3x.state_encrypted) return;
-    for (const resource of resource_changes) {
+    // A procedure has no state.
+    for (const resource of resource_changes.filter((one) => one.conn3x.procedure === undefined)) {
       const attributes = providerSchema.resources.get(resource.type)?.attributes ?? {};
       for (const name of listSensitiveSettings(resource)) {
-        if (attributes[name]?.writeOnly !== undefined) continue;
+        const { writeOnly, type, computed, optional } = attributes[name] ?? {};
+        // A condition reveals no secret, and a copy of a setting is reported at the setting itself.
+        const isCopy = generatedSettings.includes(name) || (computed && !optional);
+        if (writeOnly !== undefined || type?.kind === "bool" || isCopy) continue;
         const alternative =
           `secret_${name}` in attributes ? `Use "secret_${name}" instead, or` : "To protect it,";
         yield {
@@ -51,18 +53,3 @@ export const unencryptedState: BuiltInRule = {
       };
   },
 };
-
-function listSensitiveSettings(resource: ResourceChange): readonly string[] {
-  const { after, after_sensitive: mask } = resource.change;
-  if (after === null) return [];
-  return Object.entries(asObject(mask))
-    .filter(([name, inner]) => isSet(resource, name) && holdsSensitiveValue(inner, after[name]))
-    .map(([name]) => name);
-}
-
-/** Checks a value against its mask from `after_sensitive`. An unknown value is absent, and an unset one is null. */
-function holdsSensitiveValue(mask: unknown, value: unknown): boolean {
-  if (typeof mask !== "object" || mask === null) return mask === true && value !== null;
-  const values = (value ?? {}) as Readonly<Record<string, unknown>>;
-  return Object.entries(mask).some(([key, inner]) => holdsSensitiveValue(inner, values[key]));
-}
