@@ -20,7 +20,7 @@ import {
 } from "../engine/index.ts";
 import { createUrnResolver } from "../values/urn.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
-import { getActiveAnalyzerOptions } from "./command-line/analyzer-options.ts";
+import { getActiveAnalyzerOptions, lacksSecurityAnalyzer } from "./command-line/analyzer-options.ts";
 import type { BooleanOptionSpec } from "./command-line/option.ts";
 import type { PlanModeOption, RunOption, RunSessionOption } from "./command-line/shared-options.ts";
 import { readConfiguration } from "./configuration/configuration.ts";
@@ -96,7 +96,7 @@ export async function withPlan(
   });
 }
 
-/** Loads the configuration and creates the plan. The analyzer code is imported only if analyzers are selected. */
+/** Loads the configuration and creates the plan. The analyzer code is imported only when it is needed. */
 async function planWithAnalyzers(
   context: CommandContext<PlanningOption>,
   planning: PlanSettings,
@@ -107,13 +107,24 @@ async function planWithAnalyzers(
   const root = await readConfiguration(options);
   const read = planning.procedure === undefined ? root : await selectProcedure(root, planning.procedure);
   view.report(read.diagnostics);
+  // The warnings of a saved plan were shown when it was created.
+  const warns =
+    planning.mode === "normal" &&
+    planning.saved === undefined &&
+    lacksSecurityAnalyzer(options, read.configuration);
   const run = (settings: PlanSettings, then: typeof callback) =>
     planWithSessions(
       context,
       { ...toProject(options, read), ...(read !== root && { root }) },
       settings,
       view,
-      then,
+      async (planned) => {
+        if (warns) {
+          const { findSecurityWarnings } = await import("../analyzers/security-warnings.ts");
+          view.report(await findSecurityWarnings(read, planned.plan));
+        }
+        return then(planned);
+      },
     );
   const analyzing = getActiveAnalyzerOptions(options, read.configuration, planning.mode);
   if (analyzing === undefined) return hasErrors(read.diagnostics) ? 1 : run(planning, callback);

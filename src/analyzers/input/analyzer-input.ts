@@ -26,6 +26,7 @@ import {
   runData,
   sortInstances,
 } from "../../engine/json/index.ts";
+import { once } from "../../values/memoize.ts";
 import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
 import type { ResourceChange, Snapshot } from "../analyzer.ts";
 import { findSecrets } from "../secret-patterns.ts";
@@ -74,14 +75,20 @@ export class AnalyzerInputBuilder {
   /** The cache of converted changes, keyed by instance address. */
   readonly #converted = new Map<string, { readonly change: PlannedChange; readonly json: ResourceChange }>();
 
+  /**
+   * @param masksLogins whether to evaluate the login secrets in order to mask them. Pass false only if neither the
+   *   plan's variables nor source lines are shown, to avoid decrypting secrets that the run does not need.
+   */
   constructor(
     { configuration, variables, urnOf = createUrnResolver(), mode }: AnalyzedConfiguration,
     first: StreamedResourceChanges,
+    { masksLogins = true } = {},
   ) {
-    const evaluate = createRootEvaluator(
-      { configuration, variables, provider: { schema: providerSchema } },
-      first,
+    // Creating an evaluator loads all hosts again, and most analyses never evaluate an expression.
+    const getEvaluator = once(() =>
+      createRootEvaluator({ configuration, variables, provider: { schema: providerSchema } }, first),
     );
+    const evaluate: typeof this.evaluate = (expression) => getEvaluator()(expression);
     this.mode = mode ?? first.mode;
     this.evaluate = (expression) => {
       const result = evaluate(expression);
@@ -93,6 +100,7 @@ export class AnalyzerInputBuilder {
       naming: { urnOf, providerName: getProviderName(configuration) },
       declarations: collectDeclarations(configuration),
     };
+    if (!masksLogins) return;
     // Record the secrets in the SSH connection settings so that they are masked. Resources do not store them, but they
     // could still appear in the plan's variables.
     const logins = configuration.providerSettings.find(({ name }) => name === "circuit_logins");

@@ -53,3 +53,10 @@ export function getActiveAnalyzerOptions(
   const isRequested = (options?.list("analyzer")[0] ?? options?.value("findings")) !== undefined;
   return isRequested || (analyzers.length > 0 && mode !== "refresh-only") ? options : undefined;
 }
+
+/** Checks whether a command accepts analyzers, but neither its options nor the configuration select `security`. */
+export function lacksSecurityAnalyzer(all: ParsedOptions<never>, { analyzers }: Configuration): boolean {
+  const options = all.declaring<AnalyzerOption>("analyzer");
+  if (options === undefined) return false;
+  return ![...getSelectedAnalyzers(options).names, ...analyzers.map(({ name }) => name)].includes("security");
+}

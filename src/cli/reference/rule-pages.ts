@@ -23,6 +23,13 @@ export function rulePages(): readonly [string, string][] {
         "# Rules",
         "The built-in [analyzers](../guides/analyzers.md) check the following rules.",
         table(["Rule", "Severity", "Finding"], rows),
+        "## Warnings in every plan",
+        "Unless `-analyzer` or an `analyzer` block selects `security`, the `conn3x` command runs its rules on each new plan and reports the findings as warnings. To stay fast and quiet, this check has limits that the selected analyzer does not have:",
+        [
+          "- If the settings of a step differ between hosts, it checks the first ten variants. A warning names one affected host.",
+          "- In a sharded configuration, it checks only the instances that the plan changes.",
+          "- It skips outputs, the resources of other providers, and rules that depend on an unknown value.",
+        ].join("\n"),
       ),
     ],
     ...all.map(({ id, rule }): [string, string] => [`rules/${rule.id}.md`, rulePage(id, rule)]),

@@ -1,12 +1,13 @@
 /** @module Builds the top-level `conn3x` object of a JSON plan, which describes the run as a whole. */
 
-import type { Configuration } from "../../compiler/index.ts";
+import { type Configuration, literalString } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import { isSecretName } from "../../diagnostics/source-masking.ts";
 import { isEntries } from "../../values/compact-entries.ts";
+import { once } from "../../values/memoize.ts";
 import { getPath, isElements } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { isNull, objectValue } from "../../values/value.ts";
+import { isNull, objectValue, stringValue } from "../../values/value.ts";
 import { encryptsState } from "../encryption/encrypts-state.ts";
 import type { Plan } from "../plan.ts";
 import { createRootEvaluator } from "../static-evaluation.ts";
@@ -42,13 +43,15 @@ function countHosts({ changes, leftOut = [], coverage }: Plan): number {
  */
 function evaluateLoginDefaults(plan: Plan, configuration: Configuration): JsonObject {
   const written = [...getProviderLogin(configuration)].filter(([name]) => !isSecretName(name));
-  if (written.length === 0) return {};
-  const evaluate = createRootEvaluator(
-    { configuration, variables: [], provider: { schema: providerSchema } },
-    plan,
+  // Creating an evaluator loads all hosts again, which literal strings do not need.
+  const getEvaluator = once(() =>
+    createRootEvaluator({ configuration, variables: [], provider: { schema: providerSchema } }, plan),
   );
   const plain = written
-    .map(([name, expression]) => [name, evaluate(expression).value] as const)
+    .map(([name, expression]) => {
+      const text = literalString(expression);
+      return [name, text === undefined ? getEvaluator()(expression).value : stringValue(text)] as const;
+    })
     .filter(([, { marks, data }]) => !marks?.size && !isElements(data) && !isEntries(data));
   return JSON.parse(exactJson(objectValue(new Map(plain))));
 }
