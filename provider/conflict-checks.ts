@@ -95,7 +95,7 @@ function toConflictEntry(
     type: { name: type, schema: kind },
     planned,
     marks: [],
-    subject: { address: `${type} "${String(id)}" (${settings.join(", ")})` },
+    subject: { address: `${type} ${typeof id === "string" ? `"${id}" ` : ""}(${settings.join(", ")})` },
     wanted,
     currentFiles,
     addSecrets,
