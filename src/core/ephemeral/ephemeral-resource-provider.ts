@@ -44,17 +44,19 @@ export interface EphemeralResourceProvider {
   }>;
   /** Releases what {@link open} created, such as a Vault token. The result stays valid. Returns only warnings. */
   close(handle: string): Promise<readonly Diagnostic[]>;
+  /** Closes the resources that the engine has left open. */
+  closeAll(): Promise<unknown>;
 }
 
 /**
- * Creates the ephemeral resource methods of one provider. `closeAll` closes the resources that the engine left open.
+ * Creates the ephemeral resource methods of one provider.
  *
  * @param stopping cancels the reads in progress
  */
 export function createEphemeralResourceProvider(
   secrets: SecretMasker,
   stopping: AbortSignal,
-): EphemeralResourceProvider & { closeAll(): Promise<unknown> } {
+): EphemeralResourceProvider {
   const releases = new Map<string, NonNullable<SecretReading["release"]>>();
   let count = 0;
   let vault: Promise<VaultReader> | undefined;
