@@ -166,11 +166,12 @@ function decideCreate(
 function decideSkipped(
   { schema }: PlannableResourceType,
   config: ResourceAttributesAndBlocks,
-  { prior }: InstancePlanInput,
+  { prior, unsettled }: InstancePlanInput,
 ): PlannedValuesAndAction {
   const stored = getFields(prior);
   const planned = planSkippedFields(schema, config, stored);
-  if (stored !== undefined && !wasSkipped(stored) && isKeptByLiveCondition(config)) {
+  // An unfinished apply may have made its own condition false, and its handlers still need a new revision.
+  if (stored !== undefined && !wasSkipped(stored) && isKeptByLiveCondition(config) && !unsettled) {
     // The plugin protocol lets a provider plan the prior value of `when`, so the instance can stay as it is (rule L3).
     const edited = differingPaths(stored, proposeFields(schema, config, stored));
     if (edited.every((path) => getRootName(path) === "when"))

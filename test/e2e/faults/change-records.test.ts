@@ -56,6 +56,16 @@ describeLab("change records", () => {
     });
   });
 
+  test("a lost repair that has made its own live condition false gets a new revision", async () => {
+    const settings = { path, content: "a", live_when: true, when: true };
+    const saved = await apply("file", settings);
+    await host().must(`rm ${path}`);
+    await apply("file", settings, saved);
+    const recovered = await apply("file", { ...settings, when: false }, saved);
+    expect(getRevision(recovered)).not.toBe(getRevision(saved));
+    expect(await host().must(`cat ${path}`)).toBe("a");
+  });
+
   test("an identical command in a later run does not repeat the first one", async () => {
     const first = await apply("command", { run: "true" });
     await apply("command", { run: "true" });
