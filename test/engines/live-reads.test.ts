@@ -193,6 +193,18 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       await expectEmptyPlan();
     });
 
+    test(`${runner} removes such an object when its module is disabled`, async () => {
+      const { apply, workspace, path } = openProject(engine, runner);
+      const seed = `path = "${path("seed")}"`;
+      const steps =
+        step("s", "stat", seed) + step("seed", "file", `${seed}\ncontent = ""`, "when = !step.s.exists");
+      workspace.write("site/main.circuit.hcl", `circuit "site" {\n${steps}}`);
+      for (const when of [true, false]) {
+        await apply(circuit(`module "site" {\nsource = "./site"\nwhen = ${when}\n}`));
+        expect(existsSync(path("seed"))).toBe(when);
+      }
+    });
+
     test(`${runner} repeats a step for the results of find`, async () => {
       const { apply, write, path } = openProject(engine, runner);
       for (const name of ["a.old", "b c.old", "d.conf"]) write(name, "");

@@ -119,7 +119,11 @@ export function lowerStep(
     report,
   );
   const edits = buildLaterEdits(step, scope, circuit, drift);
-  const withEdits = [edits, buildHiddenValidation(step, circuit), buildReadSetting(step, circuit)].reduce(
+  const withEdits = [
+    edits,
+    buildHiddenValidation(step, circuit),
+    buildReadSetting(step, scope, circuit),
+  ].reduce(
     (extended, argument) => (argument === undefined ? extended : withAttribute(extended, argument)),
     resolved,
   );
