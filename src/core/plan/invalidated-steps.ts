@@ -10,7 +10,7 @@ import type { PlannedValuesAndAction } from "../../revision/decide-instance-acti
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import type { InvalidatedAspect } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isKeptByLiveCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
 import { getPathOccupant } from "../../values/schema/file-roles.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
@@ -108,6 +108,7 @@ export function findInvalidatedAspect(
 ): InvalidatedAspect | undefined {
   if (kind.role !== "step" || (action !== "none" && action !== "update")) return undefined;
   if (!context.plannedChanges.hasAltered() || !isEnabled(planned) || changesHost(planned)) return undefined;
+  if (isKeptByLiveCondition(getFields(config))) return undefined;
   // The repeated step could revert a change on the host that its drift policy tolerates.
   const { mode, ignore } = parseDriftPolicy(getFields(planned)!);
   const session = findSession(context, getSshBlock(planned));
