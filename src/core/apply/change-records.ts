@@ -36,7 +36,7 @@ const listKeys = (stored: Value, known: KnownChangeRecords | undefined): readonl
     (key): key is string => typeof key === "string" && /^[\da-f]{16}$/.test(key),
   );
 
-/** Also returns the key of the record that the instance's last update wrote. */
+/** Returns the keys of an instance, including that of its last record. */
 const listAllKeys = (stored: Value, known: KnownChangeRecords | undefined): readonly string[] => [
   ...new Set([...listKeys(stored, known), ...(known?.names.map((name) => name.split(".")[0]!) ?? [])]),
 ];

@@ -9,6 +9,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { getPathOccupant } from "../../values/schema/file-roles.ts";
+import { isNull } from "../../values/value.ts";
 import {
   keepsOwnDirectory,
   releaseDirectories,
@@ -58,7 +59,9 @@ export async function removeStep(
   if (request.keepsObject) return { ...deletedResponse(request), kept: true };
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   const response = await removeObject(context, kind, request, data);
-  if (!hasErrors(response.diagnostics)) await removeChangeRecords(context, request, data);
+  // A step that becomes skipped still needs its record if this run is killed too.
+  const isEvidence = data.unsettled === true && !isNull(request.planned);
+  if (!hasErrors(response.diagnostics) && !isEvidence) await removeChangeRecords(context, request, data);
   return response;
 }
 

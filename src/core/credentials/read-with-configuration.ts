@@ -13,6 +13,7 @@ import type { PriorCorrection } from "../login/prior-correction.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { readResource } from "../read/read-resource.ts";
+import { decodePrivate } from "../stored/private-data.ts";
 import { restoreCredentials } from "./restore-credentials.ts";
 
 /** Returns the result of the read, or undefined if the refresh had the credentials or the configuration lacks them too. */
@@ -36,5 +37,6 @@ export async function readWithConfiguration(
   const { diagnostics } = read;
   if (read.unread) return { diagnostics };
   if (isNull(read.state)) return { isMissing: true, diagnostics };
-  return read.state === prior ? { diagnostics } : { refreshed: read, diagnostics };
+  const isCurrent = read.state === prior && !decodePrivate(kind.schema, read.private).unsettled;
+  return isCurrent ? { diagnostics } : { refreshed: read, diagnostics };
 }

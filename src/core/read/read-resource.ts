@@ -176,7 +176,7 @@ function finishRead(
   warning: Diagnostic | undefined,
 ): ReadResponse {
   const response =
-    why === "refresh" && !isNull(compared.state) && hasUnsavedChange(context, session, request.current, data)
+    !isNull(compared.state) && hasUnsavedChange(context, session, request.current, data)
       ? { ...compared, private: updatePrivate(kind.schema, compared.private, { unsettled: true }) }
       : compared;
   if (why === "refresh")

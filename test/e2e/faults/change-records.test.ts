@@ -61,6 +61,7 @@ describeLab("change records", () => {
     const saved = await apply("file", settings);
     await host().must(`rm ${path}`);
     await apply("file", settings, saved);
+    await apply("file", { ...settings, when: false }, saved);
     const recovered = await apply("file", { ...settings, when: false }, saved);
     expect(getRevision(recovered)).not.toBe(getRevision(saved));
     expect(await host().must(`cat ${path}`)).toBe("a");
