@@ -119,6 +119,8 @@ function describeUnread(change: PlannedChange, warnings: readonly Diagnostic[]):
   );
   if (own !== undefined)
     return { state: "failed", step: stepPath(change), reason: own.summary, ...locate(change) };
+  const error = warnings.find((one) => one.severity === "error" && !isHostLevelDiagnostic(one));
+  if (error !== undefined) return { state: "failed", reason: error.summary, ...locate(change) };
   const reason = warnings.find(isHostLevelDiagnostic)?.summary ?? "Host was not read";
   return { state: "unreachable", reason, ...locate(change) };
 }
