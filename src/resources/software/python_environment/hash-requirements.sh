@@ -11,6 +11,7 @@ c3x_hash_requirements() (
     if [ -f "$1" ] && [ -s "$1" ]; then
       head -c 4194304 "$1"
       for name in $(head -c 4194304 "$1" | sed -nE 's/^[[:space:]]*(-[rc]|--requirement[= ]|--constraint[= ])[[:space:]]*([^[:space:]]+).*/\2/p'); do
+        [ $# -lt 100 ] || break
         case $name in /*) set -- "$@" "$name" ;; *) set -- "$@" "${1%/*}/$name" ;; esac
       done
     fi
