@@ -132,7 +132,7 @@ function composePathsScript(subjects: readonly PathQueryKey[], hash: boolean): S
       pathFactsFunctions,
       inspectPathFunction,
       buildSurveyScript(subjects.map(getSubjectPath)),
-      script`c3x_hashes=${hash ? "y" : "n"} c3x_has_large= c3x_huge_paths=${hugePaths.join("\n")}`,
+      script`c3x_hashes=${hash ? "y" : "n"} c3x_has_large='' c3x_huge_paths=${hugePaths.join("\n")}`,
       ...groupSubjects(subjects).map((group) => {
         const describe = script`set -- ${group.map(encodeSubject)}; c3x_print_types "$@"; c3x_stat_all "$@"`;
         return hash ? script`${describe}; c3x_hash_all "$@"` : describe;
