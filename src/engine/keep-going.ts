@@ -7,10 +7,10 @@ import { type RunAwaitingApply, startRun } from "./run.ts";
 import type { RunOptions } from "./run-options.ts";
 
 /**
- * Like {@link startRun}, but plans again without the hosts that have caused errors. Their errors are among the
+ * Starts a run, and plans again without the hosts that have caused errors. Their errors are among the
  * diagnostics of the result, even if it has a plan.
  *
- * @param createProvider creates the provider of one attempt, because a provider remembers the changes that it has planned
+ * @param createProvider creates the provider of one attempt, because a provider records the changes that it has planned
  */
 export async function startRunAndKeepGoing(
   options: RunOptions,

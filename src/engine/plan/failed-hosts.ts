@@ -1,4 +1,4 @@
-/** @module Tells the errors of a host from those of the configuration, for `-keep-going` (rule X6). */
+/** @module Distinguishes the errors of a host from those of the configuration, for `-keep-going` (rule X6). */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
