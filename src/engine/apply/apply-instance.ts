@@ -190,7 +190,7 @@ export function handleApplyResponse(
   else context.counter.count(updates || isSkippedHandler ? "updated" : "created");
   emitEnd("apply_complete", {
     object: response.state,
-    idle: response.idle === true || (isSkippedHandler === true && updates),
+    idle: response.idle === true || (isSkippedHandler === true && (updates || decision.runs === true)),
     ...(isSkippedHandler && { as: "update" }),
   });
 }
