@@ -1,6 +1,7 @@
 /** @module Runs the `security` rules as warnings, for a plan that does not select that analyzer. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Plan } from "../engine/index.ts";
+import { unmarkDeep } from "../values/marks.ts";
 import { startSession } from "./analysis-session.ts";
 import { type Finding, mergeFindings } from "./finding.ts";
 import { type AnalyzedConfiguration, AnalyzerInputBuilder } from "./input/analyzer-input.ts";
@@ -20,7 +21,8 @@ export async function findSecurityWarnings(
   const isSharded = source.configuration.fleet !== undefined;
   const sample = sampleChanges(
     isSharded ? changes.filter(({ decision }) => decision.action !== "none") : changes,
-  );
+    // The old marks would otherwise be reported in the plan that removes a secret. No security rule shows old values.
+  ).map((change) => ({ ...change, before: unmarkDeep(change.before).value }));
   const plan = { mode, variables, changes: sample, outputs: [], diagnostics: [], stateChanged: false };
   const input = new AnalyzerInputBuilder(source, plan, { masksLogins: false });
   const name = "security";

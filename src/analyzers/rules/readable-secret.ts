@@ -14,7 +14,7 @@ export const readableSecret: BuiltInRule = {
     "The rule reports a sensitive `command` or `environment` of a `cron` or `timer` step. Files in `/etc/cron.d` and systemd units are world-readable. " +
     "A user's crontab is not, but its commands appear in the process list and in the system log. " +
     "Write the secret to a file with `secret_content`, and let the job read that file. " +
-    "In a plan, the rule also reports `secret_content` in an existing file that stays world-readable because the step does not set `mode`. For an adopted file, this starts with the plan after the adoption.",
+    "In a plan, the rule also reports `secret_content` in an existing file that stays world-readable because the step does not set `mode`.",
   example: {
     wrong: exampleTimer('"report --token ${var.password}"'),
     right: [

@@ -60,6 +60,15 @@ test("warns while secret content keeps the mode of a world-readable file", { tim
   }
   const secret = 'secret_content = "hunter2"';
   configure(file("kept", secret) + file("chosen", secret, 'mode = "0644"') + file("new", secret));
+  const { stdout } = await program.run(["plan"], { cwd: site.directory });
+  expect(stdout.match(/Secret is written to a world-readable file/g)).toHaveLength(1);
   await listWarnings("apply -auto-approve");
   expect(await listWarnings("plan")).toEqual(["readable-secret"]);
+});
+
+test("does not warn in the plan that removes a secret", async () => {
+  configure(file("a", 'content = sensitive("hunter2")'));
+  expect(await listWarnings("apply -auto-approve")).toEqual(["unencrypted-state"]);
+  configure(file("a", 'content = "public"'));
+  expect(await listWarnings("plan")).toEqual([]);
 });

@@ -11,9 +11,11 @@
 import {
   type ApplyRequest,
   adjustMetadata,
+  type CheckRequest,
   checkUnitsLeftRunning,
   checkWholeFile,
   type Desired,
+  type Diagnostic,
   defineStep,
   definiteValue,
   deleteWholeFile,
@@ -27,6 +29,7 @@ import {
   type FileFacts,
   hasDesiredHash,
   isFile,
+  isPrivateFile,
   type Operation,
   type Planned,
   type Problems,
@@ -41,6 +44,7 @@ import {
   setIdBits,
   toWriteOptions,
   type ValidateRequest,
+  warningAt,
   warnOfIgnoredName,
   wholeFileRead,
 } from "../../framework/index.ts";
@@ -75,7 +79,7 @@ export const fileKind = defineStep({
     // The refresh has already checked the name of an existing step.
     check: (request) => [
       ...checkWholeFile(request),
-      ...(request.prior ? [] : warnOfIgnoredName(request.planned.path)),
+      ...(request.prior ? [] : [...warnOfIgnoredName(request.planned.path), ...warnOfAdoptedMode(request)]),
     ],
     needs: listFileRequirements,
     sideEffects: ({ planned, facts }) => ({ text: listSideEffects(planned, facts) }),
@@ -187,4 +191,16 @@ function refuseWrite(problem: string, cause?: FailureCause): Refusal {
     summary: "Cannot write the file",
     detail: describePathConflict(problem, cause),
   };
+}
+
+/** Warns before a new step writes a secret to a world-readable file, whose mode is not among the planned values yet. */
+function warnOfAdoptedMode({
+  planned,
+  facts,
+}: CheckRequest<FileSettings, FileFacts | null>): readonly Diagnostic[] {
+  if (planned.secret_content === null || typeof planned.mode === "string") return [];
+  if (facts?.kind !== "file" || isPrivateFile(facts)) return [];
+  const detail =
+    'The file already exists, so it keeps its world-readable mode. Set "mode", for example to "0600".';
+  return [warningAt("path", "secret-in-readable-file", "Secret is written to a world-readable file", detail)];
 }
