@@ -43,6 +43,11 @@ describeLab("ufw limit", () => {
     expect(await listActions(83)).toBe("ALLOW ALLOW");
   });
 
+  test("warns about an entry without a protocol that takes precedence", async () => {
+    await sh("ufw deny 86");
+    expect(await planProblems(kind, { port: "86" })).toMatchObject([{ code: "firewall-rule-ineffective" }]);
+  });
+
   test("an ordered list can limit a port, and its plan names a rule that it replaces", async () => {
     await sh("ufw limit log 84/tcp");
     const list = await settled("firewall_rules", { rules: ["limit 85/tcp", "allow 84/tcp"] });

@@ -171,6 +171,11 @@ function warnIfIneffective(
     return warn(
       `The nftables ${droppingTable} on the host drops all traffic that it does not explicitly accept, even if another table allows it. Allow the traffic in that table, or remove the table.`,
     );
+  const first = findCoveringRule([...firewall.implied, rule], rule)!;
+  if (first.position === undefined && first.action !== rule.action && !isBlocking(rule))
+    return warn(
+      `An existing ${first.action} entry of ${backend}, such as a profile or a rule without a protocol, may match this traffic first. Delete that entry on the host, or use its action in this step.`,
+    );
   // The warning applies to the whole host, so report it only for the first firewall rule to avoid duplicates.
   const isFirst = (context?.provided?.(firewallRuleType).size ?? 0) <= 1;
   return firewall.caveat !== undefined && isFirst && !(backend === "ufw" && isCatchAll(rule))
