@@ -148,6 +148,21 @@ systemctl enable --now logger`);
     });
   });
 
+  test("follows the WantedBy of a drop-in", async () => {
+    const name = "dropped.service";
+    await made("systemd_unit", {
+      name,
+      content: `[Service]\n${sleeps}\n[Install]\nWantedBy=timers.target\n`,
+      enabled: true,
+    });
+    await settled("systemd_unit", {
+      name,
+      drop_in: "install",
+      content: "[Install]\nWantedBy=graphical.target\n",
+    });
+    expect(await must("systemctl show -p Wants graphical.target")).toContain(name);
+  });
+
   test("moves the enabled instances of a template to its new WantedBy", async () => {
     const template = (target: string) => ({
       name: "pool@.service",

@@ -16,7 +16,8 @@ export const serviceSettings = {
     optional: true,
     computed: true,
     observed: true,
-    description: "Whether the service starts at boot. If unset, the service is neither enabled nor disabled.",
+    description:
+      "Whether the service starts at boot. If unset, the service is neither enabled nor disabled. To update the links of an enabled unit when its `[Install]` section changes, write the unit with `systemd_unit`.",
   }),
   masked: bool({
     optional: true,

@@ -251,7 +251,7 @@ function installUnit({
   else if (prior === undefined && isUnloadedDropIn(desired, unit!)) operations.push(reloadUnits);
   const mayStayEnabled = isTemplate(name) ? unit!.exists : unit!.enabled && desired.enabled !== false;
   const changesLinks = extractInstallSettings(content) !== extractInstallSettings(getFileText(file!));
-  if (desired.drop_in === null && mayStayEnabled && changesLinks) operations.push(reenableUnit(name));
+  if (mayStayEnabled && changesLinks) operations.push(reenableUnit(name));
   return [...operations, ...changeService(serviceState(desired), predictUnitFacts(desired, unit!), prior)];
 }
 
