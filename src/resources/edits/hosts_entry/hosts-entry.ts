@@ -123,7 +123,7 @@ function warnOfOverriddenAliases(
   return (aliases ?? []).flatMap((alias) => {
     const other = findOtherAddress(content, alias, { name, addresses });
     if (other === undefined) return [];
-    const detail = `Line ${other.lineNumber} of ${hostsFile} maps ${alias} to ${other.address}, so programs may use that address instead of the address of ${name}. To remove the alias from that line, add an earlier hosts_entry step with name = "${alias}" and the same addresses as this step. If two steps declare the alias, remove it from one of them instead.`;
+    const detail = `Line ${other.lineNumber} of ${hostsFile} maps ${alias} to ${other.address}, so programs may use that address instead of the address of ${name}. To remove the alias from that line, add a later hosts_entry step with name = "${alias}" and the same addresses as this step. If two steps declare the alias, remove it from one of them instead.`;
     return [warningAt("aliases", "host-alias-overridden", "Another line overrides the alias", detail)];
   });
 }
