@@ -33,5 +33,5 @@ export const excludedHostsError = (hosts: readonly string[]): Diagnostic =>
   errorDiagnostic(
     "failed-hosts-excluded",
     "Failed hosts were excluded",
-    `The plan failed for ${formatNameList(hosts)}, so nothing was changed there or in the dependent steps. Fix the errors that "conn3x plan" reports, and apply again.`,
+    `The plan failed for ${formatNameList(hosts)}, so nothing was changed there or in the dependent steps. Fix the errors of the plan, and run the command again.`,
   );
