@@ -9,36 +9,22 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import { deleteChangeRecords, writeChangeRecord } from "../../host/shell/change-records.ts";
 import { raw } from "../../host/shell/script.ts";
-import { HostError, type Session } from "../../host/ssh/index.ts";
+import { HostError } from "../../host/ssh/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { attributeEntries, isObservable } from "../../values/schema/schema.ts";
 import { isNull, objectValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
+import { findChangeRecords, isKnownRecord, listRecordKeys } from "../read/unsaved-changes.ts";
 import type { KnownChangeRecords } from "../stored/known-change-records.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { getSshBlock } from "./apply-response.ts";
 import { isCreate, isPartOfChangedFile, type StepApplyContext } from "./converge.ts";
 
-/** Each write deletes the older records of its key, so only a hostile host has more. */
-const maxRecordsPerKey = 8;
-
-const findRecords = ({ machines }: ProviderContext, session: Session, keys: readonly string[]) =>
-  keys.flatMap((key) => machines.getChangeRecords(session).get(key)?.slice(0, maxRecordsPerKey) ?? []);
-
-const isKnown = (name: string, known: KnownChangeRecords | undefined): boolean =>
-  known !== undefined && (name.endsWith(known.run) || known.names.includes(name));
-
-/** Returns the keys under which the host can have evidence about a stored instance. */
-const listKeys = (stored: Value, known: KnownChangeRecords | undefined): readonly string[] =>
-  [getFields(stored)?.get("revision")?.data, known?.settings].filter(
-    (key): key is string => typeof key === "string" && /^[\da-f]{16}$/.test(key),
-  );
-
 /** Returns the keys of an instance, including that of its last record. */
 const listAllKeys = (stored: Value, known: KnownChangeRecords | undefined): readonly string[] => [
-  ...new Set([...listKeys(stored, known), ...(known?.names.map((name) => name.split(".")[0]!) ?? [])]),
+  ...new Set([...listRecordKeys(stored, known), ...(known?.names.map((name) => name.split(".")[0]!) ?? [])]),
 ];
 
 /** Hashes the configured settings that affect the host, and the guards of a command. Secret settings are omitted. */
@@ -58,19 +44,6 @@ function hashSettings({ kind, request }: StepApplyContext): string {
 const needsRecord = ({ context, request }: StepApplyContext): boolean =>
   context.engine !== "embedded" || request.mayLoseJournal === true;
 
-/** Checks whether the host has a record of a change that a stored instance does not account for. */
-export function hasUnsavedChange(
-  context: ProviderContext,
-  session: Session,
-  stored: Value,
-  { changeRecords: known }: PrivateData,
-): boolean {
-  return (
-    context.machines.getChangeRecords(session).size > 0 &&
-    findRecords(context, session, listKeys(stored, known)).some((name) => !isKnown(name, known))
-  );
-}
-
 /** Adds the step's record to the next request that changes the host. Only the first call has an effect. */
 export function recordChange(work: StepApplyContext): void {
   const { context, session, kind, request, changeRecord } = work;
@@ -81,7 +54,7 @@ export function recordChange(work: StepApplyContext): void {
   const mayBeRepair = isNull(request.prior)
     ? isObservable(kind.schema) || work.creation.wasMissing
     : applied.size > 0 && known?.settings === settings;
-  const [key] = mayBeRepair ? [settings] : listKeys(request.prior, undefined);
+  const [key] = mayBeRepair ? [settings] : listRecordKeys(request.prior, undefined);
   if (key === undefined) return;
   changeRecord.name = `${key}.${settings}.${context.run.id}`;
   session.runBeforeNextChange?.(
@@ -117,14 +90,16 @@ export function acknowledgeRecords(
 ): KnownChangeRecords | undefined {
   const { context, session, kind, request, changeRecord } = work;
   const { changeRecords: known, unsettled } = decodePrivate(kind.schema, request.plannedPrivate);
-  const earlier = findRecords(context, session, listKeys(request.prior, known));
+  const earlier = findChangeRecords(context, session, listRecordKeys(request.prior, known));
   if (known === undefined && !needsRecord(work) && earlier.length === 0) return undefined;
   const settings = (outcome === "failed" && known?.settings) || hashSettings(work);
   const own = changeRecord.name === undefined ? (known?.names ?? []) : [changeRecord.name];
   const found = [
     // A plan without a refresh has not seen the other records, so they remain evidence for the next plan.
-    ...earlier.filter((name) => unsettled || isKnown(name, known)),
-    ...(settings === known?.settings && !isCreate(request) ? [] : findRecords(context, session, [settings])),
+    ...earlier.filter((name) => unsettled || isKnownRecord(name, known)),
+    ...(settings === known?.settings && !isCreate(request)
+      ? []
+      : findChangeRecords(context, session, [settings])),
   ];
   return { settings, run: context.run.id, names: [...new Set([...own, ...found])] };
 }

@@ -18,7 +18,6 @@ import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { hasUnsavedChange } from "../apply/change-records.ts";
 import { shareDirectories } from "../claims/created-directories.ts";
 import { restoreCredentials, unrefreshedWarning } from "../credentials/restore-credentials.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
@@ -58,6 +57,7 @@ import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { describeDrift } from "./describe-drift.ts";
 import { type AnyStepImplementation, belongsToInstance, exactNames } from "./step-facts.ts";
+import { hasUnsavedChange } from "./unsaved-changes.ts";
 
 /**
  * Refreshes one resource instance from its host. Actions, such as a service restart, have no state on the host and are

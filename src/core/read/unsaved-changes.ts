@@ -1,0 +1,39 @@
+/** @module Compares the change records on a host with those that a stored instance accounts for (rule C19). */
+import type { Session } from "../../host/ssh/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import type { Value } from "../../values/value.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import type { KnownChangeRecords } from "../stored/known-change-records.ts";
+import type { PrivateData } from "../stored/private-data.ts";
+
+/** Each write deletes the older records of its key, so only a hostile host has more. */
+const maxRecordsPerKey = 8;
+
+/** Returns the names of the records with the given keys. */
+export const findChangeRecords = ({ machines }: ProviderContext, session: Session, keys: readonly string[]) =>
+  keys.flatMap((key) => machines.getChangeRecords(session).get(key)?.slice(0, maxRecordsPerKey) ?? []);
+
+/** Checks whether a stored instance accounts for a record. */
+export const isKnownRecord = (name: string, known: KnownChangeRecords | undefined): boolean =>
+  known !== undefined && (name.endsWith(known.run) || known.names.includes(name));
+
+/** Returns the keys under which the host can have evidence about a stored instance. */
+export const listRecordKeys = (stored: Value, known: KnownChangeRecords | undefined): readonly string[] =>
+  [getFields(stored)?.get("revision")?.data, known?.settings].filter(
+    (key): key is string => typeof key === "string" && /^[\da-f]{16}$/.test(key),
+  );
+
+/** Checks whether the host has a record of a change that a stored instance does not account for. */
+export function hasUnsavedChange(
+  context: ProviderContext,
+  session: Session,
+  stored: Value,
+  { changeRecords: known }: PrivateData,
+): boolean {
+  return (
+    context.machines.getChangeRecords(session).size > 0 &&
+    findChangeRecords(context, session, listRecordKeys(stored, known)).some(
+      (name) => !isKnownRecord(name, known),
+    )
+  );
+}
