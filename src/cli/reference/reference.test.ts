@@ -17,6 +17,7 @@ const pages = referencePages();
 
 const handwrittenPages = [
   "ansible.md",
+  "change-records.md",
   "fleet-storage.md",
   "fleet-trust.md",
   "hosts.md",
