@@ -15,6 +15,9 @@ import { getFields, type ResourceAttributesAndBlocks } from "./proposed-new-stat
  */
 export const generateRevision: () => string = customAlphabet("0123456789abcdef", 16);
 
+/** Checks whether a string has the form of a revision (rule C1). */
+export const isRevision = (text: string): boolean => /^[\da-f]{16}$/.test(text);
+
 /**
  * Checks whether two versions of a resource differ in any attribute that affects the host, including computed
  * attributes (rules C2–C4). Settings declared with `hostEffect: false` are ignored. A missing block is treated as

@@ -1,4 +1,5 @@
 /** @module The `plain-secret` rule reports secrets that are hard-coded or not marked as sensitive. */
+import { isRevision } from "../../revision/revision.ts";
 import { at, formatPath } from "../../values/path.ts";
 import { findSecrets } from "../secret-patterns.ts";
 import {
@@ -62,9 +63,9 @@ export const plainSecret: BuiltInRule = {
         name,
         typeof after?.[name] === "object" ? after[name] : getUncommentedText(resource, name),
       ]);
-    const found = findSecrets(Object.fromEntries(searched)).map(
-      (one) => [formatPath(at(...one.path)), one] as const,
-    );
+    const found = findSecrets(Object.fromEntries(searched))
+      .filter(({ path, text }) => path[0] !== "triggers" || !isRevision(text))
+      .map((one) => [formatPath(at(...one.path)), one] as const);
     for (const [name, { path, description }] of new Map(found.reverse()))
       yield { path, message: `The setting "${name}" contains ${description}. ${advice}` };
   },

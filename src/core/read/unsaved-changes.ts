@@ -1,6 +1,8 @@
 /** @module Compares the change records on a host with those that a stored instance accounts for (rule C19). */
+
 import type { Session } from "../../host/ssh/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { isRevision } from "../../revision/revision.ts";
 import type { Value } from "../../values/value.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { KnownChangeRecords } from "../stored/known-change-records.ts";
@@ -20,7 +22,7 @@ export const isKnownRecord = (name: string, known: KnownChangeRecords | undefine
 /** Returns the keys under which the host can have evidence about a stored instance. */
 export const listRecordKeys = (stored: Value, known: KnownChangeRecords | undefined): readonly string[] =>
   [getFields(stored)?.get("revision")?.data, known?.settings].filter(
-    (key): key is string => typeof key === "string" && /^[\da-f]{16}$/.test(key),
+    (key): key is string => typeof key === "string" && isRevision(key),
   );
 
 /** Checks whether the host has a record of a change that a stored instance does not account for. */

@@ -39,7 +39,7 @@ describeLab("all ready-made circuits on one host", { timeout: 1_200_000 }, () =>
 
   test("one apply succeeds without warnings, and the next plan is empty", async () => {
     expect(await configure({}, names).apply()).not.toContain("Warning:");
-    await place().expectSettled();
+    expect(await place().expectSettled()).not.toContain("[security/");
   });
 
   test.each(names)("%s works", (name) => check(scenarios[name]!.works));

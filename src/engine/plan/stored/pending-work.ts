@@ -4,6 +4,7 @@ import { decodePrivate, isLiveReadType } from "../../../core/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import type { Reason } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
+import { isRevision } from "../../../revision/revision.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
@@ -11,9 +12,6 @@ import type { UnfinishedChanges } from "../../state/unfinished-changes.ts";
 import { getRevision, listRevisions } from "../idle-revisions.ts";
 import type { ConfiguredInstance } from "./configured-instances.ts";
 import type { RefreshedInstance, RefreshedInstances } from "./refresh.ts";
-
-/** The form of a revision (rule C1). Other triggers change with the configuration, which a drift check does not compare. */
-const revisionPattern = /^[0-9a-f]{16}$/;
 
 /**
  * Adds the reason `last_apply_failed` to each instance whose change started and did not succeed, and `pending` to each
@@ -67,7 +65,8 @@ function isTriggered(
   const triggers = evaluateSetting("triggers");
   if (triggers === undefined) return false;
   const [seen, current] = [new Set(listRevisions(stored)), new Set(listRevisions(triggers))];
-  if ([...current].some((one) => revisionPattern.test(one) && !seen.has(one)))
+  // Other triggers change with the configuration, which a drift check does not compare.
+  if ([...current].some((one) => isRevision(one) && !seen.has(one)))
     return evaluateSetting("when")?.data !== false;
   return (
     role === "handler" &&
