@@ -181,7 +181,7 @@ class StoryRun {
     const hasSucceeded = await this.run("apply", "saved.plan");
     const differences = await this.observe();
     if (differences.some(({ key }) => !isInStoryDirectory(key)) && !(await this.stage.canLogIn())) {
-      const rule = /Warning: /.test(planText)
+      const rule = /Warning: (?!.*\[security\/)/.test(planText)
         ? "G5 a lockout is not rolled back"
         : "G5 a new login fails without a warning";
       throw new Violation(rule, plan.filter(modifiesHost).map(getKind));
@@ -233,7 +233,7 @@ class StoryRun {
     if (pending === undefined) throw new Violation("G1 the next plan fails", [this.errorSummary]);
     if (pending.length > 0) throw new Violation("G1 the next plan is not empty", pending.map(getKind));
     // G2 allows a plan to name the object that overrides a value.
-    if (!/Warning: .*overrid/i.test(this.output))
+    if (!/Warning: .*overrid(?!es the alias)/i.test(this.output))
       await checkEffect(this.stage.host, this.stage.inspector, steps);
     this.applied++;
   }

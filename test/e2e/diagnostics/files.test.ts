@@ -54,6 +54,11 @@ describeLab("diagnostic codes of files", () => {
     settings: 'path = "/srv/a"; secret_content = "not encoded"; secret_encoding = "base64"',
     detail: "secret_content must be base64",
   });
+  triggers("file", "secret-in-readable-file", {
+    setUp: "install -m 644 /dev/null /srv/readable.file",
+    settings: 'path = "/srv/readable.file"; secret_content = "hush"',
+    detail: "keeps its world-readable mode",
+  });
   triggers("file", "local-file-read-failed", {
     settings: 'path = "/srv/a"; source = "missing.txt"',
     detail: "missing.txt on the controller",
