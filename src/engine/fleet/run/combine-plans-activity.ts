@@ -32,9 +32,10 @@ type ExportSource = Parameters<ExportCollector["addState"]>[3];
 
 export async function runCombinePlans(context: ActivityContext, round: number): Promise<CombinedPlanResult> {
   const { records, request } = context;
-  const failures = (request.keepsGoing && (await records.read("failures", round))?.record) || noHostFailures;
+  const failures =
+    (request.keepsGoing && (await records.read("exclusions", round))?.record) || noHostFailures;
   const repeat = async (imports: ReadonlyMap<string, ImportReferences>, next: HostFailures) => {
-    if (next.hosts.length > 0) await records.write("failures", round + 1, next);
+    if (next.hosts.length > 0) await records.write("exclusions", round + 1, next);
     await records.write("rounds", round + 1, imports);
     return { status: "incomplete" } as const;
   };

@@ -173,8 +173,8 @@ async function readPlanErrors(
   for (const round of await records.list("errors"))
     found.push(...(await records.read("errors", round))!.record);
   if (!hasErrors(found)) found.push(cancelledError(request));
-  for (const round of await records.list("failures"))
-    found.unshift(...(await records.read("failures", round))!.record.errors);
+  for (const round of await records.list("exclusions"))
+    found.unshift(...(await records.read("exclusions", round))!.record.errors);
   const failedHosts = failed.flatMap((shard) => shard.failedHosts ?? []);
   const hasOthers = request.shards.some(({ hosts }) => hosts.some((host) => !failedHosts.includes(host)));
   return { diagnostics: mergeDiagnostics(found), failedHosts: hasOthers ? failedHosts : [] };

@@ -32,7 +32,7 @@ export async function runPlanShard(
   }
   const imports = round === 0 ? new Map() : (await records.read("rounds", round))?.record.get(id);
   if (imports === undefined) return { status: "planned" };
-  const failed = (request.keepsGoing && (await records.read("failures", round))?.record.hosts) || [];
+  const failed = (request.keepsGoing && (await records.read("exclusions", round))?.record.hosts) || [];
   const plan = (lease: ShardLease | undefined) =>
     withShardOptions(context, { shard, imports, phase: "plan", lease }, async (options) => {
       const map = await readShardMap(context.storage);

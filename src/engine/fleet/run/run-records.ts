@@ -68,7 +68,7 @@ interface RecordTypes {
   /** By round: the shards to plan again, with their new imports. */
   readonly rounds: ReadonlyMap<string, ImportReferences>;
   /** By round: the hosts that `-keep-going` excludes from it. */
-  readonly failures: HostFailures;
+  readonly exclusions: HostFailures;
   /** By round: the errors that prevented the plans from being combined. */
   readonly errors: readonly Diagnostic[];
   /** By shard. */
