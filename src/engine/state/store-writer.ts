@@ -167,7 +167,7 @@ export class StateStoreWriter implements StateStore {
       // The hosts that start in the same tick share one write.
       await setImmediate();
       this.#isWriteQueued = false;
-      await this.#fold("more to come");
+      await this.#fold("required");
     });
     this.#requiredWrite = this.#folding;
   }
@@ -260,14 +260,14 @@ export class StateStoreWriter implements StateStore {
   }
 
   #foldSoon(): void {
-    this.#folding = this.#folding.then(() => (this.#changed ? this.#fold("more to come") : undefined));
+    this.#folding = this.#folding.then(() => (this.#changed ? this.#fold("periodic") : undefined));
   }
 
   /**
    * Writes the current state to the backend. A failure is stored in `problem` instead of being thrown, and the journal
    * is kept.
    */
-  async #fold(backend: "last" | "more to come"): Promise<void> {
+  async #fold(write: "periodic" | "required" | "last"): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#changed = false;
@@ -291,11 +291,10 @@ export class StateStoreWriter implements StateStore {
       this.#unrecorded.clear();
     } catch (error) {
       this.#changed = true;
-      // Ignore a backend failure unless this is the final write. The journal still has every change, and the next write
-      // will retry.
-      if (error instanceof BackendError && backend === "more to come") return;
+      // Nothing waits for a periodic write. The journal still has every change, and the next write will retry.
+      if (error instanceof BackendError && write === "periodic") return;
       this.#fail(error);
-      if (backend === "last" && error instanceof BackendError && !this.#backend.isShard)
+      if (write === "last" && error instanceof BackendError && !this.#backend.isShard)
         await this.#keepHere(content);
     }
   }

@@ -15,9 +15,10 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { journalPath } from "../../platform/files/state-paths.ts";
 import { pushState } from "./edit.ts";
-import { foldInterval } from "./file-backend.ts";
+import { fileBackend, foldInterval } from "./file-backend.ts";
 import { openStore } from "./open-store.ts";
 import type { StateInstance } from "./state.ts";
+import { BackendError } from "./state-backend.ts";
 import type { StateStore } from "./store.ts";
 
 let folder: string;
@@ -368,4 +369,19 @@ describe("when the state file cannot be written", () => {
     expect(keys(await open())).toEqual(["h1", "h2", "old"]);
     expect(readFileSync(`${path}.backup`, "utf8")).toBe(old);
   });
+});
+
+test("reports a failed write that a step requires, and saves the state when the backend is back", async () => {
+  await writeInitialState();
+  const backend = { ...fileBackend(path), isRemote: true };
+  vi.spyOn(backend, "write").mockRejectedValueOnce(
+    new BackendError("state-write-failed", "Failed to save state", "The server returned 503."),
+  );
+  const store = (await openStore(backend)).store!;
+  store.remove("conn3x_file.a", "old");
+  store.requireInBackend();
+  await store.durable();
+  expect(store.problem?.detail).toMatch(/^The server returned 503\./);
+  await store.close();
+  expect(readFileSync(path, "utf8")).not.toContain('"old"');
 });

@@ -58,7 +58,7 @@ export interface StateStore {
   readonly hasRemoteJournal: boolean;
   /** Whether the state is remote but the journal is local, so that the next run may not find the journal. */
   readonly mayLoseJournal: boolean;
-  /** If the journal may be lost, writes the whole state now, and makes {@link durable} wait for that attempt. */
+  /** If the journal may be lost, writes the whole state now, and makes {@link durable} wait. A failure sets {@link problem}. */
   requireInBackend(): void;
   /** Whether the stored state includes every change. */
   readonly isSaved: boolean;
