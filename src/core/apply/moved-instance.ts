@@ -37,6 +37,7 @@ export function needsRecreation(
   if (request.isMissing) return true;
   if (isAnotherMachine(data.machine, machine, hasNewAddress)) {
     if (hasNewAddress) return true;
+    // `hasMoved` has found a new endpoint, so only an unchanged `host_id` can have ruled out a clone.
     throw new InstanceFailure(
       errorDiagnostic(
         "host-changed-since-plan",

@@ -1,0 +1,47 @@
+import { expect, test } from "vitest";
+import { kinds } from "../../resources/index.ts";
+import { stringType } from "../../values/type.ts";
+import { nullValue, objectValue, stringValue } from "../../values/value.ts";
+import { decodePrivate, encodePrivate } from "../stored/private-data.ts";
+import type { StepApplyContext } from "./converge.ts";
+import { hasMoved, needsRecreation } from "./moved-instance.ts";
+
+const buildInstance = (address: string, hostId: string | null) =>
+  objectValue({
+    ssh: objectValue({
+      address: stringValue(address),
+      host_id: hostId === null ? nullValue(stringType) : stringValue(hostId),
+    }),
+  });
+
+/** Decides an update that finds another machine ID at `address`. The last apply used the address `old`. */
+function isRecreated(address: string, storedId: string | null, plannedId: string | null): boolean {
+  const kind = kinds.get("conn3x_file")!;
+  const data = { ...decodePrivate(kind.schema, new Uint8Array()), machine: { id: "1".repeat(32) } };
+  const work = {
+    kind,
+    session: { login: { host: address } },
+    request: {
+      prior: buildInstance("old", storedId),
+      planned: buildInstance(address, plannedId),
+      plannedPrivate: encodePrivate(kind.schema, data),
+    },
+  } as unknown as StepApplyContext;
+  return (
+    hasMoved(work.kind, work.request) && needsRecreation(work, { id: "2".repeat(32) }, { state: "absent" })
+  );
+}
+
+test.each([
+  [null, null],
+  [null, "a"],
+  ["a", null],
+  ["a", "b"],
+])("does not blame host_id for another machine if it was %s and is now %s", (storedId, plannedId) => {
+  expect(isRecreated("new", storedId, plannedId)).toBe(true);
+  expect(isRecreated("old", storedId, plannedId)).toBe(false);
+});
+
+test("rejects another machine with the same host_id", () => {
+  expect(() => isRecreated("new", "a", "a")).toThrow("Host has changed since the plan");
+});
