@@ -1,6 +1,6 @@
 /**
  * @module Lists, writes and deletes the change records of the effective user (rule C19). A record is an empty file named
- * `KEY.SETTINGS.RUN`, so it is written atomically, and listed without starting a process.
+ * `KEY.SETTINGS.RUN`, so it is written atomically, and a directory listing is enough to read it.
  */
 import library from "./change-records.sh";
 import { raw, type Script, script } from "./script.ts";
