@@ -15,6 +15,7 @@ import {
   type RealNames,
 } from "../src/core/index.ts";
 import { hasErrors } from "../src/diagnostics/diagnostic.ts";
+import { getHostIdentity } from "../src/host/login/index.ts";
 import { getPath } from "../src/values/nested-values.ts";
 import { at } from "../src/values/path.ts";
 import { isConfigurable } from "../src/values/schema/schema.ts";
@@ -103,13 +104,6 @@ function toConflictEntry(
   };
 }
 
-/**
- * Returns a key that identifies an object on a host by its type, ID, SSH address and port. Other settings do not affect
- * the key.
- */
-export function hostObjectKey(type: string, object: Value): string {
-  const [id, address, port] = [at("id"), at("ssh", "address"), at("ssh", "port")].map((path) =>
-    isNull(object) ? null : (getPath(object, path)?.data ?? null),
-  );
-  return JSON.stringify([type, id, address, String(port)]);
-}
+/** Returns a key that identifies an object by its type, ID and host. Other settings do not affect the key. */
+export const hostObjectKey = (type: string, object: Value): string =>
+  JSON.stringify([type, getPath(object, at("id"))?.data, getHostIdentity(getPath(object, at("ssh")))]);

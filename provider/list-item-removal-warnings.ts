@@ -5,6 +5,7 @@
  */
 import { memberNames, type PlannedObjectChange } from "../src/core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
+import { formatEndpoint, getHostIdentity } from "../src/host/login/index.ts";
 import { getPath } from "../src/values/nested-values.ts";
 import { at } from "../src/values/path.ts";
 import type { Value } from "../src/values/value.ts";
@@ -31,10 +32,8 @@ export function createMemberCheck(): (change: PlannedObjectChange) => readonly D
 }
 
 function membersOnHost(type: string, object: Value): readonly string[] {
-  return memberNames(type, object).map((name) => {
-    const [address, port] = ["address", "port"].map((setting) => getPath(object, at("ssh", setting))?.data);
-    return `${type} "${name}" on ${String(address ?? "the provider's host")}${port ? ` port ${String(port)}` : ""}`;
-  });
+  const host = formatEndpoint(getHostIdentity(getPath(object, at("ssh"))) ?? "the provider's host");
+  return memberNames(type, object).map((name) => `${type} "${name}" on ${host}`);
 }
 
 function recordAndFindConflicts(

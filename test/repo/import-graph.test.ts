@@ -37,7 +37,7 @@ const layers = parseTable({
     resources platform/process`,
   plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
-  provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh
+  provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh host/login
     host/inventory revision core plugins`,
   engine: `values values/schema diagnostics platform/files platform/v8 platform/http platform/process lang/regexp lang/hcl lang/eval
     host/ssh host/login host/inventory revision compiler core`,

@@ -1,5 +1,5 @@
 /** @module Collects the claims and the file edit of a planned or stored instance. */
-import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
+import { formatEndpoint, getEndpoint, getHostIdentity } from "../../host/login/index.ts";
 import type { Claim, PathClaim } from "../../resources/framework/claim.ts";
 import { kinds } from "../../resources/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
@@ -49,7 +49,7 @@ function getClaimHost(kind: AnyStepImplementation, { planned }: Claimant): Claim
   const endpoint = getEndpoint(fields.get("ssh"));
   if (endpoint === undefined || !kind.id.from.every((name) => isWhollyKnown(fields.get(name)!)))
     return undefined;
-  return { host: `${endpoint} ${getJumpPathKey(fields.get("ssh"))}`, hostName: formatEndpoint(endpoint) };
+  return { host: getHostIdentity(fields.get("ssh"))!, hostName: formatEndpoint(endpoint) };
 }
 
 /**

@@ -3,7 +3,7 @@
  * directory or the destination of a `tree` (G4).
  */
 
-import { getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import { type ClaimKey, declaredPathType } from "../../resources/framework/claim.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -26,7 +26,7 @@ function listDataDirectories({ type, planned, realNames }: ManagedObject): reado
   const path = getDataLossDeclaration(type.name)?.getDirectory?.(plainObject(planned));
   if (typeof path !== "string" || isSkipped(planned)) return [];
   const ssh = getFields(planned)!.get("ssh");
-  const host = `${getEndpoint(ssh)} ${getJumpPathKey(ssh)}`;
+  const host = getHostIdentity(ssh) ?? "";
   return [{ path: removeExtraSlashes(realNames?.[path] ?? path), written: removeExtraSlashes(path), host }];
 }
 

@@ -4,7 +4,7 @@
  */
 import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { Claim, ClaimKey } from "../../resources/framework/claim.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { Reach } from "../../resources/framework/kind.ts";
@@ -69,8 +69,7 @@ export function getFootprint(
 ): Footprint {
   const kind = kinds.get(type);
   const fields = getFields(object);
-  const endpoint = kind && getEndpoint(fields?.get("ssh"));
-  const host = endpoint && `${endpoint} ${getJumpPathKey(fields!.get("ssh"))}`;
+  const host = kind && getHostIdentity(fields?.get("ssh"));
   const unlimited = { host, reach: undefined, paths: [], inputs: [], accounts: [], claims: [] };
   if (kind?.role !== "step" || kind.reach === undefined || host === undefined) return unlimited;
   const hasUnknownPath = [...fields!].some(

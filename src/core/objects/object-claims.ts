@@ -5,7 +5,7 @@
  * Both declared and removed objects are mapped to lookup keys. A removal affects a declared object if they share a key.
  */
 
-import { getJumpPathKey } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields, isEquivalentOnHost } from "../../revision/proposed-new-state.ts";
@@ -223,7 +223,7 @@ const objectKeys = (object: ManagedObject): readonly string[] => [
 function identityKeys(object: ManagedObject): readonly string[] {
   const identities = [...possibleIdentities(object), ...equivalentIdentities(object)];
   if (identities.length === 0) return [];
-  const jumpPath = getJumpPathKey(getPath(object.planned, at("ssh")));
+  const jumpPath = getHostIdentity(getPath(object.planned, at("ssh")));
   const routes = object.host === undefined ? [jumpPath] : [jumpPath, `host ${object.host}`];
   return identities.flatMap((identity) => routes.map((route) => `${identity} ${route}`));
 }

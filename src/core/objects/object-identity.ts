@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
+import { formatEndpoint, getEndpoint, getHostIdentity } from "../../host/login/index.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { getFields, isEquivalentValue } from "../../revision/proposed-new-state.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
@@ -160,7 +160,7 @@ export function findObjectConflicts(instances: readonly PlannedInstance[]): read
   const conflictsByObject = new Map<string, ObjectConflict>();
   for (const instance of instances) {
     if (isSkipped(instance.planned)) continue;
-    const jumpPath = getJumpPathKey(getFields(instance.planned)?.get("ssh"));
+    const jumpPath = getHostIdentity(getFields(instance.planned)?.get("ssh"));
     for (const { written, identity } of getObjectNames(instance)) {
       const object = `${identity} ${jumpPath}`;
       const before = holders.get(object) ?? [];

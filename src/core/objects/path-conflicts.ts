@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { formatEndpoint, getEndpoint, getJumpPathKey, type SshEndpoint } from "../../host/login/index.ts";
+import { formatEndpoint, getEndpoint, getHostIdentity, type SshEndpoint } from "../../host/login/index.ts";
 import type { PathClaim } from "../../resources/framework/claim.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -223,7 +223,7 @@ export function getPathClaims(instance: PlannedInstance): readonly PathRequireme
   const ssh = fields.get("ssh");
   const endpoint = getEndpoint(ssh);
   if (endpoint === undefined) return [];
-  const host = `${endpoint} ${getJumpPathKey(ssh)}`;
+  const host = getHostIdentity(ssh)!;
   const locate = (path: string, setting: string) => ({
     path: removeExtraSlashes(realNames?.[path] ?? path),
     written: removeExtraSlashes(path),

@@ -3,7 +3,7 @@
  * Silently creating an empty replacement would hide the data loss.
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getJumpPathKey } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
@@ -32,7 +32,7 @@ export function adoptionKeys(type: string, planned: Value): readonly string[] {
   const identities = getIdentities({ type: { name: type, schema }, planned });
   return identities.length === 0
     ? []
-    : [`${identities.join()} ${getJumpPathKey(getPath(planned, at("ssh")))}`];
+    : [`${identities.join()} ${getHostIdentity(getPath(planned, at("ssh")))}`];
 }
 
 /**

@@ -1,6 +1,6 @@
 /** @module Searches for conflicts once for all hosts that have the same planned instances. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { RecentResults } from "../../values/sharing/recent-results.ts";
@@ -12,7 +12,7 @@ import { haveSameSettings, sharesResults } from "./same-settings.ts";
 
 /**
  * Returns the instances on the hosts that have a conflict, in their original order. Instances can only conflict if they
- * have the same address and port. With a single host, all instances are returned without a search.
+ * have the same host key. With a single host, all instances are returned without a search.
  *
  * @param findConflicts returns the conflicts among the instances of one host
  */
@@ -20,12 +20,12 @@ export function omitConflictFreeHosts(
   instances: readonly PlannedInstance[],
   findConflicts: (instances: readonly PlannedInstance[]) => readonly Diagnostic[],
 ): readonly PlannedInstance[] {
-  const hosts = groupBy(instances, ({ planned }) => getEndpoint(getSshBlock(planned)));
+  const hosts = groupBy(instances, ({ planned }) => getHostIdentity(getSshBlock(planned)));
   if (hosts.size < 2 || !isSharingEnabled()) return instances;
   const searches = new RecentResults<readonly PlannedInstance[], boolean>(areEquivalent);
   const kept = new Set(
-    [...hosts].flatMap(([endpoint, here]) =>
-      endpoint === undefined || searches.get(String(here.length), here, () => findConflicts(here).length > 0)
+    [...hosts].flatMap(([host, here]) =>
+      host === undefined || searches.get(String(here.length), here, () => findConflicts(here).length > 0)
         ? here
         : [],
     ),
@@ -46,9 +46,7 @@ const checksByField: Record<keyof PlannedInstance, FieldCheck> = {
     return a.type === b.type && (kind === undefined || sharesResults(kind));
   },
   loaded: (a, b) => a.loaded === b.loaded,
-  planned: (a, b) =>
-    haveSameSettings(a.planned, b.planned) &&
-    getJumpPathKey(getSshBlock(a.planned)) === getJumpPathKey(getSshBlock(b.planned)),
+  planned: (a, b) => haveSameSettings(a.planned, b.planned),
   existing: (a, b) =>
     (a.existing?.object === a.planned && b.existing?.object === b.planned) ||
     (a.existing && b.existing

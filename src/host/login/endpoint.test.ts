@@ -9,7 +9,8 @@ import {
   type Value,
 } from "../../values/value.ts";
 import { resolveLogin } from "../ssh/login/login-defaults.ts";
-import { getHostIdentity, hasEndpointChanged } from "./endpoint.ts";
+import { hasEndpointChanged } from "./endpoint.ts";
+import { getHostIdentity } from "./host-identity.ts";
 
 const ssh = (address: string | Value, port: number | Value = nullValue(numberType)): Value =>
   objectValue({

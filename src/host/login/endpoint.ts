@@ -11,7 +11,6 @@ import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { maskIfSecret } from "../../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
-import type { Session } from "../ssh/index.ts";
 
 /** The address and port of a host, such as `10.0.1.5:22`. */
 export type SshEndpoint = string;
@@ -55,17 +54,3 @@ function isUnknownAt(ssh: Value, name: string): boolean {
   const value = getPath(ssh, at(name));
   return value !== undefined && isUnknown(value);
 }
-
-/**
- * Returns an identifier for the machine that a session connects to. It ignores the SSH user but includes the bastions,
- * because two private networks can use the same address.
- */
-export const getHostIdentity = ({ login }: Pick<Session, "login">): string => formatHostIdentity(login);
-
-const formatHostIdentity = memoize(
-  ({ address, port, bastions = [], proxyJump }: Session["login"]): string => {
-    const jumpHosts = bastions.map((jumpHost) => `${jumpHost.address}:${jumpHost.port ?? 22}`);
-    const jump = proxyJump === undefined || proxyJump.toLowerCase() === "none" ? [] : [proxyJump];
-    return [`${address}:${port}`, ...(jumpHosts.length > 0 ? jumpHosts : jump)].join(" through ");
-  },
-);

@@ -60,7 +60,6 @@ export {
   jumpPathSettings,
   warnOfRepeatedJumpHosts,
 } from "./jump-host-settings.ts";
-export { getJumpPathKey } from "./jump-host-route-key.ts";
 
 // SSH secrets, which are passed in the provider's `circuit_logins` map to keep them out of the state.
 export { findCircuitLogin, hasUnknownSecret, missingEntryAdvice } from "./login-secrets-lookup.ts";
@@ -78,6 +77,6 @@ export {
   loginFileSettings,
   haveSameFileSettings,
 } from "./login-files.ts";
-export { getHostIdentity } from "./endpoint.ts";
+export { getHostIdentity } from "./host-identity.ts";
 export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.ts";
 export { createForgottenHostCheck } from "./forgotten-hosts.ts";
