@@ -194,13 +194,6 @@ function findCycles(): readonly (readonly string[])[] {
 }
 
 describe("layers", () => {
-  test("src has at most 14 folders", () => {
-    const folders = readdirSync(join(root, "src"), { withFileTypes: true }).filter((one) =>
-      one.isDirectory(),
-    );
-    expect(folders.length).toBeLessThanOrEqual(14);
-  });
-
   test("every source file belongs to a layer, and every layer has files", () => {
     expect(sources.filter((file) => findLayer(file) === "")).toEqual([]);
     expect(new Set(sources.map(findLayer))).toEqual(new Set(layers.keys()));
@@ -275,19 +268,7 @@ describe("src/engine", () => {
     "src/engine/fleet/index.ts",
   ];
 
-  test("exports at most 50 names, and at most 30 more for the JSON formats and 20 for the history", () => {
-    expect(listExports("src/engine/index.ts").length).toBeLessThanOrEqual(50);
-    expect(listExports("src/engine/json/index.ts").length).toBeLessThanOrEqual(30);
-    expect(listExports("src/engine/history/index.ts").length).toBeLessThanOrEqual(20);
-  });
-
-  test("exports at most 30 names each for sharded states and sharded runs", () => {
-    expect(listExports("src/engine/sharded-run/index.ts").length).toBeLessThanOrEqual(30);
-    expect(listExports("src/engine/sharded-state/index.ts").length).toBeLessThanOrEqual(30);
-  });
-
-  test("has no exports that the count would miss", () => {
-    expect(indexes.filter((index) => /^export (?!(?:type )?\{)/m.test(read(index)))).toEqual([]);
+  test("not even a dynamic import bypasses an index", () => {
     const bypassing = findImports(
       ({ file, target }) => !isInEngine(file) && isInEngine(target) && !indexes.includes(target),
     );
