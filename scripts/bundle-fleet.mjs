@@ -54,7 +54,7 @@ function buildWorkflow(outfile) {
   const contents = `
     exports.api = require("@temporalio/workflow/internal/worker-interface");
     require("@temporalio/workflow/internal/global-overrides").overrideGlobals();
-    exports.importWorkflows = () => require("./src/engine/fleet/temporal/run-workflow.ts");
+    exports.importWorkflows = () => require("./src/fleet/temporal/run-workflow.ts");
     exports.importInterceptors = () => [];`;
   return build({
     stdin: { contents, resolveDir: absWorkingDir },
@@ -83,9 +83,9 @@ export const temporalBundleOptions = (version) => ({
   outExtension: { ".js": ".cjs" },
 });
 
-export const clientEntryPoints = { "conn3x-temporal": "src/engine/fleet/temporal/client-library.ts" };
+export const clientEntryPoints = { "conn3x-temporal": "src/fleet/temporal/client-library.ts" };
 export const workerEntryPoints = {
-  index: "src/engine/fleet/worker/worker-library.ts",
+  index: "src/fleet/worker/worker-library.ts",
   "workflow-thread": join(workerDirectory, "workflow/workflow-worker-thread.js"),
 };
 

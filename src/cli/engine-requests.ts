@@ -8,7 +8,7 @@ import {
   type StateCommandResult,
   splitPatterns,
 } from "../engine/index.ts";
-import type { FleetRunOptions } from "../engine/sharded-run/index.ts";
+import type { FleetRunOptions } from "../fleet/shard-engine/index.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import { type ParsedOptions, parseDuration } from "./command-line/option.ts";
 import type {

@@ -77,7 +77,7 @@ const refuseRun = (problem: Diagnostic): RunAwaitingApply => ({
   close: async () => [],
 });
 
-const loadFleetEngine = async (): Promise<Engine> => (await import("../engine/fleet/index.ts")).fleetEngine;
+const loadFleetEngine = async (): Promise<Engine> => (await import("../fleet/index.ts")).fleetEngine;
 
 const externalEngineError = (name: string, { range }: FleetBlock): Diagnostic =>
   errorDiagnostic(

@@ -45,27 +45,27 @@ const layers = parseTable({
     "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",
   "engine/history":
     "values diagnostics platform/files platform/process lang/hcl host/ssh revision compiler core engine engine/json",
-  "engine/sharded-state": "values diagnostics host/ssh host/login core engine",
-  "engine/sharded-run": "values values/schema diagnostics host/ssh revision compiler core engine",
+  "fleet/storage/drivers": "values diagnostics compiler engine",
+  "fleet/shard-engine": "values values/schema diagnostics host/ssh revision compiler core engine",
   "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc
     lang/eval host/ssh revision compiler core provider engine engine/json`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
-  "engine/fleet": `values values/schema diagnostics platform/files platform/v8 platform/process platform/http lang/hcl lang/eval lang/decryption
-    lang/regexp host/ssh revision compiler core engine engine/sharded-state engine/sharded-run engine/history`,
+  fleet: `values values/schema diagnostics platform/files platform/v8 platform/process platform/http lang/hcl lang/eval lang/decryption
+    lang/regexp host/ssh host/login revision compiler core engine fleet/storage/drivers fleet/shard-engine engine/history`,
   "cli/migrate/ansible": `values values/schema diagnostics platform/files lang/regexp lang/hcl lang/eval lang/jinja host/shell host/inventory
     resources compiler`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
   "sdk/api":
-    "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers engine/fleet",
+    "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers fleet",
   "sdk/constructs": "values diagnostics platform/files platform/process lang/hcl compiler",
   "sdk/testing": "values values/schema diagnostics host/ssh revision resources core cli/demo",
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/shell host/ssh
     lang/decryption host/login host/inventory revision resources compiler core plugins provider engine engine/json
-    engine/sharded-run engine/history analyzers engine/fleet cli/migrate/ansible cli/demo sdk/conformance`,
+    fleet/shard-engine engine/history analyzers fleet cli/migrate/ansible cli/demo sdk/conformance`,
 });
 
 /** Other layers import these only through their `index.ts`. */
@@ -74,10 +74,9 @@ const layersWithIndex = [
   "core",
   "engine",
   "engine/json",
-  "engine/sharded-state",
   "engine/history",
-  "engine/sharded-run",
-  "engine/fleet",
+  "fleet/shard-engine",
+  "fleet",
   "host/login",
   "host/ssh",
   "lang/decryption",
@@ -96,7 +95,6 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
   state: [],
   evaluate: ["graph", "state"],
   encryption: ["state", "evaluate"],
-  storage: ["state", "encryption"],
   select: ["state", "evaluate"],
   maintenance: [],
   plan: ["graph", "state", "evaluate", "select", "maintenance"],
@@ -159,8 +157,8 @@ function findLayer(file: string): string {
   return prefixes.findLast((name) => layers.has(name)) ?? "";
 }
 
-/** The layers in `src/engine` share their internals. Their public interfaces are for the code outside that folder. */
-const isInEngine = (file: string): boolean => file.startsWith("src/engine/");
+/** A fleet runs the stages of the embedded engine separately, so the layers in these two folders use each other's internals. */
+const isInEngine = (file: string): boolean => /^src\/(engine|fleet)\//.test(file);
 
 /** Returns the entry of `src/resources` that contains a file: a family, `framework` or `index.ts`. */
 const findFamily = (file: string): string | undefined => /^src\/resources\/([^/]+)/.exec(file)?.[1];
@@ -263,9 +261,8 @@ describe("src/engine", () => {
     "src/engine/index.ts",
     "src/engine/json/index.ts",
     "src/engine/history/index.ts",
-    "src/engine/sharded-state/index.ts",
-    "src/engine/sharded-run/index.ts",
-    "src/engine/fleet/index.ts",
+    "src/fleet/shard-engine/index.ts",
+    "src/fleet/index.ts",
   ];
 
   test("not even a dynamic import bypasses an index", () => {

@@ -16,7 +16,7 @@ import {
   ShardCommandError,
   splitState,
   withStorage,
-} from "../../engine/fleet/index.ts";
+} from "../../fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec } from "../command-line/option.ts";
 import type { LockOption } from "../command-line/shared-options.ts";

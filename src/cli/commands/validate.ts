@@ -41,7 +41,7 @@ export async function runValidate({
     });
     all.push(...withoutRepetitions([...procedure.diagnostics, ...own.diagnostics], all));
     if (configuration.fleet === undefined || hasErrors(all)) continue;
-    const { checkProcedureZones } = await import("../../engine/fleet/index.ts");
+    const { checkProcedureZones } = await import("../../fleet/index.ts");
     all.push(...checkProcedureZones({ ...procedure, root }));
   }
   const diagnostics = sortByLocation(all, files);

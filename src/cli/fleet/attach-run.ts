@@ -1,5 +1,6 @@
 /** @module Implements `conn3x runs attach` and `conn3x runs approve`, which show a run like the command that started it. */
 import { hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { RunAwaitingApply } from "../../engine/index.ts";
 import {
   BackendError,
   describeFailure,
@@ -14,8 +15,7 @@ import {
   type Signer,
   signApproval,
   WorkflowRunHandle,
-} from "../../engine/fleet/index.ts";
-import type { RunAwaitingApply } from "../../engine/index.ts";
+} from "../../fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 import { checkApprovalInput, showApply } from "../plan-and-apply.ts";

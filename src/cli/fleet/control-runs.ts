@@ -6,7 +6,7 @@ import {
   messageNames,
   type RunDescription,
   workflowIdPrefix,
-} from "../../engine/fleet/index.ts";
+} from "../../fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 import { formatLocalTime, renderTable } from "../history/record-text.ts";

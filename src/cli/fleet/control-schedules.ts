@@ -11,7 +11,7 @@ import {
   signSchedule,
   TemporalSchedule,
   workflowQueue,
-} from "../../engine/fleet/index.ts";
+} from "../../fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import { type BooleanOptionSpec, parseDuration } from "../command-line/option.ts";
 import { getSelectionNames } from "../engine-requests.ts";

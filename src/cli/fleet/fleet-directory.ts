@@ -12,7 +12,7 @@ import {
   type TemporalClient,
   type TrustError,
   withStorage,
-} from "../../engine/fleet/index.ts";
+} from "../../fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import {
   type ConfigurationWithVariables,

@@ -11,7 +11,7 @@ import {
   readFleetStatus,
   type WorkerLog,
   type WorkspaceStatuses,
-} from "../../engine/fleet/index.ts";
+} from "../../fleet/index.ts";
 import type { CommandContext } from "../command.ts";
 import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 import { createBackendRequest } from "../engine-requests.ts";

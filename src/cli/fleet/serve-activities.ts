@@ -4,6 +4,7 @@ import { randomUUID } from "node:crypto";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { type HistoryStore, openHistory } from "../../engine/history/index.ts";
 import {
   type ActivityCall,
   type ActivityOutcome,
@@ -34,8 +35,7 @@ import {
   verifyApproval,
   verifyCheck,
   type ZoneCheckActivities,
-} from "../../engine/fleet/index.ts";
-import { type HistoryStore, openHistory } from "../../engine/history/index.ts";
+} from "../../fleet/index.ts";
 import { confineFiles, grantAccess } from "../../platform/files/file-access-boundary.ts";
 import type { CommandContext } from "../command.ts";
 import type { ParsedOptions } from "../command-line/option.ts";

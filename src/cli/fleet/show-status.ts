@@ -1,5 +1,5 @@
 /** @module Implements `conn3x status`. */
-import { readFleetStatus } from "../../engine/fleet/index.ts";
+import { readFleetStatus } from "../../fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import { statusHtml } from "../render/html/status-html.ts";
 import { checkDocumentOutput, writeDocument } from "../terminal/report-output.ts";

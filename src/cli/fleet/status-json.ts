@@ -1,6 +1,6 @@
 /** @module Renders the status of a fleet as JSON. `docs/guides/scheduled-drift.md` describes the fields. */
-import type { CheckResult } from "../../engine/fleet/index.ts";
-import { type CheckStatus, countHosts, type Schedule } from "../../engine/fleet/index.ts";
+import type { CheckResult } from "../../fleet/index.ts";
+import { type CheckStatus, countHosts, type Schedule } from "../../fleet/index.ts";
 import { listSelectionArguments } from "./status-text.ts";
 
 export const scheduleJson = ({ timing, selection, user, signed }: Schedule) => ({

@@ -1,7 +1,7 @@
 /** Renders the status of a fleet of 10,000 hosts, with hostile text. */
 import pico from "picocolors";
 import { expect, test } from "vitest";
-import type { CheckStatus } from "../../engine/fleet/index.ts";
+import type { CheckStatus } from "../../fleet/index.ts";
 import { statusHtml } from "../render/html/status-html.ts";
 import { renderCheck } from "./status-text.ts";
 

@@ -3,6 +3,7 @@
 import type { Colors } from "picocolors/types";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { sanitizeLine, wrapToString } from "../../diagnostics/terminal-text.ts";
+import type { RunFilterOptions } from "../../engine/index.ts";
 import {
   type CheckResult,
   type CheckStatus,
@@ -10,8 +11,7 @@ import {
   type Finding,
   findingStates,
   type ScheduleTiming,
-} from "../../engine/fleet/index.ts";
-import type { RunFilterOptions } from "../../engine/index.ts";
+} from "../../fleet/index.ts";
 import { renderTable } from "../history/record-text.ts";
 import { formatHostCount } from "../render/unrefreshed-hosts.ts";
 

@@ -18,7 +18,7 @@ import {
   runWorker,
   startRunProcess,
   type WorkerLog,
-} from "../../engine/fleet/index.ts";
+} from "../../fleet/index.ts";
 import { keepHeapSmallWhileWaiting } from "../../platform/v8/flags.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import {

@@ -128,9 +128,7 @@ async function openRun(
 ): Promise<OpenPlan> {
   const { mode = "normal", refresh = true, signal } = options;
   const engine =
-    configuration.fleet === undefined
-      ? embeddedEngine
-      : (await import("../../engine/fleet/index.ts")).fleetEngine;
+    configuration.fleet === undefined ? embeddedEngine : (await import("../../fleet/index.ts")).fleetEngine;
   const sessions = createSessionPool();
   const project = { configuration, variables, variableOptions: [], statePath: undefined };
   const history = { project, engine, settings: readHistorySettings(directory) };

@@ -9,21 +9,18 @@ import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { version } from "../../../src/core/index.ts";
 import { errorDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
-import type { StageSummary } from "../../../src/engine/fleet/run/protocol.ts";
-import type { ObservedRunStatus } from "../../../src/engine/fleet/run/run-handle.ts";
-import type { FleetStorage } from "../../../src/engine/fleet/storage/fleet-storage.ts";
-import { describeWorkflow, listWorkflows } from "../../../src/engine/fleet/temporal/describe-workflow.ts";
-import { startWorkflow } from "../../../src/engine/fleet/temporal/start-workflow.ts";
-import {
-  connectToTemporal,
-  type TemporalClient,
-} from "../../../src/engine/fleet/temporal/temporal-client.ts";
-import type { TemporalSettings } from "../../../src/engine/fleet/temporal/temporal-settings.ts";
-import { type WorkflowInput, workflowQueue } from "../../../src/engine/fleet/temporal/workflow-contract.ts";
-import { WorkflowRunHandle } from "../../../src/engine/fleet/temporal/workflow-run-handle.ts";
-import type { WorkerLibrary } from "../../../src/engine/fleet/worker/load-worker-package.ts";
-import type { ActivityCall, ActivityOutcome } from "../../../src/engine/fleet/worker/process-messages.ts";
-import { configureSdk, runWorker } from "../../../src/engine/fleet/worker/run-worker.ts";
+import type { StageSummary } from "../../../src/fleet/run/protocol.ts";
+import type { ObservedRunStatus } from "../../../src/fleet/run/run-handle.ts";
+import type { FleetStorage } from "../../../src/fleet/storage/fleet-storage.ts";
+import { describeWorkflow, listWorkflows } from "../../../src/fleet/temporal/describe-workflow.ts";
+import { startWorkflow } from "../../../src/fleet/temporal/start-workflow.ts";
+import { connectToTemporal, type TemporalClient } from "../../../src/fleet/temporal/temporal-client.ts";
+import type { TemporalSettings } from "../../../src/fleet/temporal/temporal-settings.ts";
+import { type WorkflowInput, workflowQueue } from "../../../src/fleet/temporal/workflow-contract.ts";
+import { WorkflowRunHandle } from "../../../src/fleet/temporal/workflow-run-handle.ts";
+import type { WorkerLibrary } from "../../../src/fleet/worker/load-worker-package.ts";
+import type { ActivityCall, ActivityOutcome } from "../../../src/fleet/worker/process-messages.ts";
+import { configureSdk, runWorker } from "../../../src/fleet/worker/run-worker.ts";
 import { builtProgram } from "../../support/program.ts";
 import { decodeHistory, startTemporal, type TemporalServer } from "../../support/temporal.ts";
 import { findTestProgram } from "../programs.ts";

@@ -1,13 +1,7 @@
 /** @module Compares sharded runs of random configurations with a single process. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import {
-  compareRuns,
-  healthy,
-  layouts,
-  type Story,
-  story,
-} from "../../../src/engine/fleet/testing/compare-runs.ts";
+import { compareRuns, healthy, layouts, type Story, story } from "../../../src/fleet/testing/compare-runs.ts";
 
 /** Contains every action, a failure and a rollout, so that they are compared with any seed. */
 const example: Story = {

@@ -1,6 +1,6 @@
 /** @module Cases in which a sharded run once differed from a single process. */
 import { expect, test } from "vitest";
-import { compareRuns, healthy, layouts, type Round } from "../../../src/engine/fleet/testing/compare-runs.ts";
+import { compareRuns, healthy, layouts, type Round } from "../../../src/fleet/testing/compare-runs.ts";
 
 const plain = { layout: layouts[1]!, used: [], rollout: "", policy: "", hasOutput: false };
 

@@ -2,14 +2,14 @@
 
 import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
+import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
+import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
 import {
   connectMemoryStorage,
   createMemoryData,
   type MemoryData,
-} from "../../../src/engine/fleet/testing/memory-storage.ts";
-import { runSharded, type ShardedTestRun } from "../../../src/engine/fleet/testing/sharded-run.ts";
-import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
-import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
+} from "../../../src/fleet/testing/memory-storage.ts";
+import { runSharded, type ShardedTestRun } from "../../../src/fleet/testing/sharded-run.ts";
 import { createSessionPool, type SshdChanges } from "../../../src/host/ssh/index.ts";
 import { testSeed } from "../../support/seed.ts";
 

@@ -4,16 +4,12 @@ import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../../src/compiler/index.ts";
 import type { Provider } from "../../../src/core/index.ts";
 import { errorDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
-import { createCheckActivities, getSummaryKey } from "../../../src/engine/fleet/check/check-activities.ts";
-import { CheckStore } from "../../../src/engine/fleet/check/check-store.ts";
-import { connectMemoryStorage, createMemoryData } from "../../../src/engine/fleet/testing/memory-storage.ts";
-import {
-  runSharded,
-  runUnsharded,
-  type TestRunOptions,
-} from "../../../src/engine/fleet/testing/sharded-run.ts";
 import { memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
 import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
+import { createCheckActivities, getSummaryKey } from "../../../src/fleet/check/check-activities.ts";
+import { CheckStore } from "../../../src/fleet/check/check-store.ts";
+import { connectMemoryStorage, createMemoryData } from "../../../src/fleet/testing/memory-storage.ts";
+import { runSharded, runUnsharded, type TestRunOptions } from "../../../src/fleet/testing/sharded-run.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { getStringAt } from "../../../src/values/nested-values.ts";
 import { at } from "../../../src/values/path.ts";

@@ -1,30 +1,27 @@
 /** Kills each command that writes to several shards before every one of its writes, and then repeats it. */
 
 import { describe, expect, test } from "vitest";
-import { addToIndex } from "../../../src/engine/fleet/run/run-retention.ts";
-import { mergeShards } from "../../../src/engine/fleet/shards/merge-shards.ts";
-import { moveHosts } from "../../../src/engine/fleet/shards/move-hosts.ts";
-import { loadFleetLayout, selectShards } from "../../../src/engine/fleet/shards/select-shards.ts";
-import { collectDiagnostics } from "../../../src/engine/fleet/shards/shard-session.ts";
-import { splitState } from "../../../src/engine/fleet/shards/split-state.ts";
-import { editFleetState } from "../../../src/engine/fleet/state/edit-fleet-state.ts";
-import { pushFleetState } from "../../../src/engine/fleet/state/push-fleet-state.ts";
-import { combineStates, readShardStates } from "../../../src/engine/fleet/state/read-fleet-state.ts";
-import type { FleetStorage } from "../../../src/engine/fleet/storage/fleet-storage.ts";
-import { compileFleetProject, formatCircuit } from "../../../src/engine/fleet/testing/fleet-project.ts";
+import { formatState } from "../../../src/engine/index.ts";
+import { editState } from "../../../src/engine/state/edit.ts";
+import { prepareMoves, prepareRemoval } from "../../../src/engine/state/instance-edits.ts";
+import type { StateStore } from "../../../src/engine/state/store.ts";
+import { storedInstance } from "../../../src/engine/testing/store-instances.ts";
+import { addToIndex } from "../../../src/fleet/run/run-retention.ts";
+import { mergeShards } from "../../../src/fleet/shards/merge-shards.ts";
+import { moveHosts } from "../../../src/fleet/shards/move-hosts.ts";
+import { loadFleetLayout, selectShards } from "../../../src/fleet/shards/select-shards.ts";
+import { collectDiagnostics } from "../../../src/fleet/shards/shard-session.ts";
+import { splitState } from "../../../src/fleet/shards/split-state.ts";
+import { editFleetState } from "../../../src/fleet/state/edit-fleet-state.ts";
+import { pushFleetState } from "../../../src/fleet/state/push-fleet-state.ts";
+import { combineStates, readShardStates } from "../../../src/fleet/state/read-fleet-state.ts";
+import type { FleetStorage } from "../../../src/fleet/storage/fleet-storage.ts";
+import { compileFleetProject, formatCircuit } from "../../../src/fleet/testing/fleet-project.ts";
 import {
   connectMemoryStorage,
   createMemoryData,
   type MemoryData,
-} from "../../../src/engine/fleet/testing/memory-storage.ts";
-import { formatState } from "../../../src/engine/index.ts";
-import {
-  editState,
-  prepareMoves,
-  prepareRemoval,
-  type StateStore,
-} from "../../../src/engine/sharded-state/index.ts";
-import { storedInstance } from "../../../src/engine/testing/store-instances.ts";
+} from "../../../src/fleet/testing/memory-storage.ts";
 
 const project = compileFleetProject(
   formatCircuit(

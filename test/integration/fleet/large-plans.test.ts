@@ -1,13 +1,13 @@
 /** @module Checks the measures that keep the plan of a large fleet out of the memory of the coordinator and the client. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
-import type { StageSummary } from "../../../src/engine/fleet/run/protocol.ts";
-import { RunRecords } from "../../../src/engine/fleet/run/run-records.ts";
-import { createMemoryData } from "../../../src/engine/fleet/testing/memory-storage.ts";
-import { runSharded, type ShardedTestRun } from "../../../src/engine/fleet/testing/sharded-run.ts";
-import { HostFolder } from "../../../src/engine/sharded-run/host-folder.ts";
 import { memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
 import { memoryProject } from "../../../src/engine/testing/memory-project.ts";
+import type { StageSummary } from "../../../src/fleet/run/protocol.ts";
+import { RunRecords } from "../../../src/fleet/run/run-records.ts";
+import { HostFolder } from "../../../src/fleet/shard-engine/host-folder.ts";
+import { createMemoryData } from "../../../src/fleet/testing/memory-storage.ts";
+import { runSharded, type ShardedTestRun } from "../../../src/fleet/testing/sharded-run.ts";
 import { getStringAt } from "../../../src/values/nested-values.ts";
 import { at } from "../../../src/values/path.ts";
 

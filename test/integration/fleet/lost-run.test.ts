@@ -4,14 +4,14 @@ import { expect, test, vi } from "vitest";
 import { showApply } from "../../../src/cli/plan-and-apply.ts";
 import type { RunOutputView } from "../../../src/cli/terminal/run-view.ts";
 import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
-import type { RunHandle } from "../../../src/engine/fleet/run/run-handle.ts";
-import { createMemoryData } from "../../../src/engine/fleet/testing/memory-storage.ts";
-import { runSharded } from "../../../src/engine/fleet/testing/sharded-run.ts";
 import { createApplyRecorder } from "../../../src/engine/history/apply-recorder.ts";
 import { createProject, useTemporaryDirectory } from "../../../src/engine/history/testing/history-project.ts";
 import { BackendError } from "../../../src/engine/state/state-backend.ts";
 import { memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
 import { memoryProject, thingStep } from "../../../src/engine/testing/memory-project.ts";
+import type { RunHandle } from "../../../src/fleet/run/run-handle.ts";
+import { createMemoryData } from "../../../src/fleet/testing/memory-storage.ts";
+import { runSharded } from "../../../src/fleet/testing/sharded-run.ts";
 
 useTemporaryDirectory();
 

@@ -4,11 +4,11 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { Client } from "pg";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { target, useEmptyDirectory } from "../../../src/engine/encryption/testing/settings.ts";
-import { openFleetStorage } from "../../../src/engine/fleet/storage/open-fleet-storage.ts";
-import { retryDuringOutages } from "../../../src/engine/fleet/storage/retry-during-outages.ts";
-import { initializeBackend } from "../../../src/engine/fleet/testing/backend-project.ts";
 import { findPostgres, type PostgresServer, startPostgres } from "../../../src/engine/testing/postgres.ts";
 import { listInstanceKeys, storeInstances } from "../../../src/engine/testing/store-instances.ts";
+import { openFleetStorage } from "../../../src/fleet/storage/open-fleet-storage.ts";
+import { retryDuringOutages } from "../../../src/fleet/storage/retry-during-outages.ts";
+import { initializeBackend } from "../../../src/fleet/testing/backend-project.ts";
 
 const programs = findPostgres();
 const request = { run: "run1", operation: "OperationTypeApply", resume: false, lockTimeout: 0 };

@@ -6,21 +6,21 @@ import { describe, expect, test } from "vitest";
 import { loadConfiguration, loadProcedure } from "../../../src/compiler/source/load-configuration.ts";
 import type { HostInMaintenance } from "../../../src/engine/apply-outcome.ts";
 import type { EventSink } from "../../../src/engine/event.ts";
-import { readAllDrainedHosts } from "../../../src/engine/fleet/storage/fleet-maintenance-store.ts";
+import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
+import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
+import { readAllDrainedHosts } from "../../../src/fleet/storage/fleet-maintenance-store.ts";
 import {
   connectMemoryStorage,
   createMemoryData,
   type MemoryData,
-} from "../../../src/engine/fleet/testing/memory-storage.ts";
+} from "../../../src/fleet/testing/memory-storage.ts";
 import {
   describeResult,
   runSharded,
   runUnsharded,
   type ShardedTestRun,
   type TestRunOptions,
-} from "../../../src/engine/fleet/testing/sharded-run.ts";
-import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
-import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
+} from "../../../src/fleet/testing/sharded-run.ts";
 import { testSeed } from "../../support/seed.ts";
 
 const webHosts = ["w0", "w1", "w2", "w3"];

@@ -1,6 +1,6 @@
 /** Runs in its own process, because program execution cannot be enabled again. */
 import { expect, test } from "vitest";
-import { loadSigner } from "../../../src/engine/fleet/trust/signer.ts";
+import { loadSigner } from "../../../src/fleet/trust/signer.ts";
 import { disableProgramExecution } from "../../../src/platform/process/start.ts";
 import { createTrustFixture, getRefusal } from "../fleet/trust/trust-fixture.ts";
 

@@ -5,7 +5,7 @@ import { existsSync, lstatSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
-import { BackendError } from "../../../engine/fleet/index.ts";
+import { BackendError } from "../../../fleet/index.ts";
 import { quote } from "../../../host/shell/script.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
-import { BackendError, defaultZone, workerStartedMessage } from "../../../engine/fleet/index.ts";
+import { BackendError, defaultZone, workerStartedMessage } from "../../../fleet/index.ts";
 import { quote } from "../../../host/shell/script.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";

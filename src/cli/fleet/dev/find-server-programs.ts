@@ -1,7 +1,7 @@
 /** @module Finds the programs that `conn3x dev-fleet` starts. */
 import { accessSync, constants, existsSync, readdirSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
-import { BackendError, loadWorkerPackage } from "../../../engine/fleet/index.ts";
+import { BackendError, loadWorkerPackage } from "../../../fleet/index.ts";
 
 /** The absolute path of each program. */
 export type ServerPrograms = Readonly<Record<"temporal" | "initdb" | "postgres" | "sshKeygen", string>>;

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
-import { BackendError } from "../../../engine/fleet/index.ts";
+import { BackendError } from "../../../fleet/index.ts";
 import { appendFileSync } from "../../../platform/files/write.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { watchGroup } from "../../../platform/process/watchdog.ts";

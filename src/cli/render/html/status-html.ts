@@ -1,6 +1,6 @@
 /** @module Renders the status of a fleet as a self-contained HTML page, which has the style of a plan and no script. */
-import type { CheckResult } from "../../../engine/fleet/index.ts";
-import { type CheckStatus, countHosts, type Finding } from "../../../engine/fleet/index.ts";
+import type { CheckResult } from "../../../fleet/index.ts";
+import { type CheckStatus, countHosts, type Finding } from "../../../fleet/index.ts";
 import {
   countColumns,
   describeResult,

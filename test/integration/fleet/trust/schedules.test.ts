@@ -3,18 +3,15 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { verifyCheck } from "../../../../src/engine/fleet/check/check-activities.ts";
-import { CheckStore } from "../../../../src/engine/fleet/check/check-store.ts";
-import { finishApply, prepareRenewals } from "../../../../src/engine/fleet/check/renew-schedules.ts";
-import { signSchedule } from "../../../../src/engine/fleet/check/sign-schedule.ts";
-import { startCheck } from "../../../../src/engine/fleet/check/start-check.ts";
-import { markApplyStage } from "../../../../src/engine/fleet/run/apply-marker.ts";
-import type { RunReference } from "../../../../src/engine/fleet/run/protocol.ts";
-import { formatCircuit } from "../../../../src/engine/fleet/testing/fleet-project.ts";
-import {
-  connectMemoryStorage,
-  createMemoryData,
-} from "../../../../src/engine/fleet/testing/memory-storage.ts";
+import { verifyCheck } from "../../../../src/fleet/check/check-activities.ts";
+import { CheckStore } from "../../../../src/fleet/check/check-store.ts";
+import { finishApply, prepareRenewals } from "../../../../src/fleet/check/renew-schedules.ts";
+import { signSchedule } from "../../../../src/fleet/check/sign-schedule.ts";
+import { startCheck } from "../../../../src/fleet/check/start-check.ts";
+import { markApplyStage } from "../../../../src/fleet/run/apply-marker.ts";
+import type { RunReference } from "../../../../src/fleet/run/protocol.ts";
+import { formatCircuit } from "../../../../src/fleet/testing/fleet-project.ts";
+import { connectMemoryStorage, createMemoryData } from "../../../../src/fleet/testing/memory-storage.ts";
 import { createTrustFixture, getRefusal } from "./trust-fixture.ts";
 
 const fixture = createTrustFixture();

@@ -6,9 +6,9 @@ import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import type { Approval, RunReference } from "../../../../src/engine/fleet/run/protocol.ts";
-import { signApproval, verifyApproval } from "../../../../src/engine/fleet/trust/approval.ts";
-import { loadSigner } from "../../../../src/engine/fleet/trust/signer.ts";
+import type { Approval, RunReference } from "../../../../src/fleet/run/protocol.ts";
+import { signApproval, verifyApproval } from "../../../../src/fleet/trust/approval.ts";
+import { loadSigner } from "../../../../src/fleet/trust/signer.ts";
 import { createTrustFixture, getRefusal, request } from "./trust-fixture.ts";
 
 const fixture = createTrustFixture();

@@ -5,13 +5,13 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll } from "vitest";
 import { readConfiguration } from "../../../../src/cli/configuration/configuration.ts";
-import type { RunReference } from "../../../../src/engine/fleet/run/protocol.ts";
-import type { FleetRunRequest } from "../../../../src/engine/fleet/run/run-request.ts";
-import type { ObjectStore } from "../../../../src/engine/fleet/storage/fleet-storage.ts";
-import { openBundle, storeBundle } from "../../../../src/engine/fleet/trust/bundle.ts";
-import { loadSigner } from "../../../../src/engine/fleet/trust/signer.ts";
-import { TrustError } from "../../../../src/engine/fleet/trust/trust-error.ts";
 import type { Project } from "../../../../src/engine/index.ts";
+import type { RunReference } from "../../../../src/fleet/run/protocol.ts";
+import type { FleetRunRequest } from "../../../../src/fleet/run/run-request.ts";
+import type { ObjectStore } from "../../../../src/fleet/storage/fleet-storage.ts";
+import { openBundle, storeBundle } from "../../../../src/fleet/trust/bundle.ts";
+import { loadSigner } from "../../../../src/fleet/trust/signer.ts";
+import { TrustError } from "../../../../src/fleet/trust/trust-error.ts";
 import { guardReads } from "../../../../src/platform/files/file-access-boundary.ts";
 
 export const request: FleetRunRequest = {

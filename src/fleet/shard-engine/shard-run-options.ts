@@ -1,0 +1,82 @@
+/** @module The options that planning and applying one shard have in common. */
+
+import type { HostConnections, Project } from "../../engine/engine.ts";
+import type { LoadedConfiguration } from "../../engine/evaluate/load-configuration.ts";
+import { oncePerRun, type RunCache } from "../../engine/evaluate/run-cache.ts";
+import type { EventSink, ResultEvent } from "../../engine/event.ts";
+import type { Plan } from "../../engine/plan.ts";
+import type { PlanStateOptions } from "../../engine/plan-state.ts";
+import { normalizeSelection, type RunFilterOptions } from "../../engine/select/selection-options.ts";
+import { maskConfiguredSecrets } from "../../engine/validate.ts";
+import { type ShardHosts, ShardImports } from "./shard-imports.ts";
+import type { ShardImportLists } from "./shard-plan.ts";
+
+/** The settings of a sharded run that are the same for all shards. */
+export interface FleetRunSettings {
+  readonly project: Pick<Project, "configuration" | "variables" | "root">;
+  readonly mode: Plan["mode"];
+  readonly refresh: boolean;
+  readonly replace: readonly string[];
+  /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
+  readonly adopts?: boolean | undefined;
+  /** Whether to continue without the hosts that cause errors (`-keep-going`). The default is false. */
+  readonly keepsGoing?: boolean | undefined;
+  readonly selection: RunFilterOptions;
+  readonly planTime: Date;
+  readonly runCache: RunCache;
+}
+
+export interface ShardRunOptions extends FleetRunSettings {
+  /** The ID of the run. */
+  readonly run: string;
+  readonly hosts: ShardHosts;
+  readonly imports: ShardImportLists;
+  /** The zones whose hosts may be contacted. The default is all zones. */
+  readonly zones?: readonly string[] | undefined;
+  readonly connections: Pick<HostConnections, "provider" | "sessions">;
+  readonly events: EventSink;
+  /** Is present if the events reach the client through the backend. */
+  readonly eventLog?: EventLog | undefined;
+}
+
+/** The stored events of one shard. Both methods throw a `BackendError` on failure. */
+export interface EventLog {
+  /** Emits those results of an earlier attempt that it has failed to store. */
+  restore(results: readonly ResultEvent[]): Promise<void>;
+  /** Stores all events that have been emitted. */
+  flush(): Promise<void>;
+}
+
+/**
+ * Converts the options of a shard to those of the planner.
+ * The second argument names the unreachable and the failed hosts to exclude.
+ */
+export const toPlanStateOptions = (
+  { project, mode, refresh, replace, adopts, selection, connections, events }: ShardRunOptions,
+  { skipped = [], failed = [] }: Pick<RunFilterOptions, "skipped" | "failed">,
+): Omit<PlanStateOptions, "shard"> => ({
+  ...normalizeSelection({ ...selection, skipped, failed }),
+  configuration: project.configuration,
+  variables: project.variables,
+  provider: connections.provider,
+  mode,
+  refresh,
+  replace,
+  adopts,
+  events,
+});
+
+/**
+ * Loads the root module around a procedure, and masks the secrets that its circuits have deployed to the shard's hosts,
+ * because the procedure's commands can print them. Returns undefined if the run is not a procedure.
+ */
+export function loadCircuitsOfProcedure({
+  project: { root },
+  hosts,
+  runCache,
+  connections: { provider },
+}: ShardRunOptions): LoadedConfiguration | undefined {
+  if (root === undefined) return undefined;
+  const cache = oncePerRun<RunCache>(runCache, "root module", () => new Map());
+  return maskConfiguredSecrets({ ...root, provider, shard: new ShardImports(hosts, new Map(), cache) });
+}

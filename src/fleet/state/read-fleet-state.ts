@@ -1,0 +1,66 @@
+/** @module Reads the states of all shards as one state. */
+import type { StateFile } from "../../engine/index.ts";
+import { hasShardedMarker, withShardedMarker } from "../../engine/state/sharded-marker.ts";
+import { MutableState } from "../../engine/state/state.ts";
+import { rootShardId } from "../shard.ts";
+import { missingShardMapError } from "../shards/select-shards.ts";
+import { readShardMap, unfinishedOperationError } from "../shards/shard-map.ts";
+import { readShardState, ShardCommandError } from "../shards/shard-session.ts";
+import type { FleetStorage } from "../storage/fleet-storage.ts";
+
+/** The number of states that are read at the same time. Each may need its own connection. */
+const concurrentReads = 8;
+
+/**
+ * Returns the state of each shard by ID, starting with the root shard. A workspace that is not sharded has only that one.
+ *
+ * @param acceptsPush whether an interrupted `state push` is accepted
+ * @throws BackendError, or ShardCommandError while instances are being moved between shards
+ */
+export async function readShardStates(
+  storage: FleetStorage,
+  acceptsPush = false,
+): Promise<ReadonlyMap<string, StateFile>> {
+  const map = await readShardMap(storage);
+  if (map?.pending !== undefined && !(acceptsPush && map.pending.work === "push"))
+    throw new ShardCommandError(unfinishedOperationError(map.pending));
+  const ids = [rootShardId, ...(map?.shards.map(({ id }) => id) ?? [])];
+  const states = new Map<string, StateFile>();
+  for (let start = 0; start < ids.length; start += concurrentReads) {
+    const reads = ids
+      .slice(start, start + concurrentReads)
+      .map(async (id) => [id, await readShardState(storage, id)] as const);
+    await Promise.allSettled(reads);
+    for (const [id, state] of await Promise.all(reads)) states.set(id, state);
+  }
+  // An instance that moved during the reads could have been missed in both of its shards.
+  if (JSON.stringify(await readShardMap(storage)) !== JSON.stringify(map))
+    return readShardStates(storage, acceptsPush);
+  if (map === undefined && hasShardedMarker(states.get(rootShardId)!))
+    throw new ShardCommandError(missingShardMapError(storage));
+  return states;
+}
+
+/**
+ * Combines the states of {@link readShardStates}. The result has the lineage, outputs and check results of the root
+ * shard. Its serial is the sum of all serials, so that it rises with every write to any shard.
+ */
+export function combineStates(states: ReadonlyMap<string, StateFile>): StateFile {
+  const root = states.get(rootShardId)!;
+  const files = [...states.values()];
+  const providerSource = files.find((file) => file.providerSource !== undefined)?.providerSource;
+  const combined = new MutableState({
+    ...withShardedMarker(root, false),
+    resources: new Map(),
+    ...(providerSource !== undefined && { providerSource }),
+  });
+  for (const { module, type, name, instances, deposed } of files.flatMap(({ resources }) => [
+    ...resources.values(),
+  ]))
+    for (const object of [...instances.values(), ...(deposed?.values() ?? [])])
+      combined.put(type, name, object, module);
+  return combined.toFile({
+    lineage: root.lineage,
+    serial: files.reduce((sum, { serial }) => sum + serial, 0),
+  });
+}
