@@ -93,7 +93,7 @@ const separateTarBundle = {
 const separateMigrateBundle = {
   name: "migrate-apart",
   setup: ({ onResolve }) =>
-    onResolve({ filter: /^\.\/ansible\/index\.ts$/ }, () => ({
+    onResolve({ filter: /\/migrate\/index\.ts$/ }, () => ({
       path: "./conn3x-migrate.cjs",
       external: true,
     })),
@@ -278,7 +278,7 @@ export async function buildCli(directory, version, plugins = []) {
       outfile: join(directory, "conn3x-commands.cjs"),
     }),
     build({
-      ...programOptions("src/cli/migrate/ansible/index.ts", version),
+      ...programOptions("src/migrate/index.ts", version),
       plugins: [separateAgeBundle, separateMiniJinjaBundle, ...commands.plugins],
       outfile: join(directory, "conn3x-migrate.cjs"),
     }),

@@ -32,6 +32,7 @@ export const testsByFolder = {
   "src/cli": ["integration/cli", "e2e/engines/cli"],
   "src/cli/fleet": ["integration/fleet/trust", "e2e/fleet/dev-fleet", "e2e/fleet/workers"],
   "src/cli/migrate": ["integration/migrate", "engines/migrate", "e2e/migrate"],
+  "src/migrate": ["integration/migrate", "engines/migrate", "e2e/migrate"],
   "src/cli/modules": ["integration/modules", "engines/remote-modules"],
   "src/cli/render/html": ["engines/browser/page"],
   "src/compiler": ["integration/compiler", "engines/differential/compiled-plans", "e2e/engines/handlers"],

@@ -53,7 +53,7 @@ const layers = parseTable({
     plugins engine engine/json`,
   fleet: `values values/schema diagnostics platform/files platform/v8 platform/process platform/http lang/hcl lang/eval lang/decryption
     lang/regexp host/ssh host/login revision compiler core engine fleet/storage/drivers fleet/shard-engine engine/history`,
-  "cli/migrate/ansible": `values values/schema diagnostics platform/files lang/regexp lang/hcl lang/eval lang/jinja host/shell host/inventory
+  migrate: `values values/schema diagnostics platform/files lang/regexp lang/hcl lang/eval lang/jinja host/shell host/inventory
     resources compiler`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
@@ -65,7 +65,7 @@ const layers = parseTable({
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/shell host/ssh
     lang/decryption host/login host/inventory revision resources compiler core plugins provider engine engine/json
-    fleet/shard-engine engine/history analyzers fleet cli/migrate/ansible cli/demo sdk/conformance`,
+    fleet/shard-engine engine/history analyzers fleet migrate cli/demo sdk/conformance`,
 });
 
 /** Other layers import these only through their `index.ts`. */

@@ -3,13 +3,13 @@ import { createFunctions } from "../../engine/index.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import type { Scope } from "../../lang/eval/scope.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
+import type { HclEvaluator } from "../../migrate/index.ts";
 import { guardReads } from "../../platform/files/file-access-boundary.ts";
 import { containsAnyMark } from "../../values/marks.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import { dynamicType } from "../../values/type.ts";
 import { isMarked, unknownValue, type Value } from "../../values/value.ts";
-import type { HclEvaluator } from "./ansible/index.ts";
 
 /** Checks whether the value below some attributes is sensitive, or contains a sensitive value. */
 function isSensitiveAt(value: Value, [first, ...rest]: readonly string[]): boolean {

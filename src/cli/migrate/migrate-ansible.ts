@@ -17,7 +17,7 @@ export async function runMigrateAnsible({
   options,
   args: [path = ""],
 }: CommandContext<MigrateOption>): Promise<ExitCode> {
-  const { migrateAnsible } = await import("./ansible/index.ts");
+  const { migrateAnsible } = await import("../../migrate/index.ts");
   const [out, passwordFile] = [options.value("out") ?? "conn3x", options.value("vault-password-file")];
   let vaultPassword: string | undefined;
   try {

@@ -3,9 +3,9 @@ import { createProvider } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { buildStaticPlan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
+import type { OutputError } from "../../migrate/index.ts";
 import { kinds } from "../../resources/index.ts";
 import { compileProcedures } from "../configuration/procedures.ts";
-import type { OutputError } from "./ansible/index.ts";
 
 /** Returns the errors that `conn3x validate` reports in a directory. */
 export async function validateOutput(directory: string): Promise<readonly OutputError[]> {

@@ -1,5 +1,5 @@
-import { moduleDifferences } from "../migrate/ansible/modules/module-differences.ts";
-import { moduleTranslators } from "../migrate/ansible/modules/module-translators.ts";
+import { moduleDifferences } from "../../migrate/modules/module-differences.ts";
+import { moduleTranslators } from "../../migrate/modules/module-translators.ts";
 import { code, page, table } from "./markdown.ts";
 
 /** Returns the page that lists the translation of each Ansible module, and the named differences. */

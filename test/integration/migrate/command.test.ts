@@ -12,8 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { moduleDifferences } from "../../../src/cli/migrate/ansible/modules/module-differences.ts";
-import { differences } from "../../../src/cli/migrate/ansible/report/differences.ts";
+import { moduleDifferences } from "../../../src/migrate/modules/module-differences.ts";
+import { differences } from "../../../src/migrate/report/differences.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 
 const workspace = mkdtempSync(join(tmpdir(), "conn3x-migrate-"));

@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { migrateAnsible } from "../../../src/cli/migrate/ansible/index.ts";
 import { createHclEvaluator } from "../../../src/cli/migrate/hcl-evaluator.ts";
 import { validateOutput } from "../../../src/cli/migrate/validate-output.ts";
+import { migrateAnsible } from "../../../src/migrate/index.ts";
 
 /** Translates a play, and returns the report and the circuit with white space collapsed. */
 async function translate(tasks: readonly string[]) {

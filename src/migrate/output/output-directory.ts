@@ -1,0 +1,59 @@
+/** @module Writes the output into a staging directory, and moves it into place when it is complete. */
+import { randomBytes } from "node:crypto";
+import { lstatSync, readdirSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { makeDirectory } from "../../platform/files/make-directory.ts";
+import { readRegularSync } from "../../platform/files/read-regular.ts";
+import { isInside } from "../../platform/files/resolve-path.ts";
+import { renameSync, rmSync, writeFileSync } from "../../platform/files/write.ts";
+import { abandon } from "../migration-error.ts";
+
+export class OutputDirectory {
+  /** A sibling of the destination, so that relative paths lead to the same files from both. */
+  readonly staging: string;
+  readonly #destination: string;
+
+  /** @throws MigrationError unless the destination is missing or an empty directory */
+  constructor(destination: string) {
+    const stats = lstatSync(destination, { throwIfNoEntry: false });
+    if (stats && (!stats.isDirectory() || readdirSync(destination).length > 0))
+      abandon(
+        `${destination} already exists, and the migration never overwrites files. Pass a new or empty directory to -out.`,
+      );
+    this.#destination = destination;
+    this.staging = join(
+      dirname(destination),
+      `.${basename(destination)}.${randomBytes(6).toString("hex")}.tmp`,
+    );
+  }
+
+  /**
+   * Replaces the contents of the staging directory.
+   *
+   * @param copies the files to copy, each as the path of the original or as its content
+   */
+  stage(texts: ReadonlyMap<string, string>, copies: ReadonlyMap<string, string | Buffer>): void {
+    this.discard();
+    const write = (name: string, content: string | Buffer, mode?: number) => {
+      const path = join(this.staging, name);
+      if (!isInside(path, this.staging))
+        abandon(`The file ${name} would be written outside the output directory.`);
+      makeDirectory(dirname(path));
+      writeFileSync(path, content, { flag: "wx", ...(mode !== undefined && { mode }) });
+    };
+    for (const [name, text] of texts) write(name, text);
+    for (const [name, original] of copies)
+      if (typeof original === "string")
+        write(name, readRegularSync(original), (statSync(original).mode & 0o777) | 0o600);
+      else write(name, original);
+  }
+
+  /** Moves the staged files into place. The system refuses this if the destination is no longer empty. */
+  commit(): void {
+    renameSync(this.staging, this.#destination);
+  }
+
+  discard(): void {
+    rmSync(this.staging, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,41 @@
+import { SourceFile } from "../../diagnostics/source.ts";
+import { parseExpression } from "../../lang/hcl/parse/parse.ts";
+import { printValue } from "../../lang/hcl/print/print-expression.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+
+/** The variable that carries the order of dictionary keys to Jinja. */
+export const keyOrderVariable = "conn3x_key_order";
+
+/**
+ * Prints a generated expression without redundant parentheses, and a string of several lines as a heredoc. Invalid
+ * source is returned as it is, so that the validation of the output reports it.
+ *
+ * @param hasKeyOrder whether objects keep their entry for {@link keyOrderVariable}
+ */
+export function printExpr(source: string, hasKeyOrder: boolean): string {
+  const { expression, diagnostics } = parseExpression(new SourceFile("", source));
+  if (diagnostics.length > 0) return source;
+  const simplify = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(simplify);
+    if (typeof value !== "object" || value === null || value instanceof SourceFile) return value;
+    const node = value as Expression;
+    if (node.kind === "parentheses") return simplify(node.inner);
+    if (node.kind !== "object")
+      return Object.fromEntries(Object.entries(node).map(([name, child]) => [name, simplify(child)]));
+    // Parentheses around a key distinguish a variable from a literal name.
+    const items = node.items.filter(
+      ({ key }) => hasKeyOrder || key.kind !== "variable" || key.name !== keyOrderVariable,
+    );
+    return { ...node, items: items.map((item) => ({ ...item, value: simplify(item.value) })) };
+  };
+  const simple = simplify(expression) as Expression;
+  const text =
+    simple.kind === "template"
+      ? simple.parts.map((part) => (part.kind === "literal" ? part.value : "x")).join("")
+      : "";
+  const isHeredoc =
+    simple.kind === "template" && /\n.*\n$/s.test(text) && !/(?![\n\t])\p{C}|^[ \t]+$/mu.test(text);
+  return printValue(
+    isHeredoc ? { ...simple, form: "heredoc", heredoc: { marker: "EOT", indented: true } } : simple,
+  ).text;
+}

@@ -1,0 +1,89 @@
+/** @module Translates the `hosts` of a play. Source: "Patterns: targeting hosts and groups" in Ansible's documentation. */
+import { escapeRegExp } from "../../lang/regexp/escape-regexp.ts";
+import { call, type Expr, hcl, literal, literalValue, object, reference } from "../expression/expr.ts";
+import { and, equals, not, or } from "../expression/logic.ts";
+import { abandon } from "../migration-error.ts";
+import type { InventorySummary } from "../project/inventory-summary.ts";
+import { localHost } from "../steps/step-keywords.ts";
+
+const splitTerms = (pattern: string): readonly string[] =>
+  pattern.match(/(?:\{\{.*?\}\}|\[[^\]]*\]|[^:,\s])+/g) ?? [];
+
+const toRegExp = (term: string): string =>
+  term.startsWith("~")
+    ? `^(?:${term.slice(1)})`
+    : `^${escapeRegExp(term).replaceAll("\\*", ".*").replaceAll("\\?", ".")}$`;
+
+const isWildcard = (term: string): boolean => /^~|[*?]/.test(term);
+
+/** Combines the terms of a pattern: the union of the plain ones, restricted by those that start with `&` or `!`. */
+function combineTerms(pattern: string, test: (term: string, sign: string) => Expr): Expr {
+  const terms = splitTerms(pattern).map((term) => {
+    const sign = /^[&!]?/.exec(term)![0];
+    return {
+      sign,
+      matches: /^[&!]?(all|\*)$/.test(term) ? literal(true) : test(term.slice(sign.length), sign),
+    };
+  });
+  const included = terms.filter(({ sign }) => sign === "").map(({ matches }) => matches);
+  return and(
+    included.length > 0 ? or(...included) : undefined,
+    ...terms
+      .filter(({ sign }) => sign !== "")
+      .map(({ sign, matches }) => (sign === "!" ? not(matches) : matches)),
+  );
+}
+
+/** Returns the hosts of the inventory that a pattern may select. */
+export const listMatchingHosts = (
+  pattern: string,
+  inventory: InventorySummary | undefined,
+): readonly string[] =>
+  [...(inventory?.hosts ?? [])].flatMap(([name, { groups }]) => {
+    const test = (term: string, sign: string) =>
+      literal(
+        /\{\{|^~|\[/.test(term)
+          ? sign !== "!"
+          : [name, ...groups].some((one) => new RegExp(toRegExp(term)).test(one)),
+      );
+    return literalValue(combineTerms(pattern, test)) ? [name] : [];
+  });
+
+/** @param convert translates a term that contains Jinja */
+export function buildHosts(
+  pattern: string,
+  inventory: InventorySummary | undefined,
+  convert: (text: string) => Expr,
+): Expr {
+  if (/^(localhost|127\.0\.0\.1)$/.test(pattern) && !inventory?.hosts.has(pattern))
+    return object({ localhost: localHost });
+  const [name, groups] = [reference("name", "string"), reference("host.groups", "list")];
+  const all = reference(inventory ? "local.inventory" : "var.hosts", "map");
+  const [, group, position] = /^([\w.-]+)\[(\d+)\]$/.exec(pattern) ?? [];
+  if (group !== undefined) {
+    const names = [...(inventory?.hosts ?? [])].filter(
+      ([, host]) => group === "all" || host.groups.includes(group),
+    );
+    if (names.length !== 1 || position !== "0")
+      abandon("The pattern selects a host by its position in the inventory. Name the host instead.");
+    return buildHosts(names[0]![0], inventory, convert);
+  }
+  const condition = combineTerms(pattern, (term) => {
+    if (!term.includes("{{") && term.includes("[") && !term.startsWith("~"))
+      abandon("The pattern selects hosts by their position in the inventory. Define a group instead.");
+    if (!term.includes("{{") && isWildcard(term))
+      return hcl(
+        "bool",
+      )`anytrue([for one in concat([name], ${groups}) : can(regex(${toRegExp(term)}, one))])`;
+    const value = convert(term);
+    const isKnown = inventory !== undefined && literalValue(value) !== undefined;
+    const isHost = inventory?.hosts.has(term) === true;
+    return or(
+      isKnown && isHost ? undefined : call("bool", "contains", groups, value),
+      isKnown && !isHost ? undefined : equals(name, value),
+    );
+  });
+  return literalValue(condition) === true
+    ? all
+    : hcl("map")`{ for name, host in ${all} : name => host if ${condition} }`;
+}

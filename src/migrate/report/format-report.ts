@@ -1,0 +1,122 @@
+/** @module Formats the report of a migration, for the terminal and as Markdown. */
+import { sanitizeLine, wrap } from "../../diagnostics/terminal-text.ts";
+import { describeTask } from "../project/task.ts";
+import { locate } from "../project/yaml-node.ts";
+import { differences } from "./differences.ts";
+import type { Outcome, Outcomes, Status } from "./outcomes.ts";
+
+export const reportFile = "MIGRATION.md";
+
+const statuses: readonly Status[] = ["translated", "different", "manual", "left out"];
+const countTitles = ["Role or playbook", "Tasks", "Translated", "Different", "Manual", "Left out"];
+
+const sortOutcomes = ({ all }: Outcomes): readonly Outcome[] =>
+  all.toSorted((a, b) =>
+    a.task.source === b.task.source
+      ? a.task.line - b.task.line
+      : a.task.source.name < b.task.source.name
+        ? -1
+        : 1,
+  );
+
+/** Returns one row for each role, and a total if there are several. Tasks that are left out do not count as tasks. */
+function countOutcomes(outcomes: readonly Outcome[]): readonly (readonly string[])[] {
+  const toRow = (name: string, own: readonly Outcome[]) => {
+    const counts = statuses.map((status) => own.filter((one) => one.status === status).length);
+    return [name, own.length - counts.at(-1)!, ...counts].map(String);
+  };
+  const owners = [...new Set(outcomes.map(({ owner }) => owner))];
+  const rows = owners.map((owner) =>
+    toRow(
+      owner,
+      outcomes.filter((one) => one.owner === owner),
+    ),
+  );
+  return owners.length > 1 ? [...rows, toRow("Total", outcomes)] : rows;
+}
+
+const listDifferenceNames = (outcomes: readonly Outcome[]) =>
+  [
+    ...new Set(
+      outcomes.filter(({ status }) => status === "different").flatMap((one) => [...one.differences.keys()]),
+    ),
+  ].sort();
+
+/** Formats the counts, the differences, the manual tasks and the notes. */
+export function formatTerminalReport(all: Outcomes, width: number): string {
+  const outcomes = sortOutcomes(all);
+  const rows = [countTitles, ...countOutcomes(outcomes)].map((row) => row.map(sanitizeLine));
+  const widths = countTitles.map((_, at) => Math.max(...rows.map((row) => row[at]!.length)));
+  const indent = (text: string, depth: number) =>
+    wrap(sanitizeLine(text), Math.max(40, width - depth)).map((line) => " ".repeat(depth) + line);
+  const describe = ({ task }: Outcome) => `${locate(task)}: ${describeTask(task)}`;
+  const different = listDifferenceNames(outcomes).flatMap((name) => [
+    ...indent(`${name}: ${differences[name]}`, 2),
+    ...outcomes
+      .filter((one) => one.status === "different" && one.differences.has(name))
+      .flatMap((one) => indent(describe(one), 4)),
+  ]);
+  const manual = outcomes
+    .filter(({ status }) => status === "manual")
+    .flatMap((one) => [...indent(describe(one), 2), ...indent(one.reason ?? "", 4)]);
+  const sections = [
+    ["Differences:", different],
+    ["Manual tasks:", manual],
+    ["Notes:", [...all.notes].flatMap((note) => indent(note, 2))],
+  ] as const;
+  const table = rows.map((row) =>
+    row.map((cell, at) => (at === 0 ? cell.padEnd(widths[at]!) : cell.padStart(widths[at]!))).join("  "),
+  );
+  return `${[table, ...sections.flatMap(([title, lines]) => (lines.length > 0 ? [[title, ...lines]] : []))].map((lines) => lines.join("\n")).join("\n\n")}\n`;
+}
+
+/** Escapes text from the project, so that it cannot add links, images or HTML to the report. */
+const escapeMarkdown = (text: string): string =>
+  sanitizeLine(text).replace(/[\\|[\]<>*`]|(?<!\w)_|&(?=#?\w+;)/g, "\\$&");
+
+const formatTable = (titles: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [titles, titles.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
+
+/** Formats a report that lists every task. */
+export function formatMarkdownReport(all: Outcomes): string {
+  const outcomes = sortOutcomes(all);
+  const formatDifference = ([name, sentences]: [string, ReadonlySet<string>]) =>
+    sentences.size === 0 ? `\`${name}\`` : `\`${name}\`: ${escapeMarkdown([...sentences].join(" "))}`;
+  const toRow = ({ task, status, steps, reason, differences: own }: Outcome) => [
+    escapeMarkdown(locate(task)),
+    escapeMarkdown(describeTask(task)),
+    status,
+    [...steps].map((name) => `\`${name}\``).join(", "),
+    status === "different" ? [...own].map(formatDifference).join(", ") : escapeMarkdown(reason ?? ""),
+  ];
+  const names = listDifferenceNames(outcomes);
+  const owners = [...new Set(outcomes.map(({ owner }) => owner))];
+  const sections = [
+    "# Migration report",
+    "A translated task has the same effect as in Ansible. A different task has a named difference that you should review. A manual task makes `conn3x validate` fail until you replace its `manual` block. A task that is left out never runs, and is not counted under Tasks.",
+    formatTable(
+      countTitles,
+      countOutcomes(outcomes).map((row) => row.map(escapeMarkdown)),
+    ),
+    ...(all.notes.size > 0
+      ? ["## Notes", [...all.notes].map((note) => `- ${escapeMarkdown(note)}`).join("\n")]
+      : []),
+    ...(names.length > 0
+      ? [
+          "## Differences",
+          formatTable(
+            ["Name", "Explanation"],
+            names.map((name) => [`\`${name}\``, differences[name]]),
+          ),
+        ]
+      : []),
+    ...owners.flatMap((owner) => [
+      `## ${escapeMarkdown(owner)}`,
+      formatTable(
+        ["Location", "Task", "Result", "Steps", "Details"],
+        outcomes.filter((one) => one.owner === owner).map(toRow),
+      ),
+    ]),
+  ];
+  return `${sections.join("\n\n")}\n`;
+}

@@ -1,0 +1,145 @@
+/** @module Finds the source of a `copy` or `template` task, and the variables of a template. */
+
+import { basename, join, resolve } from "node:path";
+import { scanTemplateFile } from "../../lang/jinja/index.ts";
+import { type Expr, hcl, list, literal, object, template } from "../expression/expr.ts";
+import { conditional, listBranches } from "../expression/logic.ts";
+import { type Frame, getProjectText, type Scope } from "../frame.ts";
+import { abandon } from "../migration-error.ts";
+import type { ModuleTask, Settings } from "../modules/module-translator.ts";
+import { findReferences } from "../output/unit.ts";
+import type { DifferenceName } from "../report/differences.ts";
+import { evaluateConstant, sampleValues } from "../variables/constant-values.ts";
+import {
+  copyToOutput,
+  findPath,
+  listBaseDirectories,
+  listCandidates,
+  requirePath,
+  toOutputPath,
+} from "../variables/controller-files.ts";
+import { collectJinjaInputs, type JinjaNeeds, scanJinja } from "../variables/jinja-call.ts";
+import { hasSecretHostVariables } from "../variables/secret-values.ts";
+
+interface Sources {
+  /** The path in the output. */
+  readonly path: Expr;
+  /** The originals that the path may refer to. */
+  readonly originals: readonly string[];
+}
+
+/** Copies the files that a name may refer to. All files of a computed name go into one folder of the output. */
+function copySources(frame: Frame, folder: "files" | "templates", name: Expr, guard: Expr): Sources {
+  const known = evaluateConstant(frame, name);
+  if (known !== undefined) {
+    const original = requirePath(frame, folder, String(known));
+    return { path: copyToOutput(frame, original), originals: [original] };
+  }
+  const { files } = frame.run.project;
+  for (const source of frame.body.unit.withDependencies(name.source, frame.loop?.items.source ?? ""))
+    for (const input of findReferences("var", source)) frame.body.fileInputs.set(input, folder);
+  const home = join(
+    listBaseDirectories(frame).find(
+      (base) => files.typeOf(join(base, folder)) === "directory" || frame.roles.length > 0,
+    ) ?? frame.directory,
+    folder,
+  );
+  const samples = [name, ...listBranches(name)]
+    .flatMap((one) => sampleValues(frame, one, guard) ?? sampleValues(frame, one) ?? [])
+    .flatMap((one) => (typeof one === "string" && one !== "" ? [one] : []));
+  const text = frame.roles.length > 0 ? frame.roles[0]!.yamlText : getProjectText(frame, []);
+  // A template that another task names is not meant for this one.
+  const possible = [...listCandidates(frame, [home], name)].filter(
+    ([one]) => folder === "files" || !text.includes(basename(one, ".j2")),
+  );
+  const base = frame.body.unit.directory;
+  const prefix = toOutputPath(frame, home, "/");
+  const location = (prefix.shape?.kind === "template" ? String(prefix.shape.parts[1]) : "").slice(1);
+  const found = new Map([
+    ...possible,
+    ...samples.flatMap((one) => (one.startsWith("/") ? [] : [[one, findPath(frame, folder, one)] as const])),
+  ]);
+  const originals = [...found].flatMap(([one, original]) => {
+    if (original === undefined) return [];
+    if (!`${join(location, one)}/`.match(/^(files|templates|roles|project)\//))
+      abandon(`The computed name ${one} leads out of the directory ${folder}.`);
+    const contents = files.typeOf(original) === "directory" ? files.list(original) : [original];
+    if (contents.some((path) => files.isEncrypted(path)))
+      abandon(`${one} is encrypted with Ansible Vault. Read it with provider::conn3x::ansible_vault.`);
+    for (const path of contents)
+      frame.run.copies.set(join(base, location, one, path.slice(original.length)), path);
+    return [original];
+  });
+  const isOutside = (one: string) => !files.isAllowed(resolve(home, one));
+  if (samples.some(isOutside))
+    frame.run.outcomes.notes.add(
+      `The source ${samples.find(isOutside)} is outside the project, and was not copied. Check that the hosts may receive this file from the machine that runs Conn3x.`,
+    );
+  const isRelative =
+    name.shape?.kind === "template" && typeof name.shape.parts[0] === "string"
+      ? !name.shape.parts[0].startsWith("/")
+      : samples.length > 0 && samples.every((one) => !one.startsWith("/"));
+  const relative = template(prefix, name);
+  const absolute = samples.flatMap((one) => (one.startsWith("/") && files.typeOf(one) ? [one] : []));
+  return {
+    path: isRelative ? relative : conditional(hcl("bool")`startswith(${name}, "/")`, name, relative),
+    originals: [...originals, ...absolute],
+  };
+}
+
+export function findFile({ frame }: Scope, name: Expr, guard: Expr): ReturnType<ModuleTask["findFile"]> {
+  const { path, originals } = copySources(frame, "files", name, guard);
+  const isKnown = evaluateConstant(frame, name) !== undefined;
+  return {
+    path,
+    isDirectory: isKnown ? frame.run.project.files.typeOf(originals[0]!) === "directory" : undefined,
+  };
+}
+
+/** Matches a Jinja expression that builds a dictionary, whose order is lost when it becomes an HCL value. */
+const computedDictionary = /jinja_value\(.*(combine|items2dict|from_json|from_yaml|\bdict\()/;
+
+export function findTemplate(
+  scope: Scope,
+  name: Expr,
+  guard: Expr,
+  differ: (name: DifferenceName) => void,
+): Settings {
+  const { frame } = scope;
+  const { files } = frame.run.project;
+  const { path, originals } = copySources(frame, "templates", name, guard);
+  const templates = originals.filter((one) => files.typeOf(one) === "file");
+  const scans = templates.map((one) => scanJinja(frame, (options) => scanTemplateFile(one, options)));
+  const isComplete = scans.length > 0 && scans.every((one) => one.isComplete);
+  if (!isComplete) differ("computed-variable-names");
+  const all = isComplete
+    ? []
+    : frame.roles.flatMap(({ defaults, vars }) => [...defaults.keys(), ...vars.keys()]);
+  const scan: JinjaNeeds = {
+    variables: [...new Set([...scans.flatMap(({ variables }) => variables), ...all])].filter(
+      (one) =>
+        !one.startsWith("template_") ||
+        !/^template_(host|path|fullpath|destpath|uid|mtime|run_date)$/.test(one) ||
+        abandon(`The template uses ${one}, which has no equivalent.`),
+    ),
+    files: scans.flatMap((one) => one.files),
+    isComplete: scans.every((one) => one.isComplete),
+  };
+  const text = [...templates, ...scan.files].map((one) => files.read(one).toString()).join("\n");
+  const { variables, optional, hosts, searchPath } = collectJinjaInputs(scope, scan, text, true);
+  if (
+    [...variables.values()].some(
+      (value) => value.type !== "string" && frame.body.unit.mentions(value, computedDictionary),
+    )
+  )
+    differ("dictionary-order");
+  return {
+    source: path,
+    syntax: path.source.endsWith('.j2"') ? undefined : literal("jinja"),
+    vars: variables.size > 0 ? object(variables) : undefined,
+    optional_vars: optional.length > 0 ? list(optional) : undefined,
+    search_path: searchPath.length > 0 ? list(searchPath) : undefined,
+    hosts,
+    secret: (scan.variables.includes("hostvars") && hasSecretHostVariables(frame)) || undefined,
+  };
+}

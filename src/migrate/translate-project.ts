@@ -1,0 +1,192 @@
+/** @module Translates all plays of a project into the files of a configuration, without writing them. */
+
+import { join, relative } from "node:path";
+import { quote } from "../lang/hcl/print/quote.ts";
+import { reference } from "./expression/expr.ts";
+import type { Decisions, HclEvaluator, Run } from "./frame.ts";
+import { abandon, attempt } from "./migration-error.ts";
+import type { DirectoryContent } from "./output/print-directory.ts";
+import type { Input } from "./output/unit.ts";
+import { isProcedure } from "./plays/is-procedure.ts";
+import { translatePlay } from "./plays/translate-play.ts";
+import { summarizeInventory } from "./project/inventory-summary.ts";
+import type { Project } from "./project/project.ts";
+import { isYamlName } from "./project/role.ts";
+import { isBlock } from "./project/task.ts";
+import { getEntries, listItems, type YamlNode } from "./project/yaml-node.ts";
+import { findReorderedVariables } from "./report/find-reordered-variables.ts";
+import { markKeyOrderConflicts } from "./report/mark-key-order-conflicts.ts";
+import { Outcomes } from "./report/outcomes.ts";
+import { vaultPasswordVariable } from "./variables/convert-value.ts";
+import { vaultPasswordInput } from "./variables/variable-scope.ts";
+
+export interface TranslationOptions {
+  /** The absolute path of the output directory, from which the path of the inventory starts. */
+  readonly out: string;
+  readonly inventory: string | undefined;
+  readonly osFamily: string | undefined;
+  readonly plays: "auto" | "circuits" | "procedures";
+  readonly vaultPassword: string | undefined;
+  readonly evaluate: HclEvaluator;
+}
+
+export interface Translation {
+  /** The circuit files, by their path in the output. */
+  readonly circuits: ReadonlyMap<string, DirectoryContent>;
+  readonly copies: Run["copies"];
+  readonly outcomes: Outcomes;
+}
+
+const hostsVariable = `variable "hosts" {
+description = "The hosts by name. To use an Ansible inventory instead, run the migration with -inventory."
+type = map(object({
+address = string
+port = optional(number)
+user = optional(string)
+groups = optional(list(string), [])
+}))
+}
+`;
+
+/** The settings in `ansible.cfg` that a login may depend on, each with its equivalent. */
+const untranslatedSettings = [
+  ["private_key_file", "private_key_file"],
+  ["remote_port", "port"],
+  ["connection_password_file", "password"],
+  ["become_password_file", "become_password"],
+] as const;
+
+const countDecisions = (decisions: Decisions): number =>
+  Object.values(decisions).reduce((sum, { size }) => sum + size, 0);
+
+/** Translates the project again until it yields no new decisions. Decisions are never revoked, so this ends. */
+export function translateProject(
+  project: Project,
+  options: TranslationOptions,
+  decisions: Decisions,
+): Translation {
+  for (;;) {
+    const before = countDecisions(decisions);
+    const translation = translateOnce(project, options, decisions);
+    if (countDecisions(decisions) === before) return translation;
+  }
+}
+
+function translateOnce(project: Project, options: TranslationOptions, decisions: Decisions): Translation {
+  const { evaluate, osFamily, vaultPassword } = options;
+  const evaluateWithPassword = (source: string, onRead: (path: string) => void) =>
+    evaluate(source, () => (vaultPassword === undefined ? undefined : quote(vaultPassword)), onRead);
+  const inventory =
+    options.inventory === undefined
+      ? undefined
+      : summarizeInventory(options.inventory, project, decisions.deferred, evaluateWithPassword);
+  const run: Run = {
+    project,
+    inventory,
+    osFamily,
+    evaluate,
+    decisions,
+    outcomes: new Outcomes(),
+    plays: [],
+    modules: [],
+    copies: new Map(),
+    progress: { tasks: 0 },
+  };
+  const inputs = new Map<string, Input>([[vaultPasswordVariable, vaultPasswordInput]]);
+  for (const play of project.plays)
+    translatePlay(
+      run,
+      play,
+      inputs,
+      !project.isBareRole && (options.plays === "auto" ? isProcedure(play) : options.plays === "procedures"),
+    );
+  if (run.plays.length === 0) abandon("The playbook has no plays.");
+  markUnreachedTasks(run);
+  markKeyOrderConflicts(run, listUnits(run));
+  addProjectNotes(run);
+  const hasHostKeyOrder = [...(inventory?.hosts.values() ?? [])].some(
+    ({ vars }) => "conn3x_key_order" in vars,
+  );
+  const root: DirectoryContent = {
+    header: project.isBareRole ? [" An example that applies the module to all hosts."] : [],
+    units: run.plays,
+    inventory: inventory?.toCall((path) => relative(options.out, path) || ".") ?? reference("var.hosts"),
+    preamble: inventory ? undefined : hostsVariable,
+    hasHostKeyOrder,
+  };
+  const modules = run.modules
+    .filter(({ body }) => body.unit.members.length > 0)
+    .map(({ role, body: { unit } }) => {
+      const content = {
+        header: [` Translated from the Ansible role ${role.name}.`],
+        units: [unit],
+        hasHostKeyOrder,
+      };
+      return [join(unit.directory, `${unit.name}.circuit.hcl`), content] as const;
+    });
+  return {
+    circuits: new Map<string, DirectoryContent>([["main.circuit.hcl", root], ...modules]),
+    copies: run.copies,
+    outcomes: run.outcomes,
+  };
+}
+
+/** Lists the tasks in the files of roles that no include has reached. */
+function markUnreachedTasks({ project, outcomes, osFamily }: Run): void {
+  const mark = (nodes: readonly YamlNode[], owner: string): void => {
+    for (const node of nodes)
+      if (isBlock(node))
+        mark(
+          ["block", "rescue", "always"].flatMap((name) => listItems(getEntries(node).get(name))),
+          owner,
+        );
+      else if (node.kind === "map")
+        outcomes.record(
+          node,
+          owner,
+          "left out",
+          `No task includes its file${osFamily ? ` on ${osFamily}` : ""}.`,
+        );
+  };
+  for (const role of project.roles)
+    for (const path of ["tasks", "handlers"]
+      .flatMap((folder) => project.files.list(join(role.directory, folder)))
+      .filter(isYamlName))
+      attempt(() => mark(listItems(project.files.readYaml(path)), role.name));
+}
+
+const listUnits = ({ plays, modules }: Run) => [...plays, ...modules.map(({ body }) => body.unit)];
+
+function addProjectNotes(run: Run): void {
+  const { project, inventory } = run;
+  const { notes } = run.outcomes;
+  const { files, directory, settings } = project;
+  if (!inventory && settings.has("inventory"))
+    notes.add(
+      "The inventory that ansible.cfg names was not read, so its hosts and variables are missing. To use them, run the migration with -inventory.",
+    );
+  else if (!inventory && ["group_vars", "host_vars"].some((name) => files.typeOf(join(directory, name))))
+    notes.add(
+      "The variables in group_vars and host_vars were not read. To use them, run the migration with -inventory.",
+    );
+  if (inventory && project.roles.length > 0)
+    notes.add(
+      "Each module receives the variables that the inventory defines now. If you add one to the inventory later, also pass it in the module block.",
+    );
+  for (const name of inventory ? findReorderedVariables(inventory, listUnits(run)) : [])
+    notes.add(
+      `A dictionary in the inventory variable ${name} has the same keys as one in a role or play, in another order. Jinja iterates over both in the order of the role or play. If the order matters, write the keys in the same order in both.`,
+    );
+  for (const [name, replacement] of untranslatedSettings)
+    if (settings.has(name))
+      notes.add(
+        `The setting ${name} in ansible.cfg was not translated. Set ${replacement} in the ssh block of each circuit.`,
+      );
+  if (settings.get("hash_behaviour") === "merge")
+    notes.add(
+      "ansible.cfg sets hash_behaviour = merge, but a dictionary replaces those of lower precedence in the translation.",
+    );
+  for (const role of project.roles)
+    if (files.typeOf(join(role.directory, "meta", "argument_specs.yml")))
+      notes.add(`The module for ${role.name} does not check the rules in meta/argument_specs.yml.`);
+}

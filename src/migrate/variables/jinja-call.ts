@@ -1,0 +1,247 @@
+/** @module Builds the calls that evaluate Jinja, with the variables that it needs. */
+import { dirname } from "node:path";
+import { JinjaError, type ScanOptions, scanString, type TemplateScan } from "../../lang/jinja/index.ts";
+import { isInside } from "../../platform/files/resolve-path.ts";
+import {
+  call,
+  type Expr,
+  list,
+  literalValue,
+  object,
+  reference,
+  type StaticType,
+} from "../expression/expr.ts";
+import { conditional, firstValid } from "../expression/logic.ts";
+import type { Binding, Frame, Scope } from "../frame.ts";
+import { abandon, attempt } from "../migration-error.ts";
+import { keyOrderVariable } from "../output/print-expr.ts";
+import { bind, isUndefined, valueOrNull } from "./binding.ts";
+import { describeValues, evaluateConstant } from "./constant-values.ts";
+import {
+  copyToOutput,
+  listBaseDirectories,
+  listSearchDirectories,
+  toOutputPath,
+} from "./controller-files.ts";
+import { selectOtherHosts } from "./select-host-values.ts";
+import { factsSource, getFact } from "./special-variables.ts";
+
+/** The names under which a play provides its inventory, without and with the facts of the hosts. */
+export const inventoryVariables = { plain: "the inventory", withFacts: "the inventory with facts" } as const;
+
+/** Runs a function of the Jinja engine, and turns its errors into obstacles for the task. */
+export function withJinjaErrors<T>(frame: Frame, run: () => T): T {
+  try {
+    return run();
+  } catch (error) {
+    if (!(error instanceof JinjaError)) throw error;
+    return abandon(describeJinjaError(frame, error));
+  }
+}
+
+const describeJinjaError = ({ run }: Frame, { file, line, reason }: JinjaError): string =>
+  file.startsWith("/") ? `${run.project.files.name(file)}:${line}: ${reason}` : reason;
+
+/** Lists the variables and files that Jinja needs, and abandons the task if it uses an unsupported feature. */
+export function scanJinja(frame: Frame, scan: (options: ScanOptions) => TemplateScan): TemplateScan {
+  const { files } = frame.run.project;
+  const readFile = (path: string) => {
+    if (files.typeOf(path) !== "file") throw Object.assign(new Error("missing"), { code: "ENOENT" });
+    return files.read(path);
+  };
+  const result = withJinjaErrors(frame, () => scan({ searchPath: listBaseDirectories(frame), readFile }));
+  const [unsupported] = result.unsupported;
+  return unsupported ? abandon(describeJinjaError(frame, unsupported)) : result;
+}
+
+/** Returns the attributes of a variable that a text reads, or undefined if it also uses the variable in another way. */
+function listAttributes(text: string, name: string): readonly string[] | undefined {
+  const uses = [
+    ...text.matchAll(
+      new RegExp(String.raw`(?<![\w.])${name}\b(?:\.(\w+)\b(?!\()|\[\s*["'](\w+)["']\s*\])?`, "g"),
+    ),
+  ];
+  const names = uses.map(([, dotted, indexed]) => dotted ?? indexed);
+  return names.includes(undefined) ? undefined : [...new Set(names as string[])];
+}
+
+/** Returns the part of a registered result that a text reads. */
+function selectResult({ value, ran }: Binding, name: string, text: string): Expr {
+  if (value.shape?.kind !== "object") return value;
+  const { entries } = value.shape;
+  const wanted =
+    listAttributes(text, name) ??
+    [...entries.keys()].filter((key) => key !== "changed" || /changed?\b/.test(text));
+  const missing = wanted.find((key) => !entries.has(key));
+  if (missing && literalValue(ran) !== false) abandon(`The result ${name}.${missing} has no equivalent.`);
+  const selected = object(
+    new Map(
+      wanted.filter((key) => key !== "skipped" && entries.has(key)).map((key) => [key, entries.get(key)!]),
+    ),
+  );
+  return conditional(ran!, selected, object({ changed: false, skipped: true }));
+}
+
+export type JinjaNeeds = Pick<TemplateScan, "variables" | "files" | "isComplete">;
+
+interface JinjaInputs {
+  readonly variables: Map<string, Expr>;
+  /** The variables for which null means undefined. */
+  readonly optional: readonly string[];
+  readonly hosts: Expr | undefined;
+  readonly searchPath: readonly Expr[];
+}
+
+/** The variables that the `template` step defines by itself. */
+const providedToTemplates =
+  /^(inventory_hostname(_short)?|group_names|omit|ansible_(facts|host|check_mode|managed))$/;
+
+/**
+ * Returns the variables, hosts and search path for a scanned string or template, and copies the files that it reads.
+ *
+ * @param text the source of the string or templates
+ * @param isTemplateStep whether the step supplies the facts and the host's own variables
+ */
+export function collectJinjaInputs(
+  scope: Scope,
+  scan: JinjaNeeds,
+  text: string,
+  isTemplateStep: boolean,
+): JinjaInputs {
+  const { frame } = scope;
+  const [variables, optional] = [new Map<string, Expr>(), [] as string[]];
+  for (const name of scan.variables) {
+    if (["groups", "hostvars", "omit", "vars"].includes(name)) continue;
+    if (name === "ansible_facts") {
+      const facts = collectFacts(scope, text);
+      if (!isTemplateStep || facts.isOwn) variables.set(name, facts.value);
+      continue;
+    }
+    const binding = scope.guarded().lookup(name);
+    const { value, defined, mayFail } = binding;
+    const isProvided =
+      name === "ansible_managed"
+        ? literalValue(value) === "Ansible managed"
+        : providedToTemplates.test(name) ||
+          value.source === `${factsSource}.${name.slice(8)}` ||
+          name === "ansible_os_family" ||
+          name === "ansible_system";
+    if (isUndefined(binding) || (isTemplateStep && isProvided)) continue;
+    const total = binding.ran ? selectResult(binding, name, text) : valueOrNull(binding);
+    variables.set(name, mayFail ? firstValid(total, null) : total);
+    if (mayFail || literalValue(defined) !== true) optional.push(name);
+  }
+  const mayHoldDictionary = ({ type, element }: Expr) =>
+    type === "any" || type === "map" || (type === "list" && element !== "string");
+  const mayIterate =
+    isTemplateStep || /\bfor\b|items\b|\.(keys|values)\(|\|\s*(to_\w+|list|first|last|string)\b/.test(text);
+  if (mayIterate && [...variables.values()].some(mayHoldDictionary))
+    variables.set(keyOrderVariable, reference("local.key_order", "list"));
+  const hosts = collectHosts(scope, scan, text);
+  const readsVariables = scan.variables.includes("hostvars");
+  // The template step selects the values by itself, and `text` lacks the files that a string includes.
+  const keepsAll = !hosts || isTemplateStep || (readsVariables && scan.files.length > 0);
+  return {
+    variables,
+    optional,
+    hosts: keepsAll ? hosts : selectOtherHosts(frame, hosts, readsVariables ? text : undefined),
+    searchPath: copyIncludedFiles(frame, scan),
+  };
+}
+
+/** Returns the entries of `ansible_facts` that a text reads. `isOwn` is true if a task has set one of them. */
+function collectFacts(scope: Scope, text: string): { readonly value: Expr; readonly isOwn: boolean } {
+  const names = listAttributes(text, "ansible_facts");
+  if (names === undefined) return { value: reference(factsSource, "map"), isOwn: false };
+  const isOwn = (name: string) => scope.frame.body.facts.some((layer) => layer.has(`ansible_facts.${name}`));
+  const entries = names.flatMap((name) => {
+    const fact = isOwn(name) ? scope.lookup(`ansible_facts.${name}`) : getFact(scope.frame, name);
+    return fact ? [[name, fact.value] as const] : [];
+  });
+  return { value: object(new Map(entries)), isOwn: names.some(isOwn) };
+}
+
+function collectHosts(scope: Scope, { variables }: JinjaNeeds, text: string): Expr | undefined {
+  if (!variables.includes("hostvars"))
+    return variables.includes("groups") ? scope.lookup(inventoryVariables.plain).value : undefined;
+  const assigned = scope.frame.body.facts.flatMap((layer) => [...layer.keys()]);
+  const shared = assigned.find(
+    (name) => text.includes(`].${name}`) || text.includes(`]['${name}']`) || text.includes(`]["${name}"]`),
+  );
+  if (shared)
+    abandon(
+      `hostvars contains no results of tasks, such as ${shared}. Compute the value from the inventory and the facts.`,
+    );
+  return scope.lookup(
+    /ansible_(?!host\b|user\b|port\b|managed\b)/.test(text)
+      ? inventoryVariables.withFacts
+      : inventoryVariables.plain,
+  ).value;
+}
+
+function copyIncludedFiles(frame: Frame, { files, isComplete }: JinjaNeeds): readonly Expr[] {
+  const directories = [
+    ...listSearchDirectories(frame, "templates"),
+    ...listSearchDirectories(frame, "files"),
+  ];
+  const folders = directories.filter(
+    (one) => /\/(templates|files)$/.test(one) && frame.run.project.files.typeOf(one) === "directory",
+  );
+  if (!isComplete)
+    for (const folder of folders.filter(
+      (one) => frame.roles.length === 0 || frame.roles.some((role) => isInside(one, role.directory)),
+    ))
+      attempt(() => copyToOutput(frame, folder));
+  for (const file of files) copyToOutput(frame, file);
+  const used = [
+    ...files.map((file) => folders.find((one) => isInside(file, one)) ?? dirname(file)),
+    ...(isComplete ? [] : folders),
+  ];
+  // The engine looks in the folders `templates` and `files` of each directory.
+  const paths = [...new Set(used)].map((one) =>
+    toOutputPath(frame, one)
+      .source.replace(/\/(templates|files)"$/, '"')
+      .replace('"${path.module}"', "path.module"),
+  );
+  return [...new Set(paths)].map((source) => reference(source, "string"));
+}
+
+/**
+ * Builds a call of `jinja_value` for a string that has no equivalent in HCL.
+ *
+ * @param type the type of the result, if it is known
+ * @param host the host whose variables the string also uses
+ */
+export function callJinja(scope: Scope, text: string, type: StaticType = "any", host?: Expr): Binding {
+  const { frame } = scope;
+  const scan = scanJinja(frame, (options) => scanString(text, options));
+  if (!scan.isComplete)
+    abandon("An expression computes the name of a variable or a file, so its inputs are not known.");
+  const { variables, optional, hosts, searchPath } = collectJinjaInputs(scope, scan, text, false);
+  const options = object({
+    host,
+    hosts,
+    optional: optional.length > 0 ? list(optional) : undefined,
+    search_path: searchPath.length > 0 ? list(searchPath) : undefined,
+  });
+  const value = call(
+    type,
+    "provider::conn3x::jinja_value",
+    text,
+    object(variables),
+    ...(options.source === "{}" ? [] : [options]),
+  );
+  const known = evaluateConstant(frame, value);
+  if (known !== undefined) return bind({ ...value, ...describeValues([known]), nullable: known === null });
+  const mayFail =
+    type !== "bool" &&
+    (optional.length > 0 ||
+      /[\w\])]\[|\w\.[a-z_]\w*\b(?!\()/i.test(
+        text.replace(/'[^']*'|"[^"]*"|ansible_facts[.[]|\}\}.*?(\{\{|$)|^.*?\{[{%]/gs, " "),
+      ) ||
+      frame.body.unit.dependsOnSteps(value));
+  return {
+    ...bind({ ...value, nullable: scan.variables.includes("omit") || /\bomit\b/.test(text) }),
+    mayFail,
+  };
+}

@@ -1,0 +1,85 @@
+/** @module Translates Ansible's facts and special variables. */
+import { dirname } from "node:path";
+import {
+  controllerVariables,
+  isAnsibleFact,
+  supportedFacts,
+} from "../../host/inventory/ansible-context/variable-names.ts";
+import {
+  type Expr,
+  hcl,
+  literal,
+  object,
+  reference,
+  type Scalar,
+  type StaticType,
+} from "../expression/expr.ts";
+import type { Binding, Frame } from "../frame.ts";
+import { abandon } from "../migration-error.ts";
+import { bind } from "./binding.ts";
+import { distributionsByFamily } from "./os-families.ts";
+
+export const factsSource = "host.facts.ansible";
+
+const factTypes: readonly (readonly [RegExp, StaticType])[] = [
+  [/^(processor_\w+|\w+_mb|user_[ug]id)$/, "number"],
+  [/^(interfaces|all_ipv[46]_addresses)$/, "list"],
+  [/^(default_ipv[46]|dns|selinux|apparmor|lsb|env|local|python)$/, "map"],
+  [/^fips$/, "bool"],
+];
+
+/** Returns a fact by its name without the prefix `ansible_`, or undefined if Ansible has no such fact. */
+export function getFact({ run }: Frame, name: string): Binding | undefined {
+  if (run.osFamily !== undefined && (name === "os_family" || name === "system"))
+    return bind(literal(name === "system" ? "Linux" : run.osFamily));
+  const source = `${factsSource}.${name}`;
+  if (/^((eth|ens|eno|enp|wlan|bond|br)\d\w*|lo)$/.test(name))
+    return { ...bind(reference(source, "map")), mayFail: true };
+  if (supportedFacts.has(name))
+    return bind(reference(source, factTypes.find(([pattern]) => pattern.test(name))?.[1] ?? "string"));
+  return isAnsibleFact(name)
+    ? abandon(`Conn3x does not gather the fact ansible_${name}. Read the value with a query step instead.`)
+    : undefined;
+}
+
+/** Returns the values that a fact can have in the selected family, or undefined for any other expression. */
+export function listPossibleValues(
+  { run: { osFamily = "" } }: Frame,
+  { source }: Expr,
+): readonly Scalar[] | undefined {
+  if (source === `${factsSource}.pkg_mgr` && osFamily === "Debian") return ["apt"];
+  const distributions = distributionsByFamily.get(osFamily);
+  if (source === `lower(${factsSource}.distribution)`)
+    return distributions?.map((name) => name.toLowerCase());
+  return source === `${factsSource}.distribution` ? distributions : undefined;
+}
+
+const version = { full: "2.22.0", string: "2.22.0", major: 2, minor: 22, revision: 0 };
+
+/** Returns a variable that Ansible defines itself, or undefined for any other name. */
+export function getSpecialVariable(frame: Frame, name: string): Binding | undefined {
+  const [role] = frame.roles;
+  const values: Readonly<Record<string, Expr | undefined>> = {
+    inventory_hostname: reference("host.name", "string"),
+    inventory_hostname_short: hcl("string")`split(".", host.name)[0]`,
+    group_names: { ...reference("host.groups", "list"), element: "string" },
+    ansible_host: reference("host.address", "string"),
+    ansible_ssh_host: reference("host.address", "string"),
+    ansible_facts: reference(factsSource, "map"),
+    ansible_connection: literal("ssh"),
+    ansible_check_mode: literal(false),
+    ansible_diff_mode: literal(false),
+    ansible_verbosity: literal(0),
+    ansible_version: object(version),
+    omit: literal(null),
+    playbook_dir: literal(dirname(frame.play.play.path)),
+    role_name: role && literal(role.name),
+    ansible_role_name: role && literal(role.name),
+    role_path: role && literal(role.directory),
+  };
+  const value = Object.hasOwn(values, name) ? values[name] : undefined;
+  if (value !== undefined) return bind(value);
+  if (controllerVariables.has(name) && !/play_(hosts|batch)/.test(name))
+    abandon(`The variable ${name} describes a run of Ansible and has no equivalent.`);
+  return name.startsWith("ansible_") ? getFact(frame, name.slice("ansible_".length)) : undefined;
+}

@@ -1,0 +1,311 @@
+/** @module Looks up variables with Ansible's precedence. Source: "Understanding variable precedence" in Ansible's documentation. */
+import { scanString } from "../../lang/jinja/index.ts";
+import { isPlainObject, type Plain } from "../../values/plain-data.ts";
+import { call, type Expr, hcl, index, literal, object, reference } from "../expression/expr.ts";
+import type { Assignment, Binding, Frame, Layer, Scope } from "../frame.ts";
+import { abandon } from "../migration-error.ts";
+import { type Input, toInputName } from "../output/unit.ts";
+import type { Definition } from "../project/variable-file.ts";
+import { getComments, getScalar } from "../project/yaml-node.ts";
+import { bind, bindOptional, isUndefined, nameBinding, undefinedBinding, withFallback } from "./binding.ts";
+import { describeValues } from "./constant-values.ts";
+import { convertValue, vaultPasswordVariable } from "./convert-value.ts";
+import { inferInputType } from "./input-types.ts";
+import { collectJinjaInputs, inventoryVariables, scanJinja } from "./jinja-call.ts";
+import { selectOwnHost } from "./select-host-values.ts";
+import { getSpecialVariable } from "./special-variables.ts";
+
+export const vaultPasswordInput: Input = {
+  name: "vault_password",
+  type: "string",
+  description: "The password for Ansible Vault.",
+  isRequired: true,
+  isSensitive: true,
+  isEphemeral: true,
+};
+
+/** The variables that a play provides to its modules, although no task names them. */
+const reservedInputs: ReadonlyMap<string, Input> = new Map([
+  [vaultPasswordVariable, vaultPasswordInput],
+  [
+    inventoryVariables.plain,
+    {
+      name: "inventory",
+      type: "any",
+      description: "All hosts of the inventory, for Jinja's groups and hostvars.",
+      isRequired: true,
+    },
+  ],
+  [
+    inventoryVariables.withFacts,
+    {
+      name: "inventory_with_facts",
+      type: "any",
+      description: "All hosts of the inventory with their facts, for Jinja's hostvars.",
+      isRequired: true,
+    },
+  ],
+]);
+
+/** Returns the input variable for a name, and declares it if necessary. */
+export function getInput({ body: { unit } }: Frame, name: string): Input {
+  const input = unit.inputs.get(name) ?? {
+    name: toInputName(name),
+    type: "any",
+    ...reservedInputs.get(name),
+  };
+  unit.inputs.set(name, input);
+  return input;
+}
+
+function bindInput(input: Input): Binding {
+  const { name, type } = input;
+  const value: Expr = { ...reference(`var.${name}`, type), ...(type === "list" && { element: "string" }) };
+  if (input.default === undefined) return input.isRequired ? bind(value) : bindOptional(value);
+  return { ...bind({ ...value, nullable: input.default.nullable === true }), presumed: input.default.type };
+}
+
+/** Gives an optional variable of a module the type of the value that it overrides. */
+export function adoptInputType({ body: { role, unit }, run }: Frame, name: string, sample: Expr): void {
+  const input = unit.inputs.get(name);
+  if (role && input?.type === "any" && input.default === undefined && !run.decisions.untyped.has(name))
+    input.type = inferInputType(role, name, unit.expand(sample));
+}
+
+/** Returns the layers above the inventory, in order of decreasing precedence. */
+export function listUpperLayers(frame: Frame): readonly Layer[] {
+  const { body, play } = frame;
+  const roles = body.role ? frame.roles : [...frame.roles, ...play.roles];
+  return [
+    ...frame.parameters,
+    ...body.facts,
+    ...body.included,
+    ...frame.vars,
+    ...roles.map(({ vars }) => vars),
+    ...(body.role ? [] : play.vars),
+  ];
+}
+
+const maximumNestedLookups = 10_000;
+
+class VariableScope implements Scope {
+  readonly frame: Frame;
+  readonly isGuarded: boolean;
+  /** The variables that are being looked up, to detect recursion. */
+  readonly #active: readonly string[];
+
+  /** The number of lookups that the outermost one has caused, which grows exponentially if variables use others twice. */
+  readonly #nested: { count: number };
+
+  constructor(frame: Frame, isGuarded: boolean, active: readonly string[], nested = { count: 0 }) {
+    this.#nested = nested;
+    this.frame = frame;
+    this.isGuarded = isGuarded;
+    this.#active = active;
+  }
+
+  guarded(): Scope {
+    return new VariableScope(this.frame, true, this.#active, this.#nested);
+  }
+
+  lookup(name: string): Binding {
+    return this.lookupAbove(name, (scope) =>
+      this.frame.body.role ? lookupInModule(scope, name) : lookupInPlay(scope, name),
+    );
+  }
+
+  /** Looks up a variable in the layers above the defaults of roles. `bottom` supplies the value if they have none. */
+  lookupAbove(name: string, bottom: (scope: Scope) => Binding, namesDefault = true): Binding {
+    if (this.#active.includes(name) || this.#active.length > 50)
+      abandon(`The variable ${name} is defined in terms of itself.`);
+    const { frame } = this;
+    const nested = this.#active.length === 0 ? { count: 0 } : this.#nested;
+    if (++nested.count > maximumNestedLookups)
+      abandon(`The variable ${this.#active[0]} expands to too many other variables.`);
+    const scope = new VariableScope(frame, this.isGuarded, [...this.#active, name], nested);
+    const entries = listUpperLayers(frame).flatMap((layer) => layer.get(name) ?? []);
+    if (entries.length > 0 && frame.run.inventory?.mentioned.has(name))
+      frame.run.decisions.deferred.add(name);
+    const resolve = (position: number): Binding => {
+      const entry: Definition | Assignment | undefined = entries[position];
+      if (typeof entry === "function") return entry(scope, () => resolve(position + 1));
+      if (entry !== undefined) return convertDefinition(scope, name, entry);
+      return (
+        (frame.body.role ? undefined : lookupInInventory(scope, name, bottom)) ??
+        getSpecialVariable(frame, name) ??
+        bottom(scope)
+      );
+    };
+    const binding = resolve(0);
+    const isDirect =
+      (entries.length === 0 && !namesDefault) ||
+      /^(host\.[\w.]+|\(host\.vars\)\.\w+)$/.test(binding.value.source) ||
+      (entries.length === 0 &&
+        binding.value.shape !== undefined &&
+        /^(ansible_|omit$|role_|playbook_dir$)/.test(name));
+    const [first] = entries;
+    const comments =
+      typeof first === "object" && first.kind !== "encrypted"
+        ? getComments(first.source, first.previousLine + 1, first.endLine)
+        : undefined;
+    return isDirect || frame.parameters.some((layer) => typeof layer.get(name) === "function")
+      ? binding
+      : nameBinding(this, name, binding, comments);
+  }
+}
+
+export const createScope = (frame: Frame, isGuarded: boolean) => new VariableScope(frame, isGuarded, []);
+
+/** Matches the lookups that read the controller's environment, run programs or create passwords. */
+const controllerLookup = /\b(lookup|query|q)\(\s*["'](?:[\w.]+\.)?(password|env|pipe)["']/;
+
+/** Makes a variable a required input, because its value cannot be computed from the project. */
+function requireFromUser({ frame }: Scope, name: string, text: string): Binding {
+  const isSensitive = controllerLookup.exec(text)?.[2] !== "env";
+  const input: Input = {
+    name: toInputName(name),
+    type: "any",
+    isRequired: true,
+    isSensitive,
+    description: "Ansible looks this value up on the controller.",
+  };
+  frame.body.unit.inputs.set(name, input);
+  frame.run.decisions.supplied.add(name);
+  if (isSensitive) frame.run.decisions.secret.add(name);
+  return bindInput(input);
+}
+
+function convertDefinition(scope: Scope, name: string, node: Definition): Binding {
+  const text = node.kind === "scalar" && node.tag !== "unsafe" ? String(node.value) : "";
+  return controllerLookup.test(text) ? requireFromUser(scope, name, text) : convertValue(scope, node);
+}
+
+/** Returns the default of a variable from the first role that has one. */
+function lookupDefault(scope: Scope, name: string): Binding | undefined {
+  const { roles, play, body, run } = scope.frame;
+  const node = [...roles, ...(body.role ? [] : play.roles)]
+    .find(({ defaults }) => defaults.has(name))
+    ?.defaults.get(name);
+  if (node !== undefined) return convertDefinition(scope, name, node);
+  if (name !== "ansible_managed") return undefined;
+  const configured = run.project.settings.get(name) ?? "Ansible managed";
+  return /[{%]/.test(configured)
+    ? abandon("ansible_managed in ansible.cfg contains placeholders. Define it as a variable instead.")
+    : bind(literal(configured));
+}
+
+/** Looks up a variable that the tasks of a module do not define. The caller may pass it. */
+function lookupInModule(scope: Scope, name: string): Binding {
+  const { frame } = scope;
+  if (frame.body.unit.inputs.get(name)?.default !== undefined) return bindInput(getInput(frame, name));
+  const isOverridden =
+    frame.run.inventory?.hosts.size &&
+    [...frame.run.inventory.hosts.values()].some(({ vars }) => name in vars);
+  const fallback = lookupDefault(scope.guarded(), name);
+  if (fallback && frame.body.unit.inputs.get(name)?.isRequired) return bindInput(getInput(frame, name));
+  if (
+    name === "item" ||
+    (name === "ansible_managed" && !isOverridden && !frame.play.vars.some((layer) => layer.has(name)))
+  )
+    return fallback ?? undefinedBinding;
+  const input = getInput(frame, name);
+  if (fallback === undefined || isUndefined(fallback)) return bindInput(input);
+  adoptInputType(frame, name, fallback.value);
+  const isLong = fallback.value.type !== "string" && fallback.value.type !== "bool";
+  return withFallback(
+    bindInput(input),
+    isLong ? nameBinding(scope.guarded(), `default_${name}`, fallback) : fallback,
+  );
+}
+
+/** Looks up a variable that a play provides without defining it, or that only the default of a role defines. */
+export function lookupPlayDefault(scope: Scope, name: string): Binding | undefined {
+  const { run, play, body } = scope.frame;
+  const inventory = reference("local.inventory", "map");
+  if (name === inventoryVariables.plain) return bind(inventory);
+  if (name === inventoryVariables.withFacts)
+    return bind(
+      call(
+        "map",
+        "merge",
+        inventory,
+        ...run.plays
+          .filter(({ type }) => type === "circuit")
+          .map((one) => reference(`circuit.${one.name}.hosts`)),
+      ),
+    );
+  if (/^(ansible_)?play_(hosts(_all)?|batch)$/.test(name)) {
+    run.outcomes.notes.add(`${name} lists all hosts of the play in the order of their names.`);
+    return bind({ ...call("list", "keys", body.unit.options.get("hosts") ?? inventory), element: "string" });
+  }
+  const setting = /^ansible_(?:ssh_)?(user|port)$/.exec(name)?.[1];
+  if (setting === undefined) return lookupDefault(scope, name);
+  const fallback = getScalar(play.play.keywords.get(setting === "user" ? "remote_user" : "port"));
+  const own = {
+    ...bind(hcl(setting === "user" ? "string" : "number")`${inventory}[host.name][${setting}]`),
+    mayFail: true,
+  };
+  return withFallback(
+    own,
+    fallback === undefined || String(fallback).includes("{{") ? undefinedBinding : bind(literal(fallback)),
+  );
+}
+
+/** A variable that a play does not define may be an extra variable, so it becomes an input of the configuration. */
+const lookupInPlay = (scope: Scope, name: string): Binding =>
+  lookupPlayDefault(scope, name) ??
+  (name === "item" ? undefinedBinding : bindInput(getInput(scope.frame, name)));
+
+/** Returns the templates in an inventory value that could not be evaluated without the play. */
+function listUnevaluated(value: Plain | undefined): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap(listUnevaluated);
+  if (!isPlainObject(value)) return [];
+  const { conn3x_unevaluated: marker } = value;
+  return isPlainObject(marker) ? [String(marker.template)] : Object.values(value).flatMap(listUnevaluated);
+}
+
+function lookupInInventory(scope: Scope, name: string, next: (scope: Scope) => Binding): Binding | undefined {
+  const { run, play } = scope.frame;
+  const hosts = play.hostNames
+    .map((one) => run.inventory!.hosts.get(one)!)
+    .filter(({ vars }) => Object.hasOwn(vars, name));
+  if (hosts.length === 0) return undefined;
+  if (hosts.some(({ secrets }) => secrets.includes(name))) run.decisions.secret.add(name);
+  const values: Plain[] = hosts.map(({ vars }) => vars[name]!);
+  const templates = [...new Set(values.flatMap(listUnevaluated))];
+  const fromController = templates.find((text) => controllerLookup.test(text));
+  if (fromController && values.every((value) => isPlainObject(value) && "conn3x_unevaluated" in value))
+    return requireFromUser(scope, name, fromController);
+  const direct = {
+    ...index(reference("host.vars"), name),
+    ...describeValues(values),
+    nullable: values.includes(null),
+  };
+  const own = templates.length === 0 ? bind(direct) : evaluateInPlay(scope, name, templates);
+  return hosts.length === play.hostNames.length ? own : withFallback({ ...own, mayFail: true }, next(scope));
+}
+
+/** Evaluates an inventory variable that needs facts or the variables of the play. */
+function evaluateInPlay(scope: Scope, name: string, templates: readonly string[]): Binding {
+  const scans = templates.map((text) => scanJinja(scope.frame, (options) => scanString(text, options)));
+  const variables = [...new Set(scans.flatMap((scan) => scan.variables))].filter((one) => one !== name);
+  const inputs = collectJinjaInputs(
+    scope,
+    { variables, files: scans.flatMap(({ files }) => files), isComplete: true },
+    templates.join("\n"),
+    false,
+  );
+  const options = object({
+    host: selectOwnHost(scope.frame, name),
+    hosts: inputs.hosts,
+    optional: inputs.optional.length > 0 ? reference(JSON.stringify(inputs.optional)) : undefined,
+    search_path:
+      inputs.searchPath.length > 0
+        ? reference(`[${inputs.searchPath.map(({ source }) => source).join(", ")}]`)
+        : undefined,
+  });
+  return {
+    ...bind(call("any", "provider::conn3x::jinja_value", `{{ ${name} }}`, object(inputs.variables), options)),
+    mayFail: inputs.optional.length > 0,
+  };
+}
