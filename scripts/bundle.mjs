@@ -114,7 +114,7 @@ const withPluginThread = {
   },
 };
 
-/** Bundles the age library as a string, which `src/lang/decryption/age/age-thread.ts` runs in a worker thread. */
+/** Bundles the age library as a string, which `src/secrets/age/age-thread.ts` runs in a worker thread. */
 async function bundleAgeLibrary() {
   const options = bundleOptions("");
   const { outputFiles } = await build({

@@ -24,23 +24,24 @@ const layers = parseTable({
   "lang/hcl": "values diagnostics",
   "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
   "lang/jinja": "diagnostics platform/files lang/regexp",
-  "lang/decryption": "values diagnostics platform/files platform/process lang/regexp lang/hcl values/schema",
+  secrets: "values diagnostics platform/files platform/process lang/regexp lang/hcl values/schema",
   "host/shell": "values",
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
+  "secrets/vault": "values diagnostics platform/files platform/process platform/http secrets host/ssh",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
-  "host/inventory": "values diagnostics platform/files lang/decryption lang/jinja host/ssh host/login",
+  "host/inventory": "values diagnostics platform/files secrets lang/jinja host/ssh host/login",
   revision: "values values/schema diagnostics",
   resources: "values values/schema diagnostics lang/regexp host/shell host/login revision",
   compiler:
-    "values values/schema diagnostics platform/files lang/hcl lang/eval lang/decryption lang/jinja host/login host/inventory resources",
-  core: `values values/schema diagnostics platform/files platform/http lang/regexp lang/decryption host/shell host/ssh host/login revision
-    resources platform/process`,
+    "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory resources",
+  core: `values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
+    resources platform/process secrets/vault`,
   plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh host/login
     host/inventory revision core plugins`,
   engine: `values values/schema diagnostics platform/files platform/v8 platform/http platform/process lang/regexp lang/hcl lang/eval
-    host/ssh host/login host/inventory revision compiler core`,
+    host/ssh host/login host/inventory secrets/vault revision compiler core`,
   "engine/json":
     "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",
   "engine/history":
@@ -51,7 +52,7 @@ const layers = parseTable({
     lang/eval host/ssh revision compiler core provider engine engine/json`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
-  fleet: `values values/schema diagnostics platform/files platform/v8 platform/process platform/http lang/hcl lang/eval lang/decryption
+  fleet: `values values/schema diagnostics platform/files platform/v8 platform/process platform/http lang/hcl lang/eval secrets
     lang/regexp host/ssh host/login revision compiler core engine fleet/storage/drivers fleet/shard-engine engine/history`,
   migrate: `values values/schema diagnostics platform/files lang/regexp lang/hcl lang/eval lang/jinja host/shell host/inventory
     resources compiler`,
@@ -64,7 +65,7 @@ const layers = parseTable({
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/shell host/ssh
-    lang/decryption host/login host/inventory revision resources compiler core plugins provider engine engine/json
+    secrets host/login host/inventory revision resources compiler core plugins provider engine engine/json
     fleet/shard-engine engine/history analyzers fleet migrate cli/demo sdk/conformance`,
 });
 
@@ -79,7 +80,7 @@ const layersWithIndex = [
   "fleet",
   "host/login",
   "host/ssh",
-  "lang/decryption",
+  "secrets",
   "lang/jinja",
 ];
 

@@ -2,8 +2,8 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { decodeSourceFile, unreadableFileError } from "../../diagnostics/source-bytes.ts";
-import { isSopsText } from "../../lang/decryption/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
+import { isSopsText } from "../../secrets/index.ts";
 import { type DeclaredVariables, decryptVariables } from "./encrypted-variables.ts";
 import { type CollectedVariables, createFailedResult, parseVariables } from "./variables-syntax.ts";
 

@@ -6,10 +6,10 @@
 import type { ProviderFunction } from "../../host/inventory/provider-function.ts";
 import { providerFunctions } from "../../host/inventory/provider-functions.ts";
 import { sshBlock } from "../../host/login/index.ts";
-import { ephemeralResourceTypes } from "../../lang/decryption/index.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { driftBlock } from "../../resources/framework/settings.ts";
 import { dataSources, documentedKinds } from "../../resources/index.ts";
+import { ephemeralResourceTypes } from "../../secrets/index.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import { commandSet } from "../commands.ts";
 import { ansibleModulesPage } from "./ansible-modules-page.ts";

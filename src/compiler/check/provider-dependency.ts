@@ -4,9 +4,9 @@
  * resources and the functions that decrypt secrets are exempt, because a second provider configuration serves them.
  */
 
-import { isDecryptionFunction, isVaultedInventoryCall } from "../../lang/decryption/index.ts";
 import type { LoopVariableNames } from "../../lang/hcl/subexpressions.ts";
 import type { AttributeAccess, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isDecryptionFunction, isVaultedInventoryCall } from "../../secrets/index.ts";
 import type { EphemeralResource } from "../ephemeral-model.ts";
 import { collectEphemeralExpressions } from "../lower/expressions.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";

@@ -5,8 +5,8 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { sensitiveHostsError } from "../../host/login/index.ts";
-import { isDecryptionFunction, isVaultedInventoryCall } from "../../lang/decryption/index.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isDecryptionFunction, isVaultedInventoryCall } from "../../secrets/index.ts";
 import type { VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { memoiseLocalAnalysis } from "../hosts/local-value-analysis.ts";
 

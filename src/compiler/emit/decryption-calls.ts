@@ -3,12 +3,12 @@
  * protocol does not let a provider function mark its result, so the compiler wraps each call in `sensitive`.
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Expression, FunctionCall, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import {
   isDecryptionFunction,
   isVaultedInventoryCall,
   mentionsDecryptionFunction,
-} from "../../lang/decryption/index.ts";
-import type { Expression, FunctionCall, HclBody } from "../../lang/hcl/syntax-tree.ts";
+} from "../../secrets/index.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration } from "../model.ts";

@@ -6,8 +6,9 @@
  * rewritten call therefore requests the layout that `src/host/inventory/ansible/host-value.ts` defines, removes the mark,
  * and assembles the hosts with `sensitive` around each secret.
  */
-import { inventoryLayoutDepth, isVaultedInventoryCall } from "../../lang/decryption/index.ts";
+
 import type { Expression, FunctionCall } from "../../lang/hcl/syntax-tree.ts";
+import { inventoryLayoutDepth, isVaultedInventoryCall } from "../../secrets/index.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 
 /**

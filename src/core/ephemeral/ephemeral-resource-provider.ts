@@ -1,5 +1,7 @@
 /** @module Validates, opens and closes ephemeral resources. They run on the controller and never contact a host. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import type { SecretReading } from "../../secrets/index.ts";
 import {
   type ContentEncoding,
   DecryptionError,
@@ -7,8 +9,8 @@ import {
   decryptAnsibleVaultFile,
   decryptSopsFile,
   ephemeralResourceTypes,
-} from "../../lang/decryption/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+} from "../../secrets/index.ts";
+import type { VaultReader } from "../../secrets/vault/vault-reader.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
@@ -17,8 +19,6 @@ import { objectValue, stringValue, type Value } from "../../values/value.ts";
 import type { SecretMasker } from "../hosts/secret-masker.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { validateResource } from "../validate/validate.ts";
-import type { SecretReading } from "./secret-reading.ts";
-import type { VaultReader } from "./vault/vault-reader.ts";
 
 /** The schemas of the ephemeral resources, keyed by type name such as `conn3x_sops`. */
 export const ephemeralResourceSchemas: ReadonlyMap<string, ResourceSchema> = new Map(
@@ -62,7 +62,7 @@ export function createEphemeralResourceProvider(
   let vault: Promise<VaultReader> | undefined;
   const read = async (type: string, settings: PlainObject): Promise<SecretReading> => {
     if (type !== "conn3x_vault_secret") return decryptFile(type, settings);
-    vault ??= import("./vault/vault-reader.ts").then(({ createVaultReader }) =>
+    vault ??= import("../../secrets/vault/vault-reader.ts").then(({ createVaultReader }) =>
       createVaultReader(process.env, stopping),
     );
     return (await vault)(settings);

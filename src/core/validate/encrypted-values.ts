@@ -3,7 +3,7 @@
  * `jsondecode(file(…))`. Such a value would silently become a password. A complete sops file may be copied to a host.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isSopsText } from "../../lang/decryption/index.ts";
+import { isSopsText } from "../../secrets/index.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { isElements } from "../../values/nested-values.ts";
 import { formatPath, type Path } from "../../values/path.ts";

@@ -43,7 +43,7 @@ async function callTransit(settings: BlockArguments, operation: string, body: ob
     "",
   );
   const { findDefaultToken, resolveConnection, sendVaultRequest, describeResponse, VaultError } =
-    await import("../../core/ephemeral/vault/vault-client.ts");
+    await import("../../secrets/vault/vault-client.ts");
   try {
     const { address, environment } = selectAddress(settings);
     const connection = await resolveConnection(

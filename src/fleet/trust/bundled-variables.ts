@@ -1,8 +1,8 @@
 /** @module Converts variable values to the form in which a bundle stores them. */
 
 import type { Project, VariableInput } from "../../engine/index.ts";
-import { isSopsText } from "../../lang/decryption/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
+import { isSopsText } from "../../secrets/index.ts";
 import { containsPrivateKey } from "./private-keys.ts";
 import { TrustError } from "./trust-error.ts";
 

@@ -4,9 +4,9 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from "node:pat
 import { type Configuration, collectConfigurations, packagesDirectory } from "../../compiler/index.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { Project } from "../../engine/index.ts";
-import { isSopsText } from "../../lang/decryption/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { isInside, resolvePath } from "../../platform/files/resolve-path.ts";
+import { isSopsText } from "../../secrets/index.ts";
 import type { BundleCoverage, OmissionReason } from "./bundle-coverage.ts";
 import { type ArchiveEntry, maxBundleBytes, maxBundleEntries } from "./file-archive.ts";
 import { type IgnoreRules, ignoreFile, parseIgnoreRules } from "./ignore-rules.ts";

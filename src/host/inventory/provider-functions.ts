@@ -6,9 +6,9 @@
 
 import { homedir } from "node:os";
 import { resolve } from "node:path";
-import { DecryptionError, decryptionFunctions } from "../../lang/decryption/index.ts";
 import { JinjaError } from "../../lang/jinja/index.ts";
 import { expandHome } from "../../platform/files/expand-home.ts";
+import { DecryptionError, decryptionFunctions } from "../../secrets/index.ts";
 import { fromPlain, toPlain } from "../../values/plain-data.ts";
 import { dynamicType, stringType } from "../../values/type.ts";
 import { containsForgery, unevaluatedKey } from "../../values/unevaluated-value.ts";

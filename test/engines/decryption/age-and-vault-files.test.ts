@@ -4,7 +4,7 @@ import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
-import { decryptAgeFile, decryptAnsibleVaultFile } from "../../../src/lang/decryption/index.ts";
+import { decryptAgeFile, decryptAnsibleVaultFile } from "../../../src/secrets/index.ts";
 import { type AgeKey, createEncryptionTools, hasEncryptionTools } from "./encryption-tools.ts";
 
 const tools = createEncryptionTools();

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { decryptAnsibleVaultFile, decryptSopsFile } from "../../../src/lang/decryption/index.ts";
+import { decryptAnsibleVaultFile, decryptSopsFile } from "../../../src/secrets/index.ts";
 import { type AgeKey, createEncryptionTools, hasEncryptionTools, programs } from "./encryption-tools.ts";
 import { allEngines, openSecretSite } from "./secret-site.ts";
 

@@ -4,7 +4,7 @@ import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import fc from "fast-check";
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { decryptSopsFile } from "../../../src/lang/decryption/index.ts";
+import { decryptSopsFile } from "../../../src/secrets/index.ts";
 import { findRegisteredSecrets } from "../../../src/values/secrets/secret-registry.ts";
 import { type AgeKey, createEncryptionTools, hasEncryptionTools, programs } from "./encryption-tools.ts";
 

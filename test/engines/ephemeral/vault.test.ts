@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createVaultReader } from "../../../src/core/ephemeral/vault/vault-reader.ts";
+import { createVaultReader } from "../../../src/secrets/vault/vault-reader.ts";
 import { type PlainObject, toPlain } from "../../../src/values/plain-data.ts";
 import { bundleProgram } from "../../support/program.ts";
 import { findTestProgram } from "../programs.ts";

@@ -3,8 +3,8 @@
 import { type DiagnosticCallback, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
-import { ephemeralResourceTypes } from "../../../lang/decryption/index.ts";
 import { type Block, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
+import { ephemeralResourceTypes } from "../../../secrets/index.ts";
 import { checkSettings } from "../../check/settings.ts";
 import type { EphemeralResource } from "../../ephemeral-model.ts";
 import { findDirectDependencies } from "../../lower/dependencies.ts";

@@ -3,7 +3,7 @@
  * plugin protocol has no marks, so compiled configurations request a layout that separates the secrets instead.
  */
 
-import { inventoryLayoutDepth } from "../../../lang/decryption/index.ts";
+import { inventoryLayoutDepth } from "../../../secrets/index.ts";
 import { containsAnyMark, unmark, unmarkDeep, withMark } from "../../../values/marks.ts";
 import { memoize, memoizeByString } from "../../../values/memoize.ts";
 import { isElements } from "../../../values/nested-values.ts";

@@ -5,9 +5,9 @@
 import { readdirSync, statSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
 import { systemReason } from "../../../diagnostics/system-error.ts";
-import { isVaulted as isVaultText } from "../../../lang/decryption/index.ts";
 import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { isVaulted as isVaultText } from "../../../secrets/index.ts";
 import { inventoryErrorAt } from "../inventory-error.ts";
 import { addIniInventory } from "./ini.ts";
 import {

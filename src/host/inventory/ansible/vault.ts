@@ -1,5 +1,5 @@
 /** @module The options and errors for data in an inventory that is encrypted with Ansible Vault. */
-import { DecryptionError, decryptVault } from "../../../lang/decryption/index.ts";
+import { DecryptionError, decryptVault } from "../../../secrets/index.ts";
 import { inventoryErrorAt } from "../inventory-error.ts";
 
 export interface VaultOptions {

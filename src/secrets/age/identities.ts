@@ -1,8 +1,8 @@
 /** @module Finds age identities (private keys) in the same places as sops. See "Encrypting using age" in its README. */
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { systemErrorText } from "../../../diagnostics/system-error.ts";
-import { readLoginFileSync } from "../../../platform/files/read-regular.ts";
+import { systemErrorText } from "../../diagnostics/system-error.ts";
+import { readLoginFileSync } from "../../platform/files/read-regular.ts";
 
 export interface AgeIdentity {
   readonly key: string;

@@ -4,8 +4,8 @@
  * See "Encryption Protocol" in the README of sops.
  */
 import { createDecipheriv, createHash } from "node:crypto";
-import { BigFloat } from "../../../values/big-float.ts";
-import { compileGoRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
+import { compileGoRegExp, isGoRegExp } from "../../lang/regexp/go-regexp.ts";
+import { BigFloat } from "../../values/big-float.ts";
 import { type ContentEncoding, encodeContent } from "../content-encoding.ts";
 import { DecryptionError } from "../decryption-error.ts";
 import { getField, type SopsFile } from "./sops-file.ts";

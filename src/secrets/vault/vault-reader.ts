@@ -1,9 +1,9 @@
 /** @module Opens `conn3x_vault_secret` resources. */
-import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { createSemaphore } from "../../../host/ssh/index.ts";
-import type { PlainObject } from "../../../values/plain-data.ts";
-import { registerSecrets } from "../../../values/secrets/secret-registry.ts";
-import type { SecretReading } from "../secret-reading.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { createSemaphore } from "../../host/ssh/index.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { registerSecrets } from "../../values/secrets/secret-registry.ts";
+import type { SecretReading } from "../index.ts";
 import { readKvSecret } from "./read-kv-secret.ts";
 import { findDefaultToken, resolveConnection, type VaultServerSettings } from "./vault-connection.ts";
 import { VaultError } from "./vault-error.ts";

@@ -4,8 +4,8 @@ import { createServer, type IncomingHttpHeaders, type RequestListener } from "no
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { selfSignedCertificate } from "../../../platform/grpc/certificate.ts";
-import { type PlainObject, toPlain } from "../../../values/plain-data.ts";
+import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
+import { type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { createVaultReader } from "./vault-reader.ts";
 
 const { certificatePem, privateKeyPem } = selfSignedCertificate();

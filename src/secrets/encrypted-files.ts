@@ -8,13 +8,13 @@
 
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
-import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { expandHome } from "../../platform/files/expand-home.ts";
-import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
-import { readRegularSync } from "../../platform/files/read-regular.ts";
-import type { Plain } from "../../values/plain-data.ts";
-import { registerSecrets } from "../../values/secrets/secret-registry.ts";
-import { Unknown } from "../../values/value.ts";
+import { systemErrorSentence } from "../diagnostics/system-error.ts";
+import { expandHome } from "../platform/files/expand-home.ts";
+import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
+import { readRegularSync } from "../platform/files/read-regular.ts";
+import type { Plain } from "../values/plain-data.ts";
+import { registerSecrets } from "../values/secrets/secret-registry.ts";
+import { Unknown } from "../values/value.ts";
 import { decryptAge, describeMissingIdentity } from "./age/decrypt-age.ts";
 import { findAgeIdentities } from "./age/identities.ts";
 import { decryptVaultDocument } from "./ansible-vault.ts";

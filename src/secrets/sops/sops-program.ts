@@ -1,7 +1,7 @@
 /** @module Decrypts a file with the `sops` program, for the key types that Conn3x does not implement. */
 import { devNull } from "node:os";
-import { systemErrorText } from "../../../diagnostics/system-error.ts";
-import { isProgramMissing, mayStartPrograms, runProgramSync } from "../../../platform/process/start.ts";
+import { systemErrorText } from "../../diagnostics/system-error.ts";
+import { isProgramMissing, mayStartPrograms, runProgramSync } from "../../platform/process/start.ts";
 import { type ContentEncoding, encodeContent } from "../content-encoding.ts";
 import { DecryptionError } from "../decryption-error.ts";
 import type { SopsFormat } from "./sops-file.ts";

@@ -1,5 +1,5 @@
 /** @module Defines the declaration of an ephemeral resource type. `src/core/ephemeral` opens the resources. */
-import type { ResourceSchema } from "../../../values/schema/schema.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
 
 /** A type of `ephemeral` block. It reads a secret on the controller, and its result is never stored. */
 export interface EphemeralResourceType {

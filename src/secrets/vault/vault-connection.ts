@@ -4,13 +4,13 @@
  */
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
-import { isCheckoutUntrusted } from "../../../platform/files/file-access-boundary.ts";
-import { readRegular } from "../../../platform/files/read-regular.ts";
-import type { TlsOptions } from "../../../platform/http/http-message.ts";
-import { mayStartPrograms } from "../../../platform/process/start.ts";
-import { at } from "../../../values/path.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import { readRegular } from "../../platform/files/read-regular.ts";
+import type { TlsOptions } from "../../platform/http/http-message.ts";
+import { mayStartPrograms } from "../../platform/process/start.ts";
+import { at } from "../../values/path.ts";
 import { VaultError } from "./vault-error.ts";
 
 /** The settings of a `conn3x_vault_secret` that select the server. An omitted setting is null. */

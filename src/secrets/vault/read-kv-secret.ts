@@ -1,12 +1,12 @@
 /** @module Reads one secret from a KV version 2 secrets engine. Source: "KV secrets engine - version 2 (API)". */
-import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { impliedValue } from "../../../values/json/implied-value.ts";
-import { tryParseJson } from "../../../values/json/json-text.ts";
-import { getPath } from "../../../values/nested-values.ts";
-import { at } from "../../../values/path.ts";
-import { collectStrings, registerSecrets } from "../../../values/secrets/secret-registry.ts";
-import { stringType } from "../../../values/type.ts";
-import { mapValue, numberValue, stringValue, type Value } from "../../../values/value.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { impliedValue } from "../../values/json/implied-value.ts";
+import { tryParseJson } from "../../values/json/json-text.ts";
+import { getPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import { collectStrings, registerSecrets } from "../../values/secrets/secret-registry.ts";
+import { stringType } from "../../values/type.ts";
+import { mapValue, numberValue, stringValue, type Value } from "../../values/value.ts";
 import type { VaultConnection } from "./vault-connection.ts";
 import { VaultError } from "./vault-error.ts";
 import {

@@ -1,5 +1,5 @@
 /** @module Declares the ephemeral resources that decrypt a file on the controller. */
-import { dynamic, oneOf, string } from "../../../values/schema/schema.ts";
+import { dynamic, oneOf, string } from "../../values/schema/schema.ts";
 import { contentEncodings } from "../content-encoding.ts";
 import type { EphemeralResourceType } from "./ephemeral-resource-type.ts";
 

@@ -1,11 +1,11 @@
 /** @module Sends one request to the HTTP API of Vault or OpenBao, and reports the failures that all endpoints share. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { stripControlSequences } from "../../../diagnostics/terminal-text.ts";
-import { sendHttpRequest } from "../../../platform/http/http-client.ts";
-import { HttpError } from "../../../platform/http/http-error.ts";
-import type { HttpResponse } from "../../../platform/http/http-message.ts";
-import { findRegisteredSecrets } from "../../../values/secrets/secret-registry.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { stripControlSequences } from "../../diagnostics/terminal-text.ts";
+import { sendHttpRequest } from "../../platform/http/http-client.ts";
+import { HttpError } from "../../platform/http/http-error.ts";
+import type { HttpResponse } from "../../platform/http/http-message.ts";
+import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import type { VaultConnection } from "./vault-connection.ts";
 import { VaultError } from "./vault-error.ts";
 

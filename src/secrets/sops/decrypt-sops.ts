@@ -1,7 +1,7 @@
 /** @module Obtains the data key of a sops file, and converts the decrypted document to plain data. */
 
-import { isPlainObject, type Plain } from "../../../values/plain-data.ts";
-import { Unknown } from "../../../values/value.ts";
+import { isPlainObject, type Plain } from "../../values/plain-data.ts";
+import { Unknown } from "../../values/value.ts";
 import { decryptAge, describeMissingIdentity } from "../age/decrypt-age.ts";
 import { findAgeIdentities } from "../age/identities.ts";
 import type { ContentEncoding } from "../content-encoding.ts";

@@ -17,3 +17,4 @@ export {
 export { ephemeralResourceTypes } from "./ephemeral/ephemeral-resource-types.ts";
 export { inventoryLayoutDepth, isVaultedInventoryCall } from "./inventory-call.ts";
 export { isSopsText } from "./sops/sops-file.ts";
+export type { SecretReading } from "./ephemeral/secret-reading.ts";

@@ -1,6 +1,6 @@
 /** @module Defines the provider functions that decrypt files. Their results must be marked as sensitive. */
-import type { Plain } from "../../values/plain-data.ts";
-import { stringType } from "../../values/type.ts";
+import type { Plain } from "../values/plain-data.ts";
+import { stringType } from "../values/type.ts";
 import {
   decryptAgeFile,
   decryptAnsibleVaultFile,

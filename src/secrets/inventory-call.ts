@@ -1,5 +1,5 @@
 /** @module Recognises the calls of `ansible_inventory` that may decrypt data, which the compiler treats specially. */
-import type { Expression, FunctionCall } from "../hcl/syntax-tree.ts";
+import type { Expression, FunctionCall } from "../lang/hcl/syntax-tree.ts";
 
 /**
  * The number of levels in the result of `ansible_inventory` that can mix sensitive and other values: the hosts, a host,

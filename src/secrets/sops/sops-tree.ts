@@ -1,6 +1,6 @@
 /** @module Parses the formats of sops into one kind of tree, which keeps the order of keys because the MAC depends on it. */
-import { JsonScanner } from "../../../values/json/json-scanner.ts";
-import { JsonSyntaxError } from "../../../values/json/json-syntax-error.ts";
+import { JsonScanner } from "../../values/json/json-scanner.ts";
+import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import { DecryptionError } from "../decryption-error.ts";
 
 /** A value in a sops file. As in sops, integers (`bigint`) are distinct from floating-point numbers (`number`). */

@@ -1,7 +1,7 @@
 /** @module Logs in with AppRole or JWT. Resources with the same login share one token until the last one is closed. */
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { at } from "../../../values/path.ts";
-import { registerSecrets } from "../../../values/secrets/secret-registry.ts";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { at } from "../../values/path.ts";
+import { registerSecrets } from "../../values/secrets/secret-registry.ts";
 import type { VaultConnection } from "./vault-connection.ts";
 import { VaultError } from "./vault-error.ts";
 import { describeResponse, getMember, requestError, sendVaultRequest } from "./vault-request.ts";

@@ -1,5 +1,5 @@
 /** @module Defines the error that ends a read from Vault. */
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 
 /** An expected failure, with the diagnostic to report. */
 export class VaultError extends Error {

@@ -1,5 +1,5 @@
 /** @module Declares the ephemeral resource that reads a secret from HashiCorp Vault or OpenBao. */
-import { dynamic, number, string, stringMap } from "../../../values/schema/schema.ts";
+import { dynamic, number, string, stringMap } from "../../values/schema/schema.ts";
 import type { EphemeralResourceType } from "./ephemeral-resource-type.ts";
 
 /** Rejects `.` and `..` segments, with which a path could reach other endpoints, such as the one that returns the token. */
