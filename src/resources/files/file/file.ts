@@ -29,7 +29,6 @@ import {
   type FileFacts,
   hasDesiredHash,
   isFile,
-  isPrivateFile,
   type Operation,
   type Planned,
   type Problems,
@@ -44,7 +43,7 @@ import {
   setIdBits,
   toWriteOptions,
   type ValidateRequest,
-  warningAt,
+  warnAboutReadableSecret,
   warnOfIgnoredName,
   wholeFileRead,
 } from "../../framework/index.ts";
@@ -198,9 +197,8 @@ function warnOfAdoptedMode({
   planned,
   facts,
 }: CheckRequest<FileSettings, FileFacts | null>): readonly Diagnostic[] {
-  if (planned.secret_content === null || typeof planned.mode === "string") return [];
-  if (facts?.kind !== "file" || isPrivateFile(facts)) return [];
-  const detail =
+  if (facts?.kind !== "file" || typeof planned.mode === "string") return [];
+  const advice =
     'The file already exists, so it keeps its world-readable mode. Set "mode", for example to "0600".';
-  return [warningAt("path", "secret-in-readable-file", "Secret is written to a world-readable file", detail)];
+  return warnAboutReadableSecret(planned, planned.path, { file: facts }, advice);
 }

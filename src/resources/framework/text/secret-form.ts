@@ -10,8 +10,8 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { MaybeUnknown, Plain, PlainObject } from "../../../values/plain-data.ts";
 import type { SecretForm } from "../../../values/schema/attribute-flags.ts";
 import { bool } from "../../../values/schema/schema.ts";
+import type { PathFacts } from "../paths/path-facts.ts";
 import { warningAt } from "../setting-diagnostics.ts";
-import type { TextFile } from "./text-file.ts";
 
 /**
  * Returns the options of the write-only form of a setting. The regular setting must be in the `oneOf` group that has its
@@ -67,19 +67,22 @@ export function withholdSecrets(
   return result;
 }
 
-/** Returns a warning if a step writes a secret to a file that every user of the host can read. */
+/**
+ * Returns a warning if a step writes a secret to a file that every user of the host can read.
+ *
+ * @param existingFileAdvice the next step for the user if the file already exists
+ */
 export function warnAboutReadableSecret(
   settings: SecretFormSettings & { readonly create_mode?: MaybeUnknown<string> | null },
   path: string,
-  { file }: TextFile,
+  { file }: { readonly file?: Pick<PathFacts, "mode" | "enclosed"> | undefined },
+  existingFileAdvice = 'Restrict its mode with an earlier permissions step, for example to "0640".',
 ): readonly Diagnostic[] {
   const { create_mode: createMode } = settings;
   const mode = file?.mode ?? (typeof createMode === "string" ? Number.parseInt(createMode, 8) : 0);
   if (!usesSecretForm(settings) || (mode & 0o004) === 0 || file?.enclosed === true) return [];
   const advice =
-    file === undefined
-      ? 'Remove "create_mode", or set it to a mode such as "0640".'
-      : 'Restrict its mode with an earlier permissions step, for example to "0640".';
+    file === undefined ? 'Remove "create_mode", or set it to a mode such as "0640".' : existingFileAdvice;
   return [
     warningAt(
       "path",
