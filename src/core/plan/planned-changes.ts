@@ -5,9 +5,12 @@
 import type { PlainObject } from "../../values/plain-data.ts";
 import { DirectoryRegistry } from "../claims/directory-registry.ts";
 import { createMemberRegistry, type ListItemRegistry } from "../members/list-item-registry.ts";
+import { HostRecord } from "./host-record.ts";
 
 /** The changes that one run plans to make on each host. */
 export interface PlannedChanges {
+  /** Returns the record of a host. */
+  on(host: string): HostRecord;
   /**
    * Records that an instance will change the host.
    * @param instance a key that is unique on the host and stays the same if the instance is planned again
@@ -69,7 +72,12 @@ export function createPlannedChanges(): PlannedChanges {
     deferred.delete(host);
     for (const record of records) record();
   };
+  const hosts = new Map<string, HostRecord>();
   return {
+    on(host) {
+      if (!hosts.has(host)) hosts.set(host, new HostRecord());
+      return hosts.get(host)!;
+    },
     defer(host, record) {
       if (!deferred.has(host)) deferred.set(host, []);
       deferred.get(host)!.push(record);
