@@ -12,10 +12,9 @@ void runProviderProcess({
     const [
       { createProvider },
       { createSessionPool },
-      { withConflictChecksPerWalk },
+      { withPlanReview },
       { withSideEffectWarnings },
       { withAdoptionWarnings },
-      { guardRemovals },
       { withDeferredFacts },
       { checkEmbeddedLock, checkJournals, withConfigureDiagnostics },
       { withoutEditedFileSizes },
@@ -25,10 +24,9 @@ void runProviderProcess({
     ] = await Promise.all([
       import("../src/core/create-provider.ts"),
       import("../src/host/ssh/session-pool.ts"),
-      import("./conflict-checks.ts"),
+      import("./plan-review.ts"),
       import("./side-effect-warnings.ts"),
       import("./adoption-warnings.ts"),
-      import("./data-loss-guard.ts"),
       import("./deferred-facts.ts"),
       import("./embedded-run-guard.ts"),
       import("./edited-content.ts"),
@@ -50,7 +48,7 @@ void runProviderProcess({
         getApplyPhase: () => (phase ??= detectApplyPhase()),
       }),
     );
-    const checked = guardRemovals(withConflictChecksPerWalk(withDeferredFacts(provider)));
+    const checked = withPlanReview(withDeferredFacts(provider));
     const locked = await checkEmbeddedLock(process.env);
     const conflicts = locked.length > 0 ? locked : await checkJournals(process.env);
     const warned = withAdoptionWarnings(withSideEffectWarnings(checked));

@@ -47,39 +47,32 @@ export { describeImportIdentity } from "./import/import-resource.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
 export { upgradeState } from "./stored/upgrade-state.ts";
 
-// Detection of changes that do nothing or cannot succeed.
-export { withBlockedRemoval } from "./forecast/blocked-removals.ts";
-export { diffEditsInSequence } from "./forecast/edit-sequence.ts";
+// The checks of a whole plan.
+export { type Change, mergeRealNames } from "./review/change.ts";
+export { describeObject } from "./review/describe-object.ts";
+export { PartialView } from "./review/partial-view.ts";
+export { type PlanReview, reviewPlan } from "./review/review-plan.ts";
+export type { Verdict } from "./review/verdict.ts";
 export { amendsFile } from "./forecast/removed-prerequisites.ts";
-export { confirmForecasts } from "./forecast/planned-sequence.ts";
 
 // Detection of conflicts between instances that manage the same object.
-export { findKeptParts, type KeptParts, mayDeleteContents, withKeptParts } from "./claims/shared-parts.ts";
+export { type KeptParts, mayDeleteContents } from "./claims/shared-parts.ts";
 export { withDeliveredFiles } from "./objects/unlisted-file-conflicts.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";
 export { hasLaterEdits } from "./later-edits/conceal-edits.ts";
 export { listEditedDeliveries } from "./later-edits/plan-edits.ts";
 export { mayInvalidate } from "./plan/invalidated-steps.ts";
 export { findConflicts } from "./objects/conflict-index.ts";
-export { createConflictIndex, type ObjectConflictDetector } from "./objects/conflict-index.ts";
 export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";
 export { withProvisionalId } from "./objects/object-identity.ts";
 
 // Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete
 // data.
-export { memberNames } from "./members/track-list-items.ts";
 export { getAdoptionRole, recordedResults } from "./adoption/adoption-role.ts";
 export { adoptionKeys, plansAdoption } from "./objects/verify-adopted-object.ts";
 export { configuredWithId } from "./objects/object-claims.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss-warning.ts";
 export { hasIdentityError } from "./objects/data-loss-warning.ts";
-export {
-  findRetentions,
-  isAliasOnlyChange,
-  type ManagedObject,
-  ManagedObjectRegistry,
-  type ObjectRetentionReason,
-} from "./objects/object-claims.ts";
 export {
   isKeptOnRemoval,
   keepObject,

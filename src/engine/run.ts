@@ -9,7 +9,7 @@ import { getInventory } from "./evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
 import { checkMaintenance } from "./maintenance-warnings.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
-import { collectFileDiffs, restoreFileDiffs } from "./plan/sequenced-file-diffs.ts";
+import { collectFileDiffs, restoreFileDiffs } from "./plan/saved-file-diffs.ts";
 import type { Plan } from "./plan.ts";
 import { loadForRun, planState } from "./plan-state.ts";
 import { applyProcedure } from "./procedure/apply-procedure.ts";

@@ -139,7 +139,13 @@ export function decideDelete(prior: Value, reason: Reason): PlannedValuesAndActi
   };
 }
 
-const noChangeDecision: Decision = { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] };
+export const noChangeDecision: Decision = {
+  action: "none",
+  reasons: [],
+  edits: [],
+  drift: [],
+  requiresReplace: [],
+};
 
 function decideCreate(
   kind: PlannableResourceType,

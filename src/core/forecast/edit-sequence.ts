@@ -2,10 +2,10 @@
  * @module Computes the diffs of a file that a plan changes more than once (G3). The provider compares each edit with the
  * current file, which misses their combined effects, such as a mapping that is removed with the last of its keys.
  */
+
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
-import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
-import { type EditedFiles, getFileAfter } from "../../resources/framework/text/file-diffs.ts";
+import { getFileAfter } from "../../resources/framework/text/file-diffs.ts";
 import type { TextFile } from "../../resources/framework/text/text-file.ts";
 import { kinds } from "../../resources/index.ts";
 import { type FileDiff, hideFileDiff } from "../../revision/file-diff.ts";
@@ -17,25 +17,17 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSettingsForCreate } from "../adoption/ignored-settings.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
-import { isKeptOnRemoval, type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
+import { isKeptOnRemoval, removesObject } from "../objects/object-removal.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
+import type { Change } from "../review/change.ts";
+import type { Verdict } from "../review/verdict.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { getFootprint } from "./footprint.ts";
 import { isOrphanedEdit } from "./removed-prerequisites.ts";
 
-/** A planned change of a step that edits part of a file. Its values must not have sensitivity marks. */
-export interface EditChange extends PlannedObjectChange {
-  /** See `PlanResponse.currentFiles`. */
-  readonly currentFiles: EditedFiles;
-  /** See `PlanResponse.addSecrets`. */
-  readonly addSecrets?: ((planned: PlainObject) => PlainObject) | undefined;
-  /** The private data of the stored object. */
-  readonly priorPrivate: Uint8Array;
-  /** Whether an update leaves its previous object to another step. */
-  readonly leavesPrior: boolean;
-  readonly realNames?: RealNames | undefined;
-}
+/** Checks whether an update leaves its previous object to another step. */
+const leavesPrior = ({ keptParts }: Verdict): boolean => keptParts?.shared.isWhole === true;
 
 /** The half of a change that edits a file: either the removal of the old part or the write of the new one. */
 interface Edit<C> {
@@ -50,20 +42,21 @@ interface Edit<C> {
 }
 
 /**
- * Applies the edits of each file to a copy of its content, in the order of the apply.
+ * Applies the edits of each file to a copy of its content, in the order of the apply. This needs the private data,
+ * which external engines do not reveal.
  *
  * @param changes the deletions, followed by the other changes in dependency order, with shared objects marked as kept
  * @returns the diffs of the changes that share their file with another edit, or leave their previous part to another step
  */
-export function diffEditsInSequence<C extends EditChange>(
+export function diffEditsInSequence<C extends Change & Verdict>(
   changes: readonly C[],
 ): ReadonlyMap<C, readonly FileDiff[]> {
   if (isCheckoutUntrusted()) return new Map();
-  const edits = listEdits(changes);
+  const edits = listEdits(changes.filter(({ currentFiles, priorPrivate }) => currentFiles && priorPrivate));
   const byFile = groupBy(edits, ({ file }) => file);
   const diffs = new Map<C, FileDiff[]>();
   for (const { change, file } of edits)
-    if (change.leavesPrior || byFile.get(file)!.length > 1) diffs.set(change, []);
+    if (leavesPrior(change) || byFile.get(file)!.length > 1) diffs.set(change, []);
   const [edited, privateFiles] = [new Map<string, TextFile>(), new Set<string>()];
   for (const { change, isRemoval, kind, object, file, current, getOperations } of edits) {
     if (!diffs.has(change)) continue;
@@ -84,7 +77,7 @@ export function diffEditsInSequence<C extends EditChange>(
 }
 
 /** Lists the edits in the order of the apply (rule X7). */
-function listEdits<C extends EditChange>(changes: readonly C[]): readonly Edit<C>[] {
+function listEdits<C extends Change & Verdict>(changes: readonly C[]): readonly Edit<C>[] {
   const withAction = (action: string) => changes.filter(({ decision }) => decision.action === action);
   const replaced = withAction("replace").toReversed();
   return [
@@ -100,17 +93,17 @@ function listEdits<C extends EditChange>(changes: readonly C[]): readonly Edit<C
 }
 
 /** Checks whether the old part of a file stays. The provider plans a forced replacement as a create, without `keeps`. */
-function keepsOldPart({ type, decision, before, priorPrivate }: EditChange): boolean {
+function keepsOldPart({ type, decision, before, priorPrivate }: Change): boolean {
   if (decision.keeps !== undefined) return true;
   const isForced = decision.action === "replace" && decision.requiresReplace.length === 0;
-  return isForced && !isOrphanedEdit(decision) && isKeptOnRemoval(type, before, priorPrivate);
+  return isForced && !isOrphanedEdit(decision) && isKeptOnRemoval(type, before, priorPrivate!);
 }
 
-function toRemoval<C extends EditChange>(change: C): readonly Edit<C>[] {
+function toRemoval<C extends Change & Verdict>(change: C): readonly Edit<C>[] {
   if (keepsOldPart(change)) return [];
   return locateEdit(change, change.before).map((edit) => {
     const { kind } = edit;
-    const data = decodePrivate(kind.schema, change.priorPrivate);
+    const data = decodePrivate(kind.schema, change.priorPrivate!);
     return {
       ...edit,
       isRemoval: true,
@@ -125,9 +118,9 @@ function toRemoval<C extends EditChange>(change: C): readonly Edit<C>[] {
   });
 }
 
-function toWrite<C extends EditChange>(change: C): readonly Edit<C>[] {
-  const { decision, before, after, leavesPrior } = change;
-  const hasPrior = decision.action === "update" && !wasSkipped(getFields(before)) && !leavesPrior;
+function toWrite<C extends Change & Verdict>(change: C): readonly Edit<C>[] {
+  const { decision, before, after } = change;
+  const hasPrior = decision.action === "update" && !wasSkipped(getFields(before)) && !leavesPrior(change);
   const isNew = decision.action === "create" || wasSkipped(getFields(before));
   return locateEdit(change, after).map((edit) => ({
     ...edit,
@@ -142,13 +135,13 @@ function toWrite<C extends EditChange>(change: C): readonly Edit<C>[] {
 }
 
 /** Finds the file that a stored or planned object edits. The list is empty if the plan has not read that file. */
-function locateEdit<C extends EditChange>(change: C, value: Value) {
+function locateEdit<C extends Change & Verdict>(change: C, value: Value) {
   const kind = kinds.get(change.type);
   if (kind?.role !== "step" || kind.fileEdit === undefined || kind.diffFiles === undefined) return [];
   if (isNull(value) || wasSkipped(getFields(value))) return [];
   const object = plainObject(value);
   const path = kind.fileEdit.getPath(object);
-  const current = change.currentFiles[path];
+  const current = change.currentFiles![path];
   const { host } = getFootprint(change.type, value, undefined);
   if (current === undefined || host === undefined) return [];
   const file = `${removeExtraSlashes(change.realNames?.[path] ?? path)} ${host}`;

@@ -5,9 +5,10 @@ import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue, Unknown } from "../../values/value.ts";
 import type { DeferredError } from "../provider.ts";
-import { confirmForecasts, type SequencedChange } from "./planned-sequence.ts";
+import type { Change } from "../review/change.ts";
+import { confirmForecasts } from "./planned-sequence.ts";
 
-function planChange(action: "create" | "delete", kind: string, settings: PlainObject): SequencedChange {
+function planChange(action: "create" | "delete", kind: string, settings: PlainObject): Change {
   const type = `conn3x_${kind}`;
   const object = fromPlain(
     { ssh: { address: "10.0.0.1" }, id: settings.path!, revision: new Unknown(), ...settings },
@@ -16,11 +17,21 @@ function planChange(action: "create" | "delete", kind: string, settings: PlainOb
   const [before, after] =
     action === "create" ? [nullValue(object.type), object] : [object, nullValue(object.type)];
   const decision = { action, reasons: [], edits: [], drift: [], requiresReplace: [] };
-  return { type, resource: `${type} ${action} ${settings.path}`, predecessors: [], decision, before, after };
+  const resource = `${type} ${action} ${settings.path}`;
+  return {
+    type,
+    resource,
+    subject: { address: resource },
+    marks: [],
+    predecessors: [],
+    decision,
+    before,
+    after,
+  };
 }
 
 /** Checks whether the plan reports a deferred error of a step for `/srv/app/tool` that follows the given change. */
-function failsAfter(earlier: SequencedChange, deferred: Omit<DeferredError, "error">): boolean {
+function failsAfter(earlier: Change, deferred: Omit<DeferredError, "error">): boolean {
   const step = {
     ...planChange("create", "capabilities", { path: "/srv/app/tool", capabilities: ["cap_chown"] }),
     predecessors: [earlier.resource],
@@ -57,7 +68,7 @@ test.each([
 
 test("rejects the removal of a file that an unchanged step needs, unless another step creates it", () => {
   const planned = planChange("create", "permissions", { path: "/srv/app/a", mode: "0600" });
-  const step: SequencedChange = {
+  const step: Change = {
     ...planned,
     before: planned.after,
     decision: { ...planned.decision, action: "none" },
@@ -105,8 +116,8 @@ test.each([
 const checkout = { path: "/srv/app", url: "/srv/origin" };
 
 /** Checks whether the plan reports a deferred error of a checkout that follows the given change. */
-function rejectsCheckoutAfter(earlier: SequencedChange, code: string): boolean {
-  const step: SequencedChange = {
+function rejectsCheckoutAfter(earlier: Change, code: string): boolean {
+  const step: Change = {
     ...planChange("create", "git", checkout),
     deferredErrors: [{ error: errorDiagnostic(code, "", ""), cause: { type: "paths" } }],
   };
@@ -160,7 +171,7 @@ test.for([
 });
 
 /** Plans the creation of a step for a package, whose change involves the given other packages. */
-function planPackage(kind: string, name: string, involvedPackages?: readonly string[]): SequencedChange {
+function planPackage(kind: string, name: string, involvedPackages?: readonly string[]): Change {
   const change = planChange("create", kind, { id: name, name });
   return {
     ...change,
@@ -169,7 +180,7 @@ function planPackage(kind: string, name: string, involvedPackages?: readonly str
   };
 }
 
-test.each<[string, boolean, SequencedChange]>([
+test.each<[string, boolean, Change]>([
   ["an unrelated package", false, planPackage("package", "tree", ["libc6"])],
   ["a package that installs it", true, planPackage("package", "demo", ["lib:amd64"])],
   ["a package whose dry run failed", true, planPackage("package", "demo")],
@@ -207,7 +218,7 @@ test.each([
   "keeps a disabled directory unless an earlier step can empty it: %s %j %s",
   (kind, settings, position, isKept) => {
     const planned = planChange("delete", "directory", { path: "/srv/app" });
-    const directory: SequencedChange = {
+    const directory: Change = {
       ...planned,
       after: planChange("create", "directory", { path: "/srv/app", when: false, skipped: true }).after,
       decision: { ...planned.decision, action: "update", removalObstacles: ["/srv/app/x"] },
@@ -222,7 +233,7 @@ test.each([
 
 const disabledRepository = planChange("create", "repository", { id: "one", enabled: false });
 
-test.each<[string, boolean, SequencedChange]>([
+test.each<[string, boolean, Change]>([
   ["the absent package", true, planPackage("package", "lib")],
   ["an unrelated file", true, planChange("create", "file", { path: "/srv/x" })],
   ["a disabled repository", true, disabledRepository],
@@ -240,7 +251,7 @@ test.each<[string, boolean, SequencedChange]>([
   ["a command", false, planChange("create", "command", { id: "command", run: "true" })],
 ])("reports an absent dependency after a change to %s: %s", (_, fails, earlier) => {
   const error = errorDiagnostic("absent-package-required", "Dependency is declared absent", "");
-  const step: SequencedChange = {
+  const step: Change = {
     ...planPackage("package", "demo", ["lib"]),
     predecessors: [earlier.resource],
     deferredErrors: [{ error, cause: { type: "repositories" } }],

@@ -2,8 +2,8 @@
  * @module Checks the forecasts of the individual steps against the changes that precede them in the apply (rule P6).
  * The provider cannot do this, because it plans the instances concurrently and does not know their order.
  */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -12,7 +12,8 @@ import { groupBy } from "../../values/group-by.ts";
 import { withAncestors } from "../../values/host-path.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
-import type { DeferredError, ProblemCause } from "../provider.ts";
+import type { ProblemCause } from "../provider.ts";
+import type { Change } from "../review/change.ts";
 import { findBlockedRemovals } from "./blocked-removals.ts";
 import {
   type Footprint,
@@ -26,17 +27,6 @@ import { announcesFailure } from "./forecast-apply.ts";
 import { amendsFile, createPrerequisiteCheck } from "./removed-prerequisites.ts";
 import { asConsequence, makesPathUntrusted } from "./untrusted-paths.ts";
 
-/** A planned change and its position in the apply. Its values must not have sensitivity marks. */
-export interface SequencedChange extends PlannedObjectChange {
-  /** The address of the resource, without an instance key. */
-  readonly resource: string;
-  /** The addresses of all resources that are applied before this one, or undefined if they are not known. */
-  readonly predecessors: readonly string[] | undefined;
-  readonly realNames?: RealNames | undefined;
-  readonly deferredErrors?: readonly DeferredError[] | undefined;
-  readonly removalErrors?: readonly Diagnostic[] | undefined;
-}
-
 /** The forecasts that no earlier change can invalidate. */
 export interface ConfirmedForecasts<C> {
   /** The changes that perform no operation on their host. */
@@ -48,7 +38,7 @@ export interface ConfirmedForecasts<C> {
 }
 
 /** The half of a change that modifies a host: either the removal of the old object or the apply of the new one. */
-interface Modification<C = SequencedChange> {
+interface Modification<C = Change> {
   readonly change: C;
   readonly isRemoval: boolean;
   readonly footprint: Footprint;
@@ -60,7 +50,7 @@ interface Modification<C = SequencedChange> {
  * @param changes all planned changes in dependency order, with shared objects already marked as kept. The list
  *   also has the unchanged instances of the types that {@link amendsFile} selects.
  */
-export function confirmForecasts<C extends SequencedChange>(changes: readonly C[]): ConfirmedForecasts<C> {
+export function confirmForecasts<C extends Change>(changes: readonly C[]): ConfirmedForecasts<C> {
   const [idle, failing] = [new Set<C>(), new Map<C, readonly Diagnostic[]>()];
   const isOpen = (change: C) =>
     (!deletesObject(change) && mayApplyNothing(change)) ||
@@ -104,7 +94,7 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
   return { idle, failing, blocked };
 }
 
-function confirmApplyErrors(change: SequencedChange, modifications: Modifications): readonly Diagnostic[] {
+function confirmApplyErrors(change: Change, modifications: Modifications): readonly Diagnostic[] {
   if (change.deferredErrors === undefined) return [];
   const own = toModification(change, false);
   return change.deferredErrors.flatMap(({ error, cause, ifUntrusted, ifUsed }) => {
@@ -117,10 +107,7 @@ function confirmApplyErrors(change: SequencedChange, modifications: Modification
   });
 }
 
-const confirmRemovalErrors = (
-  change: SequencedChange,
-  modifications: Modifications,
-): readonly Diagnostic[] =>
+const confirmRemovalErrors = (change: Change, modifications: Modifications): readonly Diagnostic[] =>
   change.removalErrors === undefined ||
   !deletesObject(change) ||
   modifications.mayPrecedeRemoval(toModification(change, true))
@@ -128,13 +115,13 @@ const confirmRemovalErrors = (
     : change.removalErrors;
 
 /** Checks whether an old object is deleted before the creates and updates of the run. */
-const isDeletedFirst = ({ decision: { action, createFirst, reasons } }: SequencedChange): boolean =>
+const isDeletedFirst = ({ decision: { action, createFirst, reasons } }: Change): boolean =>
   action === "replace"
     ? createFirst !== true
     : action === "delete" && !reasons.some(({ kind }) => kind === "deposed");
 
 /** Returns the updates that have nothing left to do after the removals, such as a purge of the file of a removed step. */
-function findPreemptedUpdates<C extends SequencedChange>(
+function findPreemptedUpdates<C extends Change>(
   changes: readonly C[],
   removals: readonly Modification[],
 ): readonly C[] {
@@ -153,7 +140,7 @@ function findPreemptedUpdates<C extends SequencedChange>(
 }
 
 /** Returns an error for each step that needs a file which one of the removals deletes. */
-function findRemovedPrerequisites<C extends SequencedChange>(
+function findRemovedPrerequisites<C extends Change>(
   changes: readonly C[],
   removals: readonly Modification[],
   applied: AppliedObjects,
@@ -173,31 +160,30 @@ function findRemovedPrerequisites<C extends SequencedChange>(
 }
 
 /** Checks whether a change removes an object, runs an action or has operations on the host as it is now. */
-export function mayModifyHost(planned: PlannedObjectChange): boolean {
-  const change = { ...planned, resource: "", predecessors: undefined };
+export function mayModifyHost(change: PlannedObjectChange): boolean {
   return deletesObject(change) || (appliesObject(change) && change.decision.needsNoOperation !== true);
 }
 
-const isAction = ({ type }: SequencedChange): boolean => kinds.get(type)?.role === "action";
+const isAction = ({ type }: PlannedObjectChange): boolean => kinds.get(type)?.role === "action";
 
-const deletesObject = (change: SequencedChange): boolean =>
+const deletesObject = (change: PlannedObjectChange): boolean =>
   removesObject(change) !== "no" &&
   !isAction(change) &&
   change.decision.keeps === undefined &&
   change.decision.removesNothing !== true;
 
-const isCertainlyRecorded = ({ adoption }: SequencedChange["decision"]): boolean =>
+const isCertainlyRecorded = ({ adoption }: Change["decision"]): boolean =>
   adoption?.outcome === "recorded" && adoption.unless === undefined;
 
 /** Checks whether a change creates or updates an object, or runs an action. */
-function appliesObject(change: SequencedChange): boolean {
+function appliesObject(change: PlannedObjectChange): boolean {
   const { decision, after } = change;
   if (decision.action === "none" || isNull(after) || isCertainlyRecorded(decision)) return false;
   return wasSkipped(getFields(after)) ? decision.runs === true : renewsRevision(change);
 }
 
 /** Checks whether the plan gives an instance a new revision. A resource of another provider always counts. */
-function renewsRevision({ after }: SequencedChange): boolean {
+function renewsRevision({ after }: PlannedObjectChange): boolean {
   const revision = getFields(after)?.get("revision");
   return revision === undefined || isUnknown(revision);
 }
@@ -214,18 +200,18 @@ const overridingReasons: ReadonlySet<Reason["kind"]> = new Set([
   "requested",
 ]);
 
-const hasOverridingReason = ({ decision }: SequencedChange): boolean =>
+const hasOverridingReason = ({ decision }: Change): boolean =>
   decision.reasons.some(({ kind }) => overridingReasons.has(kind));
 
 /** Checks whether a step performs no operation on the host as it is now, apart from removing its old object. */
-function mayApplyNothing(change: SequencedChange): boolean {
+function mayApplyNothing(change: Change): boolean {
   const { action, needsNoOperation } = change.decision;
   if (action === "none" || kinds.get(change.type)?.role !== "step") return false;
   if (hasOverridingReason(change)) return false;
   return appliesObject(change) ? needsNoOperation === true : isNull(change.after) || renewsRevision(change);
 }
 
-function toModification<C extends SequencedChange>(change: C, isRemoval: boolean): Modification<C> {
+function toModification<C extends Change>(change: C, isRemoval: boolean): Modification<C> {
   const { type, before, after, realNames, decision } = change;
   if (isRemoval) return { change, isRemoval, footprint: getFootprint(type, before, realNames) };
   const footprint = getFootprint(type, after, realNames, decision.involvedPackages);
@@ -239,10 +225,10 @@ function toModification<C extends SequencedChange>(change: C, isRemoval: boolean
 
 /** The objects that a plan creates or updates, including the idle ones. They are indexed by host on first use. */
 class AppliedObjects {
-  readonly #changes: readonly SequencedChange[];
+  readonly #changes: readonly Change[];
   #byHost: ReadonlyMap<string | undefined, readonly Modification[]> | undefined;
 
-  constructor(changes: readonly SequencedChange[]) {
+  constructor(changes: readonly Change[]) {
     this.#changes = changes;
   }
 

@@ -2,6 +2,7 @@
  * @module Determines whether a planned change removes a managed object, and whether that object is deleted or left on
  * the host.
  */
+
 import { kinds } from "../../resources/index.ts";
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -9,19 +10,12 @@ import { isKeptByLiveCondition, isSkippedByCondition, wasSkipped } from "../../r
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
+import type { Change } from "../review/change.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
-/** The planned change to one resource instance, with its values before and after. */
-export interface PlannedObjectChange {
-  /** The resource type, such as `conn3x_file`. */
-  readonly type: string;
-  readonly decision: Decision;
-  /** The stored object; null for a create. */
-  readonly before: Value;
-  /** The planned object; null for a delete. */
-  readonly after: Value;
-}
+/** The part of a change that also exists in a displayed plan, where its values may have sensitivity marks. */
+export type PlannedObjectChange = Pick<Change, "type" | "decision" | "before" | "after">;
 
 /**
  * Returns whether the change removes the stored object: by a delete, by a replacement, or because `when` turns false.

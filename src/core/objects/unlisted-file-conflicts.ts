@@ -3,15 +3,19 @@
  * files, so the plan lists them on the host. If that is not possible, for example before an archive is downloaded, a
  * conflict is detected once the step reports the file as changed and is about to restore it.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint } from "../../host/login/index.ts";
+import { kinds } from "../../resources/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { getDeliveredName, getPathOccupant } from "../../values/schema/file-roles.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import type { Provider } from "../provider.ts";
+import { type Change, isCompared } from "../review/change.ts";
+import { toPlannedInstances } from "../review/instance-views.ts";
 import {
   adviseOnLaterEdit,
   getPathClaims,
@@ -34,21 +38,25 @@ import { resolvePlannedLinks } from "./planned-symlinks.ts";
  * that are both unchanged.
  */
 export async function withDeliveredFiles(
-  instances: readonly PlannedInstance[],
+  changes: readonly Change[],
   { listDeliveredFiles }: Pick<Provider, "listDeliveredFiles">,
-): Promise<readonly PlannedInstance[]> {
-  const hasRestorer = instances.some(({ type }) => getPathOccupant(type.schema)?.restores !== undefined);
-  if (listDeliveredFiles === undefined || !hasRestorer) return instances;
-  const resolved = resolvePlannedLinks(instances);
-  const contested = new Set(
+): Promise<readonly Change[]> {
+  const own = changes.filter((change) => !change.outside && isCompared(change));
+  const hasRestorer = own.some(
+    ({ type }) => getPathOccupant(kinds.get(type)!.schema)?.restores !== undefined,
+  );
+  if (listDeliveredFiles === undefined || !hasRestorer) return changes;
+  const resolved = resolvePlannedLinks(toPlannedInstances(own));
+  const restorers = new Set(
     findRivals(resolved.flatMap(getPathClaims)).map(({ restorer }) => restorer.instance),
   );
-  if (contested.size === 0) return instances;
+  if (restorers.size === 0) return changes;
+  const contested = new Set(own.filter((_, i) => restorers.has(resolved[i]!)));
   return Promise.all(
-    instances.map(async (instance, i) =>
-      contested.has(resolved[i]!)
-        ? { ...instance, deliveredFiles: await listDeliveredFiles(instance.type.name, instance.planned) }
-        : instance,
+    changes.map(async (change) =>
+      contested.has(change)
+        ? { ...change, deliveredFiles: await listDeliveredFiles(change.type, change.after) }
+        : change,
     ),
   );
 }

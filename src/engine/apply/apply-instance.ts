@@ -287,7 +287,7 @@ export function buildApplyRequest(
     ...(decision.runs && { runs: true }),
     ...(decision.adoption && { adoption: confirmAdoption(context, instance) }),
     ...(updates && context.decided.forgotten.has(objectName(instance)) && { keepsObject: true }),
-    ...(updates && { shared: context.decided.keptParts.get(objectName(instance))?.shared }),
+    ...(updates && { shared: context.decided.verdicts.get(objectName(instance))?.keptParts?.shared }),
     ...getInheritedPrivate(context, instance),
   };
 }

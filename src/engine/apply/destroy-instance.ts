@@ -64,7 +64,7 @@ export async function destroyObject(
     return;
   }
   const isForgotten = context.decided.forgotten.has(objectName(instance));
-  const shared = context.decided.keptParts.get(objectName(instance))?.shared;
+  const shared = context.decided.verdicts.get(objectName(instance))?.keptParts?.shared;
   const response = isForgotten
     ? createForgetResponse(instance)
     : await requestDelete(context, instance, shared);

@@ -4,7 +4,6 @@
  */
 
 import { mayDecryptFiles } from "../../compiler/index.ts";
-import { findConflicts, withDeliveredFiles } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
 import type { InstanceKey } from "../../values/address.ts";
@@ -19,7 +18,6 @@ import { registerConfiguredInstances } from "../select/selection.ts";
 import { resolveReplacements } from "../select/step-reference.ts";
 import { type CheckResult, groupCheckResults } from "../state/check-results.ts";
 import type { StateResource } from "../state/state.ts";
-import { compareKeys } from "../state/write-state.ts";
 import { stepAddressExample } from "../step-address.ts";
 import { BypassedInstances } from "./bypass/bypassed-instances.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "./checks/checks.ts";
@@ -96,13 +94,8 @@ export async function buildPlan(
   const ending = deletes.map(({ subject }) => subject);
   if (mode === "normal") problems.reportAll(checkMissingHosts(loaded.configuration, ending));
   const staying = [...planning.planned.values()].flat();
-  // The steps of a procedure run once and in order, so they may contradict each other.
-  const listed = loaded.configuration.procedure ? [] : await withDeliveredFiles(staying, options.provider);
   const neighbours = options.shard?.importNeighbours([...deletes, ...staying]) ?? [];
-  problems.reportAll([
-    ...findConflicts(neighbours.length === 0 ? listed : sortAsConfigured([...listed, ...neighbours], loaded)),
-    ...findDuplicateHosts(staying),
-  ]);
+  problems.reportAll(findDuplicateHosts(staying));
   const outputs = planOutputsForMode(planning, problems);
   const hostSchedules = buildHostSchedules(
     planning,
@@ -111,7 +104,7 @@ export async function buildPlan(
     selection.coverage()?.failed,
   );
   if (problems.failed) return undefined;
-  const done = assemblePlan({ ...planning, neighbours }, deletes, outputs, hostSchedules, problems);
+  const done = await assemblePlan({ ...planning, neighbours }, deletes, outputs, hostSchedules, problems);
   problems.reportAll(
     checkMissedNotifications(done.plan.changes, [
       ...pendingRemovals(planning),
@@ -129,18 +122,6 @@ export async function buildPlan(
     changes: withMaintenanceReasons(done.plan.changes),
   });
   return { ...done, plan: withChecks(plan, results, options) };
-}
-
-/** Gives the instances of several shards a common order, so that all of them report a conflict in the same words. */
-function sortAsConfigured<T extends Parameters<typeof findConflicts>[0][number]>(
-  instances: readonly T[],
-  { resources }: PlanningOptions["loaded"],
-): readonly T[] {
-  const positions = new Map([...resources.keys()].map((address, i) => [address, i]));
-  const locate = ({ loaded }: T) => positions.get(loaded?.resource.address ?? "") ?? positions.size;
-  return instances.toSorted(
-    (a, b) => locate(a) - locate(b) || compareKeys(a.subject.address, b.subject.address),
-  );
 }
 
 function pendingRemovals({
@@ -182,7 +163,7 @@ const emptyPlanResult = {
   expansions: new Map(),
   hostSchedules: new Map(),
   forgotten: new Set<string>(),
-  keptParts: new Map(),
+  verdicts: new Map(),
 } satisfies Partial<PlanningResult>;
 
 /**

@@ -1,12 +1,6 @@
 /** @module Combines the planned actions of all instances into the displayed plan and the data needed to apply it. */
 
-import {
-  type KeptParts,
-  keepObject,
-  type ObjectRetentionReason,
-  removesObject,
-  withKeptParts,
-} from "../../core/index.ts";
+import type { Verdict } from "../../core/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
@@ -17,12 +11,8 @@ import type { InstanceExpansion } from "../evaluate/resources/instance-expansion
 import { storableVariables } from "../evaluate/variables/ephemeral-values.ts";
 import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
 import { withAdoptions } from "./adoption/with-adoptions.ts";
-import { applyForecasts } from "./apply-forecasts.ts";
 import type { BypassedInstances } from "./bypass/bypassed-instances.ts";
 import { findReferencedInstances, indexByResource, withReasons } from "./change-reasons.ts";
-import { findSharedObjects, findSharedParts, toObjectChange } from "./objects/retain-shared-objects.ts";
-import { previousObjectWarning, retainedObjectWarnings } from "./objects/retained-object-warnings.ts";
-import { findUnselectedObjects } from "./objects/untargeted-step-objects.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import {
   objectName,
@@ -31,8 +21,8 @@ import {
   toPlannedChange,
 } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
+import { reviewInstances } from "./review-instances.ts";
 import { hideSensitiveFileDiffs, quotesExistingContent } from "./sensitive-file-diffs.ts";
-import { sequenceFileDiffs } from "./sequenced-file-diffs.ts";
 import type { MovedInstancesByAddress } from "./stored/moved-blocks.ts";
 import { isLeftUntouched } from "./stored/plan-deletions.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./stored/refresh.ts";
@@ -70,12 +60,12 @@ export interface PlanningResult {
    * because another instance also manages them.
    */
   readonly forgotten: ReadonlySet<string>;
-  /** The parts of their previous objects that changes must keep for other instances, by {@link objectName}. */
-  readonly keptParts: ReadonlyMap<string, KeptParts>;
+  /** The results of `reviewPlan`, by {@link objectName}. */
+  readonly verdicts: ReadonlyMap<string, Verdict>;
 }
 
 /** Builds the complete plan from the planned actions of the individual instances. */
-export function assemblePlan(
+export async function assemblePlan(
   planning: PlannerWorkingState & {
     /** The instances of other shards that may manage the same objects. */
     readonly neighbours: readonly PlannedInstance[];
@@ -84,7 +74,7 @@ export function assemblePlan(
   outputs: Plan["outputs"],
   hostSchedules: PlanningResult["hostSchedules"],
   problems: DiagnosticCollector,
-): PlanningResult {
+): Promise<PlanningResult> {
   const {
     loaded,
     mode,
@@ -103,43 +93,9 @@ export function assemblePlan(
   const own = addresses.flatMap((address) => planned.get(address) ?? []);
   const imported = addresses.flatMap((address) => planning.shard?.findImported(address) ?? []);
   const configured = withReasons(own, imported.length === 0 ? own : [...own, ...imported]);
-  const managing = planning.neighbours.length === 0 ? configured : [...configured, ...planning.neighbours];
-  const ending = [...deletions, ...configured].filter(
-    (instance) => removesObject(toObjectChange(instance)) !== "no",
-  );
-  const unselected = findUnselectedObjects(planning, [...deletions, ...configured]);
-  const shared = findSharedObjects(ending, managing, unselected);
-  const keptParts = findSharedParts([...deletions, ...configured], managing, unselected);
-  const getKeptParts = (instance: PlannedInstance) =>
-    keptParts.size === 0 ? undefined : keptParts.get(objectName(instance));
-  const adjust = (instance: PlannedInstance) => {
-    const decision = withKeptParts(instance.decision, getKeptParts(instance));
-    return decision === instance.decision ? instance : { ...instance, decision };
-  };
-  const adjusted = withAdoptions(planning, deletions, configured).map(adjust);
-  const getSuccessor = (instance: PlannedInstance) =>
-    (shared.get(objectName(instance)) ?? getKeptParts(instance))?.retainedBy;
-  const markIdle = applyForecasts(
-    [...deletions, ...adjusted],
-    shared,
-    getSuccessor,
-    problems,
-    planning.shard?.importNotifiers(adjusted),
-  );
-  const [deletes, others] = [deletions.map(markIdle).map(adjust), adjusted.map(markIdle)];
-  const staying = ending.flatMap((instance) => {
-    const retention = shared.get(objectName(instance));
-    const { subject, decision } = instance;
-    return retention === undefined
-      ? []
-      : [{ ...retention, address: subject.address, action: decision.action }];
-  });
-  // Each deletion was checked before it was known that another instance keeps its object.
-  problems.withdrawWarnings(
-    ({ code, address }) => code === "user-in-use" && staying.some((one) => one.address === address),
-  );
-  for (const warning of retainedObjectWarnings(staying)) problems.report(warning);
-  problems.reportAll(others.flatMap((one) => previousObjectWarning(one.subject.address, getKeptParts(one))));
+  const all = [...deletions, ...withAdoptions(planning, deletions, configured)];
+  const { instances, verdicts } = await reviewInstances(planning, all, planning.neighbours, problems);
+  const [deletes, others] = [instances.slice(0, deletions.length), instances.slice(deletions.length)];
   const left = deletes.filter(({ decision }) => isLeftUntouched(decision));
   const dependants = findDependantsOfReplaced(others);
   const deferredReads = reads.flatMap(({ instance, object }) =>
@@ -149,14 +105,11 @@ export function assemblePlan(
     mode,
     isPartial: selection.isPartial,
     changes: hideSensitiveFileDiffs(
-      sequenceFileDiffs(
-        [...deletes, ...others].map((instance) => keepIfShared(instance, shared)),
-        getKeptParts,
-      )
+      instances
         .map((instance) => toChange(instance, { moves, refreshed }))
         .map((change) => withDependants(change, dependants)),
       selection.coverage(),
-      [...deletes, ...others, ...planning.neighbours].flatMap(({ realNames, existing }) => [
+      [...instances, ...planning.neighbours].flatMap(({ realNames, existing }) => [
         realNames,
         existing?.realNames,
       ]),
@@ -171,7 +124,8 @@ export function assemblePlan(
     variables: storableVariables(loaded),
     planTime: loaded.planTime,
   };
-  const forgotten = new Set([...shared.keys(), ...left.map(objectName)]);
+  const retained = [...verdicts].flatMap(([name, { retention }]) => (retention ? name : []));
+  const forgotten = new Set([...retained, ...left.map(objectName)]);
   const unappliedNotifiers = others.flatMap((instance) => unapplied.notifying(instance));
   return {
     plan,
@@ -194,7 +148,7 @@ export function assemblePlan(
     expansions,
     hostSchedules,
     forgotten,
-    keptParts,
+    verdicts,
   };
 }
 
@@ -240,17 +194,6 @@ function withDependants(
 ): PlannedChange {
   const addresses = change.deposed === undefined ? dependants.get(change.address) : undefined;
   return addresses === undefined ? change : { ...change, dependants: addresses };
-}
-
-/** Adjusts a planned delete or replace so that the object stays on the host if another instance also manages it. */
-function keepIfShared(
-  instance: PlannedInstance,
-  shared: ReadonlyMap<string, ObjectRetentionReason>,
-): PlannedInstance {
-  const retention = shared.get(objectName(instance));
-  return retention === undefined
-    ? instance
-    : { ...instance, decision: keepObject(toObjectChange(instance), retention.keeps) };
 }
 
 /**

@@ -14,7 +14,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { systemErrorSentence, systemErrorText } from "../../diagnostics/system-error.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
-import type { FileDiffsByObject } from "../plan/sequenced-file-diffs.ts";
+import type { FileDiffsByObject } from "../plan/saved-file-diffs.ts";
 import type { Plan } from "../plan.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";
 import { BackendError } from "../state/state-backend.ts";

@@ -12,7 +12,7 @@ import { type EngineSessionOptions, openSession } from "../program/engine-sessio
 import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { convertEnginePlan, type PlanMetadata, readPlanJson } from "../run/plan-and-apply.ts";
 import { isEmbeddedPlan } from "../run/plan-file.ts";
-import { applyExternalForecasts } from "./apply-forecasts.ts";
+import { reviewSavedPlan } from "./review-engine-plan.ts";
 import { loadKnownConfiguration } from "./static-configuration.ts";
 
 type PlanSource = Pick<Project, "configuration" | "variables">;
@@ -83,7 +83,7 @@ function inspectPlanJson(
   const metadata: PlanMetadata = { mode: "normal", isPartial, refresh: true, diagnostics: [] };
   const log = createProviderLog();
   const { loaded } = loadKnownConfiguration(configuration, variables);
-  return { plan: applyExternalForecasts(convertEnginePlan(json, metadata, log, loaded), log, loaded).plan };
+  return { plan: reviewSavedPlan(convertEnginePlan(json, metadata, log, loaded), log, loaded) };
 }
 
 /** Adds a next step to a failure of `show -json`, because each engine can read only its own plan files. */

@@ -2,16 +2,17 @@
  * @module Serves the Conn3x provider from this process so that OpenTofu or Terraform can attach to it. This keeps SSH
  * connections open between commands, and lets Conn3x see why the provider planned each change.
  */
-import { withConflictChecks } from "../../../../provider/conflict-checks.ts";
+
 import { checkEmbeddedLock, withConfigureDiagnostics } from "../../../../provider/embedded-run-guard.ts";
 import { reattachVariable } from "../../../../provider/handshake.ts";
 import { withLocalFileChecks } from "../../../../provider/local-file-changes.ts";
 import { createLog } from "../../../../provider/log.ts";
+import { withConflictChecks } from "../../../../provider/plan-review.ts";
 import { serve } from "../../../../provider/serve.ts";
 import {
-  createConflictIndex,
   createPlannedChanges,
   createProvider,
+  PartialView,
   type Provider,
   providerSchema,
 } from "../../../core/index.ts";
@@ -103,8 +104,7 @@ export async function attachProvider(
   // Each provider connection closes when its engine command exits, but the SSH sessions must stay open.
   const shared: SessionPool = { ...sessions, close: async () => undefined };
   const plannedChanges = createPlannedChanges();
-  const held = createConflictIndex();
-  let checksConflicts = false;
+  let applyView: PartialView | undefined;
   let appliedPlanFile: string | undefined;
   const open = (): Provider => {
     const created = createProvider({
@@ -116,7 +116,7 @@ export async function attachProvider(
       getApplyPhase: () => (appliedPlanFile === undefined ? "no" : "yes"),
     });
     const checked = withLocalFileChecks(created, async () => appliedPlanFile);
-    const provider = withConflictChecks(checked, held, () => checksConflicts);
+    const provider = withConflictChecks(checked, () => applyView);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };
   const closing = new AbortController();
@@ -160,7 +160,7 @@ export async function attachProvider(
         }
       },
       checkConflictsDuringApply() {
-        checksConflicts = log.hasUnknown();
+        if (log.hasUnknown()) applyView ??= new PartialView();
       },
       async whileApplying(planFile, work) {
         appliedPlanFile = planFile;

@@ -21,9 +21,7 @@ import type { RunAwaitingApply } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
 import { selectedWorkspace } from "../../state/backend/workspace.ts";
-import { applyExternalForecasts } from "../plan/apply-forecasts.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
-import { findPlanConflicts } from "../plan/plan-conflicts.ts";
 import { loadEngineInventory } from "../plan/resolve-host-groups.ts";
 import {
   checkUnselectedRemovals,
@@ -31,7 +29,7 @@ import {
   type ResolvedTargetSelection,
   resolveSelection,
 } from "../plan/resolve-selection.ts";
-import { keepSharedObjects } from "../plan/retain-shared-objects.ts";
+import { reviewEnginePlan } from "../plan/review-engine-plan.ts";
 import { lazyKnownConfiguration, type StaticallyKnownConfiguration } from "../plan/static-configuration.ts";
 import { checkPlanWithinSelection } from "../plan/targets.ts";
 import { withAdoptions } from "../plan/with-adoptions.ts";
@@ -186,23 +184,23 @@ async function checkAndNarrowPlan(
   const stored = changes.filter(({ before }) => !isNull(before)).map(({ address }) => address);
   const refusals = [
     ...(fullPlan.mode === "normal" ? checkMissingHosts(options.configuration, fullPlan.changes) : []),
-    ...(await findPlanConflicts(changes, log, loaded)),
     ...checkUnselectedRemovals(fullPlan, everything),
     ...checkReplaceAddresses(options.replace ?? [], stored),
   ];
   if (hasErrors(refusals)) return { refusals };
   const selected = new Set(fullPlan.changes.map(({ address }) => address));
   const excluded = everything?.changes.filter(({ address }) => !selected.has(address));
-  const shared = keepRetainedObjects(keepSharedObjects({ ...fullPlan, changes }, log, excluded), loaded, log);
+  const retained = keepRetainedObjects({ ...fullPlan, changes }, loaded, log);
   const reachable = options.refresh
-    ? handleGoneHosts(shared, loaded, log, (change) => isHostListed(loaded, change))
-    : shared;
-  const { plan: whole, errors } = applyExternalForecasts(
+    ? handleGoneHosts(retained, loaded, log, (change) => isHostListed(loaded, change))
+    : retained;
+  const { plan: whole, errors } = await reviewEnginePlan(
     options.adopts ? withAdoptions(reachable, known, log) : reachable,
     log,
     loaded,
+    excluded,
   );
-  if (errors.length > 0) return { refusals: mergeErrorsAcrossHosts(errors) };
+  if (errors.length > 0) return { refusals: errors };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
   return {
     plan: {

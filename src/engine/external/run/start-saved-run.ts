@@ -7,8 +7,7 @@ import type { RunAwaitingApply } from "../../run.ts";
 import { stalePlanError } from "../../saved/provider-recording.ts";
 import { pluginChecksums, workspaceMismatchError } from "../../saved/saved-plan.ts";
 import { selectedWorkspace } from "../../state/backend/workspace.ts";
-import { applyExternalForecasts } from "../plan/apply-forecasts.ts";
-import { keepSharedObjects } from "../plan/retain-shared-objects.ts";
+import { reviewEnginePlan, reviewSavedPlan } from "../plan/review-engine-plan.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import { withAdoptions } from "../plan/with-adoptions.ts";
 import { openSession } from "../program/engine-session.ts";
@@ -58,13 +57,10 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     const saved = await withConfiguredDrift(convertEnginePlan(json, known, log, loaded), loaded);
     // Encrypted plans and plans from plain `tofu plan` have no Conn3x metadata. For them, work out again which objects
     // must not be deleted because another instance still manages them.
-    const kept =
-      facts === undefined ? keepRetainedObjects(keepSharedObjects(saved, log), loaded, log) : saved;
-    const { plan } = applyExternalForecasts(
-      facts?.adopts ? withAdoptions(kept, configured, log) : kept,
-      log,
-      loaded,
-    );
+    const plan =
+      facts === undefined
+        ? (await reviewEnginePlan(keepRetainedObjects(saved, loaded, log), log, loaded)).plan
+        : reviewSavedPlan(facts.adopts ? withAdoptions(saved, configured, log) : saved, log, loaded);
     return createSinglePassRun(session, options, path, plan, loaded);
   });
 }

@@ -4,7 +4,7 @@
  */
 
 import { splitResourceName } from "../../../compiler/index.ts";
-import type { KeptParts } from "../../../core/index.ts";
+import type { KeptParts, PlanReview } from "../../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { type InstanceAddress, parseAddress, splitHostKey, withKey } from "../../../values/address.ts";
@@ -18,7 +18,7 @@ import { instanceLocation } from "../instance-diagnostics.ts";
  * An object, such as a file, that is not deleted because a second instance also manages it. It includes the addresses
  * of both instances.
  */
-export interface RetainedObject {
+interface RetainedObject {
   readonly address: string;
   readonly retainedBy: string;
   readonly keeps?: KeepOnHostReason;
@@ -27,6 +27,19 @@ export interface RetainedObject {
    * by its `when` condition.
    */
   readonly action?: InstancePlanAction;
+}
+
+/** Returns the warnings about the objects that a review leaves to other instances. */
+export function describeRetentions({ verdicts }: PlanReview): readonly Diagnostic[] {
+  const retained = [...verdicts].flatMap(([{ subject, decision }, { retention }]) =>
+    retention === undefined ? [] : { ...retention, address: subject.address, action: decision.action },
+  );
+  return [
+    ...retainedObjectWarnings(retained),
+    ...[...verdicts].flatMap(([{ subject }, { keptParts }]) =>
+      previousObjectWarning(subject.address, keptParts),
+    ),
+  ];
 }
 
 /**
@@ -42,7 +55,7 @@ export function retainedObjectWarnings(retained: readonly RetainedObject[]): rea
 }
 
 /** Returns a warning if an update moves a step to another object and leaves the previous one to another step. */
-export const previousObjectWarning = (address: string, kept: KeptParts | undefined): readonly Diagnostic[] =>
+const previousObjectWarning = (address: string, kept: KeptParts | undefined): readonly Diagnostic[] =>
   kept?.retainedBy === undefined
     ? []
     : [

@@ -2,13 +2,13 @@
  * @module Finds the objects managed by steps that a targeted run excludes. If a targeted step that manages the same
  * object is deleted, the object and its data must be preserved.
  */
-import { configuredWithId, type ManagedObject, mayDeleteContents } from "../../../core/index.ts";
+
+import { type Change, configuredWithId, mayDeleteContents } from "../../../core/index.ts";
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { isNull } from "../../../values/value.ts";
+import { noChangeDecision } from "../../../revision/decide-instance-action.ts";
+import { isNull, type Value } from "../../../values/value.ts";
 import { evaluateInstanceConfig } from "../instance-config.ts";
-import type { PlannedInstance } from "../planned-instance.ts";
 import type { PlannerWorkingState } from "../planning-state.ts";
-import { toObjectChange } from "./retain-shared-objects.ts";
 
 /**
  * Registers the instances that a targeted run excludes with the provider, so that the targeted steps do not delete keys
@@ -32,17 +32,19 @@ export function recordUnselected({ selection, refreshed, provider }: PlannerWork
  */
 export function findUnselectedObjects(
   { mode, selection, refreshed, unapplied, planned, scopes, bypassed, expansions }: PlannerWorkingState,
-  changes: readonly PlannedInstance[],
-): readonly ManagedObject[] {
+  changes: readonly Change[],
+): readonly Change[] {
   if (!selection.isPartial) return [];
-  const deleting = changes.filter((instance) => mayDeleteContents(toObjectChange(instance)));
+  const deleting = changes.filter(mayDeleteContents);
   if (deleting.length === 0) return [];
-  const types = new Set(deleting.map(({ type }) => type.name));
+  const types = new Set(deleting.map(({ type }) => type));
   if (mode === "destroy")
     return [...refreshed.values()]
       .flatMap((instances) => [...instances.values()])
       .filter(({ object, resource, subject }) => !isNull(object) && !selection.includes(resource, subject))
-      .map(({ type, object, subject: { address, host } }) => ({ type, planned: object, address, host }));
+      .map(({ type, object, subject, resource }) =>
+        toUnselected({ type: type.name, subject, resource }, object),
+      );
   const stored = [...planned.values()]
     .flat()
     .filter(({ resource, subject }) => !selection.includes(resource, subject))
@@ -50,7 +52,7 @@ export function findUnselectedObjects(
   // A bypassed host may be configured with the address of a selected one, for example after it was renamed.
   return [...unapplied.all(), ...stored, ...bypassed.listConfigured(types, expansions)].flatMap(
     (instance) => {
-      const { type } = instance.loaded;
+      const { type, resource } = instance.loaded;
       // Ignore evaluation errors, because this instance is not targeted by the current run.
       const configured = evaluateInstanceConfig(
         instance,
@@ -59,8 +61,18 @@ export function findUnselectedObjects(
         (diagnostics) => !hasErrors(diagnostics),
       );
       const object = configured && configuredWithId(type.name, configured.config);
-      const { address, host } = instance.subject;
-      return object === undefined ? [] : [{ type, planned: object, address, host }];
+      return object === undefined
+        ? []
+        : toUnselected({ type: type.name, subject: instance.subject, resource: resource.address }, object);
     },
   );
 }
+
+const toUnselected = (instance: Pick<Change, "type" | "subject" | "resource">, object: Value): Change => ({
+  ...instance,
+  outside: "unselected",
+  decision: noChangeDecision,
+  before: object,
+  after: object,
+  marks: [],
+});

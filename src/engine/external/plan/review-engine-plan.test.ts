@@ -7,7 +7,7 @@ import { nullValue, type Value } from "../../../values/value.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
-import { keepSharedObjects } from "./retain-shared-objects.ts";
+import { reviewEnginePlan } from "./review-engine-plan.ts";
 
 const type = schemaType(providerSchema.resources.get("conn3x_file")!);
 const file = (path: string, address = "192.0.2.1") => fromPlain({ path, id: path, ssh: { address } }, type);
@@ -18,10 +18,10 @@ const change = (step: string, action: InstancePlanAction, before: Value, after: 
   after,
 });
 
-function planRetention(...changes: readonly PlannedChange[]) {
+async function planRetention(...changes: readonly PlannedChange[]) {
   const toKeep: string[] = [];
   const log = { ...createProviderLog(), keep: (of: string) => void toKeep.push(of) };
-  const plan = keepSharedObjects(fakePlan(changes), log);
+  const { plan } = await reviewEnginePlan(fakePlan(changes), log, { resources: new Map() });
   return {
     keeps: plan.changes.map(({ decision }) => decision.keeps),
     reported: plan.diagnostics.map(({ summary, address }) => [summary, address]),
@@ -29,10 +29,13 @@ function planRetention(...changes: readonly PlannedChange[]) {
   };
 }
 
-test("keeps a deleted object and reports it if another address creates or still manages the same object", () => {
+test("keeps a deleted object and reports it if another address creates or still manages the same object", async () => {
   for (const action of ["create", "none"] as const)
     expect(
-      planRetention(change("old", "delete", file("/a"), none), change("young", action, none, file("/a"))),
+      await planRetention(
+        change("old", "delete", file("/a"), none),
+        change("young", action, none, file("/a")),
+      ),
     ).toEqual({
       keeps: ["shared", undefined],
       reported: [["Object will not be deleted from the host", 'conn3x_file.web__old["web1"]']],
@@ -40,8 +43,8 @@ test("keeps a deleted object and reports it if another address creates or still 
     });
 });
 
-test("keeps the old object of a replacement if another address manages it", () => {
-  const { keeps } = planRetention(
+test("keeps the old object of a replacement if another address manages it", async () => {
+  const { keeps } = await planRetention(
     change("moves", "replace", file("/a"), file("/b")),
     change("comes", "create", none, file("/a")),
   );
@@ -51,15 +54,21 @@ test("keeps the old object of a replacement if another address manages it", () =
 test.each([
   ["a different path", file("/b")],
   ["a different host", file("/a", "192.0.2.2")],
-])("treats an object with %s as a separate object", (_, other) => {
+])("treats an object with %s as a separate object", async (_, other) => {
   expect(
-    planRetention(change("old", "delete", file("/a"), none), change("young", "create", none, other)).keeps,
+    (await planRetention(change("old", "delete", file("/a"), none), change("young", "create", none, other)))
+      .keeps,
   ).toEqual([undefined, undefined]);
 });
 
-test("does not keep an object for its own replacement, or if both of its addresses are deleted", () => {
-  expect(planRetention(change("one", "replace", file("/a"), file("/a"))).keeps).toEqual([undefined]);
+test("does not keep an object for its own replacement, or if both of its addresses are deleted", async () => {
+  expect((await planRetention(change("one", "replace", file("/a"), file("/a")))).keeps).toEqual([undefined]);
   expect(
-    planRetention(change("one", "delete", file("/a"), none), change("two", "delete", file("/a"), none)).keeps,
+    (
+      await planRetention(
+        change("one", "delete", file("/a"), none),
+        change("two", "delete", file("/a"), none),
+      )
+    ).keeps,
   ).toEqual([undefined, undefined]);
 });

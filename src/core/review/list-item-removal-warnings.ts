@@ -1,14 +1,10 @@
-/**
- * @module Warns if one resource removes a list entry, such as an authorized key, that another resource still declares.
- * When users run OpenTofu or Terraform directly, the provider cannot preserve the entry, because it is not called for
- * unchanged resources during the apply.
- */
-import { memberNames, type PlannedObjectChange } from "../src/core/index.ts";
-import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
-import { formatEndpoint, getHostIdentity } from "../src/host/login/index.ts";
-import { getPath } from "../src/values/nested-values.ts";
-import { at } from "../src/values/path.ts";
-import type { Value } from "../src/values/value.ts";
+import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatEndpoint, getHostIdentity } from "../../host/login/index.ts";
+import { getPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import type { Value } from "../../values/value.ts";
+import { memberNames } from "../members/track-list-items.ts";
+import type { PlannedObjectChange } from "../objects/object-removal.ts";
 
 /**
  * Returns a function to call for each change in a plan, in any order. It warns if one instance removes a list entry,

@@ -1,21 +1,34 @@
 import { expect, test } from "vitest";
-import { kinds } from "../../../resources/index.ts";
-import { fromPlain, type PlainObject } from "../../../values/plain-data.ts";
-import { schemaType } from "../../../values/schema/schema.ts";
-import type { PlannedInstance } from "../planned-instance.ts";
-import { findSharedObjects } from "./retain-shared-objects.ts";
+import { kinds } from "../../resources/index.ts";
+import { noChangeDecision } from "../../revision/decide-instance-action.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import { nullValue } from "../../values/value.ts";
+import type { Change } from "./change.ts";
+import { retainShared } from "./retain-shared.ts";
 
-function planned(kind: string, address: string, settings: PlainObject): PlannedInstance {
+function planned(kind: string, address: string, settings: PlainObject): Change {
   const { schema } = kinds.get(`conn3x_${kind}`)!;
   const object = fromPlain({ ssh: { address: "10.0.0.1" }, ...settings }, schemaType(schema));
+  const decision = noChangeDecision;
   return {
-    type: { name: `conn3x_${kind}`, schema },
+    type: `conn3x_${kind}`,
     subject: { address },
-    planned: object,
+    resource: address,
+    before: object,
+    after: object,
     marks: [],
-    decision: {},
-    existing: { object },
-  } as unknown as PlannedInstance;
+    decision,
+  };
+}
+
+function findSharedObjects(ending: readonly Change[], staying: readonly Change[]) {
+  const decision = { ...noChangeDecision, action: "delete" } as const;
+  const deletions = ending.map((one) => ({ ...one, decision, after: nullValue(one.after.type) }));
+  const verdicts = [...retainShared([...deletions, ...staying])];
+  return new Map(
+    verdicts.flatMap(([{ resource }, { retention }]) => (retention ? [[resource, retention]] : [])),
+  );
 }
 
 const line = (address: string, text: string) =>
@@ -33,7 +46,7 @@ test("keeps a removed line only if another step manages the same line of the fil
 });
 
 test("treats hosts behind different bastions as different machines unless their names match", () => {
-  const behind = (address: string, gate: string, host: string): PlannedInstance => {
+  const behind = (address: string, gate: string, host: string): Change => {
     const one = file(address, "x", { ssh: { address: "10.0.0.1", bastion: [{ address: gate }] } });
     return { ...one, subject: { ...one.subject, host } };
   };

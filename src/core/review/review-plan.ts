@@ -1,0 +1,74 @@
+/** @module Runs the checks that need more than one instance of a plan. Every engine calls them only through this module. */
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { withBlockedRemoval } from "../forecast/blocked-removals.ts";
+import { diffEditsInSequence } from "../forecast/edit-sequence.ts";
+import { confirmForecasts } from "../forecast/planned-sequence.ts";
+import { amendsFile } from "../forecast/removed-prerequisites.ts";
+import { findConflicts } from "../objects/conflict-index.ts";
+import { type Change, isCompared } from "./change.ts";
+import { toPlannedInstances } from "./instance-views.ts";
+import { PartialView } from "./partial-view.ts";
+import { retainShared } from "./retain-shared.ts";
+import type { Verdict } from "./verdict.ts";
+
+/**
+ * How much of the plan the caller sees and controls.
+ *
+ * - `complete`: the changes are the whole plan, and the apply follows the verdicts.
+ * - `final`: the changes are a saved plan. Its removals are already decided, so the verdicts only describe it.
+ * - A {@link PartialView}: the changes are added to those of earlier calls. There are no verdicts.
+ */
+export type PlanView = "complete" | "final" | PartialView;
+
+export interface PlanReview {
+  /** The errors for instances that cannot both be up to date. If there are any, no other check runs. */
+  readonly conflicts: readonly Diagnostic[];
+  /** The removals that a complete view would have prevented, but that a partial view can only report. */
+  readonly hazards: readonly Diagnostic[];
+  /** The verdicts for the changes that the rest of the plan affects. */
+  readonly verdicts: ReadonlyMap<Change, Verdict>;
+}
+
+/**
+ * Checks the changes of a plan against each other. It contacts no host.
+ *
+ * @param changes the deletions, followed by all other instances in dependency order
+ */
+export function reviewPlan(changes: readonly Change[], view: PlanView): PlanReview {
+  const compared = changes.filter(isCompared);
+  if (view instanceof PartialView) {
+    const conflicts = compared.flatMap((change) => view.addConflicts(change));
+    const hazards = hasErrors(conflicts) ? [] : changes.flatMap((change) => view.addHazards(change));
+    return { conflicts, hazards, verdicts: new Map() };
+  }
+  if (view === "final") return { conflicts: [], hazards: [], verdicts: addForecasts(changes, new Map()) };
+  const conflicts = findConflicts(toPlannedInstances(compared));
+  return {
+    conflicts,
+    hazards: [],
+    verdicts: hasErrors(conflicts) ? new Map() : addForecasts(changes, retainShared(changes)),
+  };
+}
+
+/** Adds what follows from the order of the apply: idle changes, certain failures and the diffs of shared files. */
+function addForecasts(
+  changes: readonly Change[],
+  verdicts: Map<Change, Verdict>,
+): ReadonlyMap<Change, Verdict> {
+  const sequence = changes
+    .filter(({ decision, type, outside }) => !outside && (decision.action !== "none" || amendsFile(type)))
+    .map((change) => ({ ...change, ...verdicts.get(change), change }));
+  const revise = (change: Change, compute: (earlier: Verdict) => Partial<Verdict>) => {
+    const earlier = verdicts.get(change) ?? { decision: change.decision };
+    verdicts.set(change, { ...earlier, ...compute(earlier) });
+  };
+  const { idle, failing, blocked } = confirmForecasts(sequence);
+  for (const { change } of blocked)
+    revise(change, ({ decision }) => ({ decision: withBlockedRemoval(decision) }));
+  for (const { change } of idle)
+    revise(change, ({ decision }) => ({ decision: { ...decision, isIdle: true } }));
+  for (const [{ change }, errors] of failing) revise(change, () => ({ errors }));
+  for (const [{ change }, fileDiffs] of diffEditsInSequence(sequence))
+    revise(change, ({ decision }) => ({ decision: { ...decision, fileDiffs } }));
+  return verdicts;
+}

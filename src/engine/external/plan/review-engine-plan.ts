@@ -1,0 +1,97 @@
+/**
+ * @module Passes the plan of OpenTofu or Terraform to `reviewPlan`, and the verdicts to the provider. Handlers are never
+ * marked as idle, because these engines run every planned handler.
+ */
+import {
+  type Change,
+  mergeRealNames,
+  type PlanReview,
+  reviewPlan,
+  withDeliveredFiles,
+} from "../../../core/index.ts";
+import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { unmarkDeep } from "../../../values/marks.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import { withoutSecrets } from "../../evaluate/redact-diagnostics.ts";
+import { withInstanceLocation } from "../../plan/instance-diagnostics.ts";
+import { describeRetentions } from "../../plan/objects/retained-object-warnings.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
+import { getResourceAddress } from "../../step-address.ts";
+import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
+import { mergeErrorsAcrossHosts } from "./located-errors.ts";
+
+type Resources = Pick<LoadedConfiguration, "resources">;
+
+/**
+ * Returns the plan with its final decisions, and the errors that prevent its apply.
+ *
+ * @param excluded the changes of the whole configuration that options such as `-step` exclude from the run. Their
+ *   configured objects count as declared, or their stored objects in a destroy run.
+ */
+export async function reviewEnginePlan(
+  plan: Plan,
+  log: ProviderSideChannel,
+  loaded: Resources,
+  excluded: Plan["changes"] = [],
+): Promise<{ readonly plan: Plan; readonly errors: readonly Diagnostic[] }> {
+  const changes = await withDeliveredFiles(
+    plan.changes.map((one) => toChange(one, log, loaded)),
+    log,
+  );
+  const unselected = excluded.map(
+    (one): Change => ({
+      ...toChange(plan.mode === "destroy" ? { ...one, after: one.before } : one, log, loaded),
+      outside: "unselected",
+    }),
+  );
+  const review = reviewPlan([...changes, ...unselected], "complete");
+  if (hasErrors(review.conflicts)) return { plan, errors: review.conflicts };
+  for (const [{ type, before }, { retention, keptParts, decision }] of review.verdicts) {
+    if (retention !== undefined) log.keep(type, before, decision.keeps!);
+    if (keptParts !== undefined) log.keepParts(type, before, keptParts.shared);
+  }
+  const errors = changes.flatMap((change, i) => {
+    const found = review.verdicts.get(change)?.errors;
+    return (found === undefined ? [] : withoutSecrets(found, change.after, change.marks)).map((error) =>
+      withInstanceLocation(plan.changes[i]!, loaded.resources.get(change.resource)?.resource, error),
+    );
+  });
+  return { plan: applyReview(plan, changes, review), errors: mergeErrorsAcrossHosts(errors) };
+}
+
+/** Marks the changes of a saved plan that do nothing on their host. */
+export function reviewSavedPlan(plan: Plan, log: ProviderSideChannel, loaded: Resources): Plan {
+  const changes = plan.changes.map((one) => toChange(one, log, loaded));
+  return applyReview(plan, changes, reviewPlan(changes, "final"));
+}
+
+const applyReview = (plan: Plan, changes: readonly Change[], review: PlanReview): Plan => ({
+  ...plan,
+  changes: plan.changes.map((change, i) => {
+    const verdict = review.verdicts.get(changes[i]!);
+    return verdict === undefined ? change : { ...change, decision: verdict.decision };
+  }),
+  diagnostics: [...plan.diagnostics, ...describeRetentions(review)],
+});
+
+function toChange(change: PlannedChange, log: ProviderSideChannel, { resources }: Resources): Change {
+  const { type, decision } = change;
+  const { value: after, paths: marks } = unmarkDeep(change.after);
+  const before = change.before === change.after ? after : unmarkDeep(change.before).value;
+  const resource = getResourceAddress(change);
+  const loaded = resources.get(resource);
+  const desired = log.desiredObject(type, after);
+  const priorRealNames = log.realNames(type, before);
+  return {
+    ...desired,
+    ...{ type, decision, before, after, marks, resource, priorRealNames },
+    subject: change,
+    predecessors: loaded?.allPredecessors,
+    range: loaded?.resource.range,
+    // The provider did not plan this instance. A later run that targets it will check it for conflicts.
+    mayContradict: desired === undefined || loaded === undefined,
+    realNames: mergeRealNames(priorRealNames, desired?.realNames),
+    deferredErrors: loaded && desired?.deferredErrors,
+    removalErrors: decision.action === "none" ? undefined : log.removalErrors(type, before),
+  };
+}
