@@ -173,7 +173,6 @@ const externalCodes = {
   "engine-diagnostic": "An error or warning of OpenTofu, Terraform or another provider.",
   "plugin-diagnostic": "A plug-in program reported a problem with the settings of a step.",
   "plugin-error": "A plug-in program reported that a request failed.",
-  "saved-diagnostic": "A diagnostic from a plan that was saved before codes were introduced.",
 };
 
 /** Renders the list of valid codes for `conn3x explain` from the result of `findDiagnosticCodes`. */

@@ -18,7 +18,6 @@ import { createWriteGuard } from "./apply/write-guard.ts";
 import { createWrittenObjects } from "./apply/written-objects.ts";
 import { recordPlannedProvenance } from "./claims/provenance.ts";
 import { createKeyedMutex } from "./concurrency.ts";
-import { FormerCredentials } from "./credentials/former-credentials.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { extractProgressLine } from "./hosts/progress-line.ts";
@@ -143,7 +142,6 @@ export function createProvider({
     machines: createMachineRegistry(),
     locks: createKeyedMutex(),
     hashes: createSlowHasher(),
-    formerCredentials: new FormerCredentials(),
     plannedChanges,
     sharesOwnership,
     seesAllInstances,
@@ -237,13 +235,7 @@ export function createProvider({
       const requestSecrets = secrets.register(source.schema, request.config, request.sensitivePaths);
       return maskSecrets(await readData(context, source, request), requestSecrets);
     },
-    upgradeState(type, version, json) {
-      const { schema } = getKind(type);
-      const upgraded = upgradeState(type, schema, version, json);
-      if (upgraded.value !== undefined)
-        secrets.registerStrings(context.formerCredentials.record(schema, json, upgraded.value));
-      return upgraded;
-    },
+    upgradeState: (type, version, json) => upgradeState(type, getKind(type).schema, version, json),
     async readResource(request) {
       const { schema } = getKind(request.type);
       const requestSecrets = secrets.register(schema, request.current, request.sensitivePaths);

@@ -45,7 +45,7 @@ export { isUnreachable } from "./hosts/query-host.ts";
 export { parseCircuitImportId, parseHostlessImportId } from "./import/import-id.ts";
 export { describeImportIdentity } from "./import/import-resource.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
-export { upgradeState } from "./stored/upgrade-state.ts";
+export { outdatedStateError, upgradeState } from "./stored/upgrade-state.ts";
 
 // The checks of a whole plan.
 export { type Change, mergeRealNames } from "./review/change.ts";

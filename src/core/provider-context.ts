@@ -14,7 +14,6 @@ import type { RestartTracker } from "./apply/restart-tracker.ts";
 import type { HostWriteGuard } from "./apply/write-guard.ts";
 import type { WrittenObjectTracker } from "./apply/written-objects.ts";
 import type { KeyedMutex } from "./concurrency.ts";
-import type { FormerCredentials } from "./credentials/former-credentials.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
 import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
@@ -81,7 +80,6 @@ export interface ProviderContext {
   readonly restarts: RestartTracker;
   /** The hasher for write-only values, which are never stored in plain text. */
   readonly hashes: SecretHasher;
-  readonly formerCredentials: FormerCredentials;
   /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
   /**

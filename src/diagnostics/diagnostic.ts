@@ -102,14 +102,6 @@ export const maskShortReason = (diagnostic: Diagnostic, mask: (text: string) => 
 export const hasErrors = (diagnostics: readonly Diagnostic[]): boolean =>
   diagnostics.some((diagnostic) => diagnostic.severity === "error");
 
-/** Adds a fallback error code to a diagnostic from a saved plan, because older plan files do not contain codes. */
-export const withStoredCode = (
-  stored: Omit<Diagnostic, "code"> & { readonly code?: string },
-): Diagnostic => ({
-  ...stored,
-  code: stored.code ?? "saved-diagnostic",
-});
-
 /** A callback that receives diagnostics. It must not throw. */
 export type DiagnosticCallback = (diagnostic: Diagnostic) => void;
 

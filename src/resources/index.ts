@@ -105,6 +105,14 @@ function withIdSensitivity<K extends Kind>(kind: K): K {
 const addVerification = (kind: Kind): Kind =>
   kind.role === "action" ? withVerification(kind, [waitForActionKind, commandActionKind]) : kind;
 
+/** Development builds wrote the schema versions 0 and 1. No kind upgrades them, so their states are refused. */
+const firstReleasedVersion = 2;
+
+const withReleasedVersion = (kind: Kind): Kind => ({
+  ...kind,
+  schema: { ...kind.schema, version: Math.max(kind.schema.version, firstReleasedVersion) },
+});
+
 const registered = new Map<string, Kind>(
   [
     // Files
@@ -205,7 +213,7 @@ const registered = new Map<string, Kind>(
     waitForActionKind,
     // The resource type that records a `maintenance` block
     maintenanceActionKind,
-  ].map((kind) => [kind.type, withIdSensitivity(addVerification(kind))]),
+  ].map((kind) => [kind.type, withReleasedVersion(withIdSensitivity(addVerification(kind)))]),
 );
 
 /** All built-in and plug-in resource types, keyed by type name (such as `conn3x_file`). */

@@ -104,23 +104,6 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     };
   }
 
-  /** Rewrites a state to the format of earlier versions, which stored the credentials in clear text. */
-  function toFormerState(text: string): string {
-    const state = JSON.parse(text);
-    for (const { instances } of state.resources)
-      for (const instance of instances) {
-        const { attributes } = instance;
-        if (attributes.secret_environment_set) attributes.secret_environment = { TOKEN: first };
-        if (attributes.stdin_set) attributes.stdin = first;
-        for (const check of attributes.verify ?? []) check.command[0].stdin = first;
-        for (const name of ["secret_environment_set", "stdin_set", "credentials"]) delete attributes[name];
-        if (instance.private === undefined) continue;
-        const { secrets: _hashes, ...others } = JSON.parse(atob(instance.private));
-        instance.private = btoa(JSON.stringify(others));
-      }
-    return JSON.stringify(state);
-  }
-
   describe.each(["embedded", "driven", "plain"] as const)("%s", (runner) => {
     test("runs commands again for a new secret, and masks it in their stored output", async () => {
       const { apply, state } = setUp(runner);
@@ -283,21 +266,6 @@ maintenance "drain" {\n${action("before")}${action("after")}}`);
       await apply(text("1"));
       expect((await apply(text("1"), second)).log).toEqual([]);
       expect((await apply(text("2"), second)).log).toEqual([`before ${second}`, `after ${second}`]);
-    });
-
-    test.each([
-      ["runs nothing", [], first, []],
-      ["runs nothing without a refresh", ["-refresh=false"], first, []],
-      ["detects a simultaneous rotation", [], second, commandLog(second)],
-    ])("removes clear text from an older state and %s", async (_title, args, token, log) => {
-      const { apply, workspace, state } = setUp(runner);
-      const text = circuit(commands);
-      await apply(text);
-      workspace.write("terraform.tfstate", toFormerState(state()));
-      expect(state()).toContain(first);
-      expect((await apply(text, token, 0, ...args)).log).toEqual(log);
-      expect((await apply(text, token)).log).toEqual([]);
-      expect((await apply(text, "pl4nted-third")).log).toEqual(commandLog("pl4nted-third"));
     });
   });
 });

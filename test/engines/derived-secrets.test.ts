@@ -3,7 +3,7 @@
  * or guessed offline. These tests run the same commands with two secrets and compare the output, which finds copies,
  * digests and sizes alike.
  */
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import { bundleProgram, type Program } from "../support/program.ts";
@@ -133,7 +133,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(first).toEqual(second);
   });
 
-  test("keeps references to the hash of public content usable, and plans no changes for an older state", async () => {
+  test("keeps references to the hash of public content usable", async () => {
     const workspace = open(engine, { "terraform.tfvars": 'secret = "hunter2"' });
     const steps = [
       ["public", "file", 'content = "abc"'],
@@ -159,16 +159,6 @@ output "is_hidden" { value = issensitive(conn3x_file.web__text["a"].sha256) }`;
     };
     await conn3x("apply", "-auto-approve");
     await planNothing("-refresh=false");
-
-    // An older state does not list the hash as sensitive.
-    const path = join(workspace.directory, "terraform.tfstate");
-    const state = JSON.parse(readFileSync(path, "utf8"));
-    for (const { instances } of state.resources)
-      for (const instance of instances)
-        instance.sensitive_attributes = instance.sensitive_attributes.filter(
-          ([step]: { value: string }[]) => step!.value !== "sha256",
-        );
-    writeFileSync(path, JSON.stringify(state));
     await planNothing();
 
     // The SHA-256 hash of "abc", from FIPS 180-2.

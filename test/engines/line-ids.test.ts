@@ -1,6 +1,6 @@
 /**
- * Engines print instance IDs, so the ID of a `line` must not reveal its text. Every engine must also accept an older
- * state, in which the ID did contain the text.
+ * Engines print instance IDs, so the ID of a `line` must not reveal its text. Every engine must also refuse the
+ * state of a development build, in which the ID could contain the text.
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -30,26 +30,15 @@ afterAll(async () => {
 const conn3x = (...args: readonly string[]) => program.run(args, { cwd: site.directory });
 const secret = "hunter2";
 const statePath = () => join(site.directory, "terraform.tfstate");
-const readVersionAndId = () => {
-  const { resources } = JSON.parse(readFileSync(statePath(), "utf8"));
-  const line = resources.find(({ type }: { type: string }) => type === "conn3x_line").instances[0];
-  return [line.schema_version, line.attributes.id];
-};
 
-/** Downgrades the state to schema version 0, in which the ID contains the line's text. Returns the current ID. */
-function downgradeState(): string {
+function downgradeState(): void {
   const state = JSON.parse(readFileSync(statePath(), "utf8"));
-  const { instances } = state.resources.find(({ type }: { type: string }) => type === "conn3x_line");
-  const { attributes } = instances[0];
-  const today = attributes.id;
-  attributes.id = `${attributes.path}:${attributes.line}`;
-  instances[0].schema_version = 0;
+  for (const { instances } of state.resources) for (const instance of instances) instance.schema_version = 0;
   writeFileSync(statePath(), JSON.stringify({ ...state, serial: state.serial + 1 }));
-  return today;
 }
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  test("keeps the line's text out of its ID, and upgrades an older state without planning changes", async () => {
+  test("keeps the line's text out of its ID, and refuses the state of a development build", async () => {
     const path = `${site.host.root}/srv/site/app`;
     const line = `  step "entry" {
     line {
@@ -68,15 +57,19 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(refreshed.stdout).toMatch(/conn3x_line\S+ Refreshing state\.\.\.( \[id=<sensitive>\])?\n/);
     expect(refreshed.stdout).not.toContain(secret);
 
-    const today = downgradeState();
-    expect(readVersionAndId()).toEqual([0, expect.stringContaining(secret)]);
-    for (const words of [[], [`-engine=${engine.program}`]]) {
-      const planned = await conn3x("plan", "-detailed-exitcode", ...words);
-      expect(planned, planned.stdout + planned.stderr).toMatchObject({ status: 0 });
+    downgradeState();
+    for (const { status, stdout, stderr } of [
+      await conn3x("plan"),
+      await conn3x("plan", `-engine=${engine.program}`),
+      await alone.plan(),
+    ]) {
+      expect(status).toBe(1);
+      expect((stdout + stderr).match(/Unsupported state from a development build/g), stderr).toHaveLength(1);
     }
-    expect(await alone.plan("-detailed-exitcode")).toMatchObject({ status: 0 });
-    expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
-    expect(readVersionAndId()).toEqual([1, today]);
+    // Follow the advice of the error.
+    const addresses = (await alone.run(["state", "list"])).stdout.trim().split("\n");
+    expect(await conn3x("state", "rm", ...addresses)).toMatchObject({ status: 0 });
+    expect(await conn3x("apply", "-adopt", "-auto-approve")).toMatchObject({ status: 0 });
     expect((await alone.destroy()).status).toBe(0);
   });
 });

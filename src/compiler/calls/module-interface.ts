@@ -49,6 +49,7 @@ export function generateModuleInterface(circuits: readonly CircuitDeclaration[])
     validations: [],
   });
   const noCall = build.object({
+    path: build.string(""),
     circuit: build.string(first.name),
     names: build.tuple([]),
     notifies: build.keyword(false),

@@ -26,9 +26,9 @@ export function buildDelegated(runOn: Expression, scope: CircuitNameScope): Attr
   return build.attribute("delegated", build.conditional(isUnset, build.keyword(false), build.keyword(true)));
 }
 
-/** Builds the path of the call that runs the current module. It is empty if an earlier version compiled the caller. */
+/** Builds the path of the call that runs the current module. */
 export const buildCallPath = (build: SyntaxNodeBuilder): Expression =>
-  build.call("try", build.path("var", callVariable, "path"), build.string(""));
+  build.path("var", callVariable, "path");
 
 /**
  * Builds the `removal_scopes` setting of a step in a circuit with `keep_on_removal`. The first step also lists every

@@ -5,16 +5,13 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
-import { boolValue, objectValue, type Value } from "../../values/value.ts";
+import type { Value } from "../../values/value.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { decodePrivateField, encodePrivateField } from "../stored/private-data.ts";
 import { computeFingerprint } from "../stored/secret-fingerprint.ts";
 import { findNamedCredential } from "./restore-credentials.ts";
 
-/**
- * Adds the hashes of credentials that an earlier version stored in clear text, and replaces the hashes of rotated
- * credentials whose rotation causes no update. Returns the same bytes if nothing changes.
- */
+/** Replaces the hashes of rotated credentials whose rotation causes no update. Returns the same bytes if nothing changes. */
 export async function updateCredentialHashes(
   context: ProviderContext,
   { schema }: Kind,
@@ -27,9 +24,7 @@ export async function updateCredentialHashes(
     const { type, hostEffect } = schema.attributes[name]!;
     const json = decodePrivateField(updated) ?? {};
     const stored = asObject(json.secrets)[name];
-    const value =
-      (hostEffect === false ? findNamedCredential(context, object, name, type) : undefined) ??
-      (stored === undefined ? context.formerCredentials.find(object, name) : undefined);
+    const value = hostEffect === false ? findNamedCredential(context, object, name, type) : undefined;
     if (value === undefined) continue;
     const fingerprint = computeFingerprint(schema.attributes[name]!, toPlain(value));
     if (typeof stored === "string" && (await context.hashes.matches(stored, fingerprint))) continue;
@@ -37,21 +32,4 @@ export async function updateCredentialHashes(
     updated = encodePrivateField({ ...json, secrets });
   }
   return updated;
-}
-
-/**
- * Sets a credential's flag to false if its hash is needed to detect a rotation, but was lost because the state was
- * upgraded without a refresh. The plan restores the flag with an update that records the hash and does not run the step.
- */
-export function requestLostHashes({ schema }: Kind, object: Value, bytes: Uint8Array): Value {
-  const fields = getFields(object);
-  const lost = credentialSettings(schema).filter(
-    ({ name, flag }) =>
-      fields?.get(flag)?.data === true &&
-      schema.attributes[name]!.hostEffect !== false &&
-      asObject(decodePrivateField(bytes)?.secrets)[name] === undefined,
-  );
-  return lost.length === 0
-    ? object
-    : objectValue(new Map([...fields!, ...lost.map(({ flag }) => [flag, boolValue(false)] as const)]));
 }

@@ -97,8 +97,7 @@ async function findCredential(
   const configured = config && getFields(config)?.get(name);
   if (configured !== undefined && !isNull(configured) && isWhollyKnown(configured)) return configured;
   const { type } = schema.attributes[name]!;
-  const known =
-    findNamedCredential(context, prior, name, type) ?? context.formerCredentials.find(prior, name);
+  const known = findNamedCredential(context, prior, name, type);
   const hash = decodePrivate(schema, bytes).secrets.get(name);
   if (known !== undefined || hash === undefined) return known;
   for (const candidate of context.configured.now.credentials.list(name, type))

@@ -5,7 +5,7 @@ import type { Kind } from "../../resources/framework/kind.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { requestLostHashes, updateCredentialHashes } from "../credentials/credential-hashes.ts";
+import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { isHostLevelDiagnostic } from "../hosts/host-diagnostics.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -33,8 +33,7 @@ async function refreshWithCredentials(
   request: ReadRequest,
 ): Promise<ReadResponse> {
   const hashed = await updateCredentialHashes(context, kind, request.current, request.private);
-  const current = requestLostHashes(kind, request.current, hashed);
-  return refreshObject(context, { ...request, current, private: hashed });
+  return refreshObject(context, { ...request, private: hashed });
 }
 
 function refreshObject(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {

@@ -12,7 +12,6 @@ import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import { memoize } from "../../values/memoize.ts";
 import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../../values/schema/schema.ts";
 import { isSharingEnabled } from "../../values/sharing/sharing-switch.ts";
 import type { Value } from "../../values/value.ts";
@@ -165,7 +164,6 @@ function readMember(text: string, position: number, old: Member): Member | undef
 function decodeAttribute(schema: ResourceSchema, { name, prefix, text }: Member): Value | undefined {
   const attribute = Object.hasOwn(schema.attributes, name) ? schema.attributes[name] : undefined;
   if (attribute === undefined || attribute.writeOnly !== undefined) return undefined;
-  if (credentialSettings(schema).some(({ flag }) => name === flag || name === "skipped")) return undefined;
   try {
     const read = fromJson(parseJson(text.slice(prefix.length)), attribute.type);
     return "value" in read && findValueError(attribute, read.value, []) === undefined

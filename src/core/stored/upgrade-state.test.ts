@@ -1,32 +1,29 @@
-/** Tests that objects stored by older versions of Conn3x are upgraded to the current format. */
+/** Tests how stored objects are decoded, upgraded and refused. */
 
 import { expect, test } from "vitest";
-import { kinds } from "../../resources/index.ts";
+import { isFromPlugin, kinds } from "../../resources/index.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { createStateUpgrader } from "./state-upgrader.ts";
-import { upgradeState } from "./upgrade-state.ts";
+import { outdatedStateError, upgradeState } from "./upgrade-state.ts";
 
-const upgraded = (type: string, version: number, stored: object) => {
-  const { value } = upgradeState(type, kinds.get(type)!.schema, version, JSON.stringify(stored));
+const upgraded = (type: string, stored: object) => {
+  const { schema } = kinds.get(type)!;
+  const { value } = upgradeState(type, schema, schema.version, JSON.stringify(stored));
   return (name: string) => getPath(value!, at(name))?.data;
 };
 
-test("replaces the text in the ID of a line with its digest", () => {
-  const path = "/etc/app.conf";
-  const line = "password = hunter2";
-  // printf 'password = hunter2' | sha256sum | cut -c 1-12
-  const id = `${path}:7315f4ef0c7f`;
-  const read = (version: number, stored: object) => {
-    const of = upgraded("conn3x_line", version, { path, ...stored });
-    return [of("id"), of("line")];
-  };
-  expect(read(0, { line, id: `${path}:${line}` })).toEqual([id, line]);
-  // The line has drifted on the host, but it keeps its identity.
-  expect(read(0, { line: "theirs", id: `${path}:${line}` })).toEqual([id, "theirs"]);
-  expect(read(0, { line, regexp: "^p", id: `${path}:^p` })).toEqual([`${path}:^p`, line]);
-  expect(read(0, { id: path })).toEqual([path, null]);
-  expect(read(1, { line, id })).toEqual([id, line]);
+test.each([0, 1])("refuses schema version %i of every built-in kind", (version) => {
+  for (const kind of [...kinds.values()].filter((one) => !isFromPlugin(one)))
+    expect(upgradeState(kind.type, kind.schema, version, "{}")).toEqual({
+      diagnostics: [outdatedStateError],
+    });
+});
+
+test("converts an older object if its schema has an upgrade function", () => {
+  const schema = { ...kinds.get("conn3x_file")!.schema, upgrade: () => ({ path: "/new" }) };
+  const { value } = upgradeState("conn3x_file", schema, 0, '{"path":"/old"}');
+  expect(getPath(value!, at("path"))?.data).toBe("/new");
 });
 
 test.each<[string, object, string]>([
@@ -54,8 +51,8 @@ test.each<[string, object, string]>([
 });
 
 test("accepts NUL characters in file content and in output from the host", () => {
-  expect(upgraded("conn3x_file", 0, { path: "/a", content: "a\0b", sha256: "\0" })("content")).toBe("a\0b");
-  expect(upgraded("conn3x_command", 0, { run: "x", stdout: "\0" })("stdout")).toBe("\0");
+  expect(upgraded("conn3x_file", { path: "/a", content: "a\0b", sha256: "\0" })("content")).toBe("a\0b");
+  expect(upgraded("conn3x_command", { run: "x", stdout: "\0" })("stdout")).toBe("\0");
 });
 
 test("shares a login that was parsed before, and returns the same results as without caching", () => {

@@ -1,4 +1,4 @@
-/** @module Converts stored objects of any schema version to values of the current schema. */
+/** @module Converts stored objects to values of the current schema. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { expandSshSettings, sshSettingsName, sshSettingsSchema } from "../../host/login/index.ts";
@@ -8,7 +8,6 @@ import { fromJson } from "../../values/json/json.ts";
 import { parseRetainedJson } from "../../values/json/json-text.ts";
 import { isJsonObject, type Json } from "../../values/json/json-tree.ts";
 import { formatPath } from "../../values/path.ts";
-import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import {
   attributeEntries,
   type BlockSchema,
@@ -22,7 +21,7 @@ type StoredObjectUpgradeResult = { readonly value?: Value; readonly diagnostics:
 
 /**
  * Upgrades a resource's state to the current schema, running the resource type's upgrade function if the version is
- * older. New settings become null, and removed settings are dropped.
+ * older. Without such a function, an older version is an error. New settings become null, and removed settings are dropped.
  * @param version the schema version recorded in the state
  * @param text the resource's state as JSON
  */
@@ -38,6 +37,7 @@ export function upgradeState(
       `It was written by a newer version of Conn3x (schema version ${version}; this version supports up to ${schema.version}). Upgrade Conn3x.`,
     );
   }
+  if (version < schema.version && schema.upgrade === undefined) return { diagnostics: [outdatedStateError] };
   let json: Json;
   try {
     json = parseRetainedJson(text);
@@ -46,9 +46,16 @@ export function upgradeState(
   }
   if (!isJsonObject(json))
     return invalidObjectResult(type, "It is not a JSON object. Restore the state from a backup.");
-  const current = version < schema.version ? (schema.upgrade?.(json, version) ?? json) : json;
+  const current = version < schema.version ? schema.upgrade!(json, version) : json;
   return decodeStoredObject(type, schema, current);
 }
+
+/** The error is the same for all instances of a state, so that an engine can report it once. */
+export const outdatedStateError = errorDiagnostic(
+  "outdated-state",
+  "Unsupported state from a development build",
+  'The state was written by a development build of Conn3x, whose format this version cannot read. Remove the Conn3x resources from the state with "state rm", or start with an empty state. Their objects stay on the hosts. Then run "conn3x apply -adopt" to manage them again.',
+);
 
 /** Decodes and validates a stored object that already has the current schema version. */
 function decodeStoredObject(type: string, schema: ResourceSchema, current: Json): StoredObjectUpgradeResult {
@@ -100,8 +107,6 @@ function normalizeSettings(schema: BlockSchema, json: Json): Json {
   // A later version of a kind may make a stored setting write-only.
   for (const [name, { writeOnly }] of attributeEntries(schema))
     normalized[name] = writeOnly === undefined ? (json[name] ?? null) : null;
-  for (const { name, flag } of credentialSettings(schema))
-    if ((json[name] ?? null) !== null && json.skipped !== true && flag in normalized) normalized[flag] = true;
   // As in the `ssh` block, settings that this version does not have are dropped.
   if (isJsonObject(normalized[sshSettingsName]))
     normalized[sshSettingsName] = normalizeSettings(sshSettingsSchema, normalized[sshSettingsName]);

@@ -82,7 +82,7 @@ export async function writeOnlyEdits(
     const stored = secrets.get(name);
     const before = nullValue(value.type);
     const { credential, hostEffect } = schema.attributes[name]!;
-    // A handler or an upgraded state may have a credential without a hash.
+    // A handler may have a credential without a hash.
     const wasSet = credential ? (getFields(prior)?.get(intact)?.data ?? null) !== null : stored !== undefined;
     // `ignore_changes` passes null for a write-only setting, so a missing credential must not run the step.
     if (isNull(value) && (!wasSet || credential)) continue;

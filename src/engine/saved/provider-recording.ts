@@ -10,7 +10,7 @@ import type {
   ReadRequest,
   ReadResponse,
 } from "../../core/index.ts";
-import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getPath } from "../../values/nested-values.ts";
 import type { Path } from "../../values/path.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
@@ -154,9 +154,7 @@ export function createReplayingProvider(
   provider: Provider,
   responses: readonly RecordedResponse[],
 ): Provider {
-  const known = new Map(
-    responses.map(({ call, request, answer }) => [`${call} ${request}`, withStoredCodes(answer)]),
-  );
+  const known = new Map(responses.map(({ call, request, answer }) => [`${call} ${request}`, answer]));
   const find = <Stored, Response>(key: string, deserialize: (stored: Stored) => Response) =>
     known.has(key) ? deserialize(known.get(key) as Stored) : undefined;
   return replayResponses(provider, {
@@ -206,12 +204,6 @@ export function replayResponses(provider: Provider, recorded: ResponseLookup): P
     readData: async (request) => recorded.data(request) ?? { state: request.config, diagnostics },
     importResource: async (type, id) => recorded.import({ type, id }) ?? { imported: [], diagnostics },
   };
-}
-
-function withStoredCodes(answer: unknown): unknown {
-  // The cast is safe because every response type has a `diagnostics` field.
-  const response = answer as Pick<ReadResponse, "diagnostics">;
-  return { ...response, diagnostics: response.diagnostics.map(withStoredCode) };
 }
 
 const changedInputError = stalePlanError(

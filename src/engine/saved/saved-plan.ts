@@ -22,7 +22,7 @@ import type { StateVersionIdentity } from "../state/store.ts";
 import type { SavedPlanVariables } from "./ephemeral-inputs.ts";
 import { type RecordedResponse, stalePlanError } from "./provider-recording.ts";
 
-const formatVersion = 5;
+const formatVersion = 6;
 
 /** The options with which a saved plan was created. */
 export interface SavedPlanOptions extends RunFilterOptions, SavedPlanVariables {
@@ -140,13 +140,7 @@ export async function readSavedPlan(path: string, encryption?: PlanEncryption): 
     };
   if (json?.conn3x_plan === undefined)
     return { problem: invalidPlanError(path, 'The file was not created by "conn3x plan -out".') };
-  if (json.conn3x_plan !== formatVersion)
-    return {
-      problem: invalidPlanError(
-        path,
-        "The plan was created by a different version of Conn3x. Create a new plan.",
-      ),
-    };
+  if (json.conn3x_plan !== formatVersion) return { problem: planVersionError(path) };
   const { conn3x_plan: _, sha256, ...body } = json;
   if (sha256 !== computeChecksum(body))
     return {
@@ -157,6 +151,10 @@ export async function readSavedPlan(path: string, encryption?: PlanEncryption): 
     };
   return { plan: { ...body, planTime: new Date(body.planTime) } };
 }
+
+/** Returns the error for a plan file that has another format version. */
+export const planVersionError = (path: string): Diagnostic =>
+  invalidPlanError(path, "The plan was created by a different version of Conn3x. Create a new plan.");
 
 /** Computes the checksum that detects corruption or edits in a plan file. */
 const computeChecksum = (body: object): string =>

@@ -1,7 +1,5 @@
 /** @module Queries a resource schema for credentials, and determines which of them an operation needs. */
 
-import { parseJson } from "../json/json.ts";
-import { asObject, isJsonArray, type Json } from "../json/json-tree.ts";
 import { memoize } from "../memoize.ts";
 import { type BlockSchema, bool, type CredentialUse, string } from "./schema.ts";
 
@@ -34,30 +32,6 @@ export function needsCredential(
 ): boolean {
   const condition = use[operation] ?? [];
   return condition === true || condition.some(isSet);
-}
-
-/** Checks whether a stored object, given as JSON, still has a credential that an earlier version stored in clear text. */
-export const storesCredentials = (schema: BlockSchema, text: string): boolean =>
-  listCredentialPatterns(schema).some((pattern) => pattern.test(text)) &&
-  hasCredentialValue(schema, parseJson(text));
-
-/** Each pattern also matches any escaped letter, because another program may have written the name in that form. */
-const listCredentialPatterns = memoize((schema: BlockSchema): readonly RegExp[] =>
-  listNestedNames(schema).map((name) => new RegExp(String.raw`"${name}"\s*:\s*["{]|\\u00[5-7]`)),
-);
-
-const listNestedNames = (schema: BlockSchema): readonly string[] => [
-  ...credentialSettings(schema).map(({ name }) => name),
-  ...Object.values(schema.blocks).flatMap(listNestedNames),
-];
-
-function hasCredentialValue(schema: BlockSchema, json: Json | undefined): boolean {
-  if (isJsonArray(json)) return json.some((element) => hasCredentialValue(schema, element));
-  const object = asObject(json);
-  return (
-    credentialSettings(schema).some(({ name }) => (object[name] ?? null) !== null) ||
-    Object.entries(schema.blocks).some(([name, block]) => hasCredentialValue(block, object[name]))
-  );
 }
 
 /** The name of the setting that selects an entry of the provider's `credentials`. */

@@ -329,7 +329,7 @@ export interface ResourceSchema extends BlockSchema {
   readonly paths?: readonly DerivedPath[];
   /** The checksum of the plugin program that declared the schema. A saved plan is valid only for that exact program. */
   readonly checksum?: string;
-  /** The version of the state format. Increasing it requires an `upgrade` function. */
+  /** The version of the state format. Objects of an older version are refused unless there is an `upgrade` function. */
   readonly version: number;
   /**
    * Converts an object that was stored with an older schema version to the current version.

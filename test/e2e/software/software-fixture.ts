@@ -42,7 +42,8 @@ export function setUpSoftwareTests() {
       expect(diagnostics).toEqual([]);
       const { type, state } = imported[0]!;
       const json = jsonText(toJson(state, state.type));
-      expect(stage.provider().upgradeState(type, 0, json).diagnostics).toEqual([]);
+      const { version } = stage.provider().schema.resources.get(type)!;
+      expect(stage.provider().upgradeState(type, version, json).diagnostics).toEqual([]);
       return imported[0]!;
     },
     /** Refreshes the instance and returns its attributes. */

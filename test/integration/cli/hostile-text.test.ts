@@ -47,7 +47,7 @@ const state = () => ({
       provider: 'provider["registry.opentofu.org/conn3x/conn3x"]',
       instances: [evil, "__proto__", "constructor"].map((key) => ({
         index_key: key,
-        schema_version: 0,
+        schema_version: 2,
         attributes: {
           id: evil,
           path: `/tmp/${evil}`,

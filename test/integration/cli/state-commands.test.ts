@@ -188,7 +188,7 @@ describe("show -json", () => {
       name: "web__page",
       index: "web1",
       provider_name: "registry.opentofu.org/conn3x/conn3x",
-      schema_version: 0,
+      schema_version: 2,
       values: { mode: "0640", content: "hello\n" },
       depends_on: ["conn3x_directory.web__site"],
     });

@@ -2,12 +2,10 @@
  * Tests that the first read of a host prefetches all of its stored instances, and that each response is used only once.
  */
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { createProvider, providerSchema } from "../../../core/create-provider.ts";
+import { providerSchema } from "../../../core/create-provider.ts";
 import type { Provider, ReadRequest } from "../../../core/provider.ts";
-import { decodePrivate } from "../../../core/stored/private-data.ts";
 import { upgradeState } from "../../../core/stored/upgrade-state.ts";
 import { warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { HostError } from "../../../host/ssh/index.ts";
 import { jsonText, toJson } from "../../../values/json/json.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { fromPlain } from "../../../values/plain-data.ts";
@@ -178,34 +176,3 @@ describe("a configured login", () => {
     expect(await readDiagnostics(same)).toEqual([machineChanged, moved]);
   });
 });
-
-test.each(['"stdin":', '"stdin" : ', '"std\\u0069n":'])(
-  "records the hash of a clear-text credential that is prefetched before the engine upgrades its instance (%s)",
-  async (key) => {
-    const command = "conn3x_command";
-    const commandSchema = providerSchema.resources.get(command)!;
-    const instances = ["first", "second"].map((name) => ({
-      ...storedInstance("a", name),
-      type: command,
-      schemaVersion: commandSchema.version,
-      attributes: JSON.stringify({
-        run: name,
-        id: name,
-        revision: name,
-        stdin: "word",
-        ssh: { address: "a" },
-      }).replace('"stdin":', key),
-      private: new Uint8Array(),
-    }));
-    const session = (): never => {
-      throw new HostError("unreachable", "a", "no answer");
-    };
-    const open = () => createProvider({ sessions: { session, close: async () => undefined } });
-    const served = preparePrefetch(open(), Promise.resolve(instances))(open());
-    for (const { schemaVersion, attributes, private: before } of instances) {
-      const current = served.upgradeState(command, schemaVersion, attributes).value!;
-      const response = await served.readResource({ type: command, current, private: before });
-      expect([...decodePrivate(commandSchema, response.private).secrets.keys()]).toEqual(["stdin"]);
-    }
-  },
-);

@@ -9,7 +9,6 @@ import { prepareUpgradedState } from "../../../../provider/wire/upgraded-state.t
 import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts";
 import { maxStringKeyLength } from "../../../values/memoize.ts";
 import { getPath } from "../../../values/nested-values.ts";
-import { storesCredentials } from "../../../values/schema/credential-settings.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../../values/value.ts";
@@ -82,10 +81,6 @@ function withPrefetch(provider: Provider, takeIndex: () => Promise<PrefetchGroup
         const members = known.members.get(group) ?? [];
         known.members.delete(group);
         for (const other of members) {
-          // The provider obtains clear-text credentials from the upgrade, which the engine has not requested yet.
-          const stored = other.withCredentials;
-          if (stored !== undefined)
-            provider.upgradeState(stored.type, stored.schemaVersion, stored.attributes);
           const response = readWithLogin(provider, other.request, known.logins.get(other.key));
           // Prevent an unhandled rejection. The read that consumes this response still receives the error.
           response.catch(() => undefined);
@@ -116,8 +111,6 @@ async function readWithLogin(
 interface ResourcePrefetchRequest {
   readonly key: string;
   readonly request: ReadRequest;
-  /** The stored instance, if an earlier version has written its credentials to the state. */
-  readonly withCredentials: EngineStateInstance | undefined;
 }
 
 interface PrefetchGroupLookup {
@@ -170,16 +163,15 @@ async function buildPrefetchIndex(
     const login = configured?.login ?? getPath(value, [{ attribute: "ssh" }]);
     const group = `${stored.provider} ${login === undefined ? "" : valueKey(login)}`;
     groups.set(key, group);
-    const withCredentials = storesCredentials(schema, stored.attributes) ? stored : undefined;
-    if (withCredentials === undefined && stored.attributes.length <= maxStringKeyLength) {
+    if (stored.attributes.length <= maxStringKeyLength) {
       upgraded.set(stored.attributes, { stored, value });
       preparedLength += stored.attributes.length;
       if (preparedLength <= maxPreparedLength)
         prepareUpgradedState(value, stored.attributes, schemaType(schema));
     }
     const others = members.get(group);
-    if (others === undefined) members.set(group, [{ key, request, withCredentials }]);
-    else others.push({ key, request, withCredentials });
+    if (others === undefined) members.set(group, [{ key, request }]);
+    else others.push({ key, request });
   }
   return { groups, members, logins };
 }

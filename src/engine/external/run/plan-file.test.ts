@@ -41,7 +41,7 @@ test("restores the saved metadata and leaves the engine's entry unchanged", asyn
   expect(await saveEnginePlan(writeTestFile("plan", archive), path("saved"), withRanges)).toEqual([]);
   const read = await readEnginePlan(path("saved"));
   // Source ranges are dropped, because the files may change before the plan is read.
-  expect(read).toEqual({ facts: { version: 2, ...facts } });
+  expect(read).toEqual({ facts: { version: 3, ...facts } });
   expect(readZipEntry(readFileSync(path("saved")), "tfplan")?.toString()).toBe("plan");
   // The file contains values in clear text.
   expect(statSync(path("saved")).mode & 0o777).toBe(0o600);
@@ -54,9 +54,15 @@ test("copies an encrypted plan unchanged, without adding metadata in clear text"
   expect(await readEnginePlan(path("saved"))).toEqual({ facts: undefined });
 });
 
-test("returns no metadata if the entry is missing, damaged or from another format version", async () => {
+test("refuses a plan whose metadata has another format version", async () => {
+  const plan = withZipEntry(archive, "conn3x.json", Buffer.from('{"version": 2, "mode": "normal"}'))!;
+  const { problem } = await readEnginePlan(writeTestFile("old", plan));
+  expect(problem?.detail).toContain("different version of Conn3x. Create a new plan.");
+});
+
+test("returns no metadata if the entry is missing or damaged", async () => {
   expect(await readEnginePlan(writeTestFile("own", archive))).toEqual({ facts: undefined });
-  for (const entry of ['{"version": 1, "mode": "normal"}', '{"version": 2, "mode": "?"}', "{", ""])
+  for (const entry of ['{"version": 3, "mode": "?"}', "{", ""])
     expect(
       await readEnginePlan(writeTestFile("odd", withZipEntry(archive, "conn3x.json", Buffer.from(entry))!)),
     ).toEqual({

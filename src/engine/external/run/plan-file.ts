@@ -4,17 +4,20 @@
  * entry.
  */
 import { unescape as percentDecode } from "node:querystring";
-import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { readRegular } from "../../../platform/files/read-regular.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import { isZip, readZipEntry, withZipEntry } from "../../../platform/files/zip.ts";
 import type { Plan } from "../../plan.ts";
+import { planVersionError } from "../../saved/saved-plan.ts";
 import type { SavedSideChannelData } from "../provider/provider-side-channel.ts";
 import type { PlanMetadata } from "./plan-and-apply.ts";
 
 const entryName = "conn3x.json";
-const version = 2;
+const version = 3;
+
+type StoredMetadata = SavedPlanMetadata & { readonly version: number };
 
 /** The metadata that Conn3x adds to an engine's plan file. */
 export interface SavedPlanMetadata extends PlanMetadata {
@@ -96,7 +99,7 @@ const withoutRange = ({ range: _, ...diagnostic }: Diagnostic): Diagnostic => di
 
 /**
  * Reads Conn3x's metadata from an engine's plan file. Returns a problem if the file is unreadable or was created by the
- * embedded engine.
+ * embedded engine or by another version of Conn3x.
  */
 export async function readEnginePlan(path: string): Promise<ReadEnginePlanResult> {
   let file: Buffer;
@@ -114,6 +117,7 @@ export async function readEnginePlan(path: string): Promise<ReadEnginePlanResult
   if (isEmbeddedPlan(file)) return { problem: embeddedPlanError(path) };
   if (!isZip(file)) return { facts: undefined, workspace: readWorkspace(file) };
   const facts = parseMetadata(readZipEntry(file, entryName));
+  if (facts !== undefined && facts.version !== version) return { problem: planVersionError(path) };
   return { facts, workspace: facts?.workspace };
 }
 
@@ -124,12 +128,11 @@ const gzipMagic = 0x1f8b;
 export const isEmbeddedPlan = (file: Buffer): boolean =>
   file.length > 1 && file.readUInt16BE(0) === gzipMagic;
 
-function parseMetadata(entry: Buffer | undefined): SavedPlanMetadata | undefined {
+function parseMetadata(entry: Buffer | undefined): StoredMetadata | undefined {
   if (entry === undefined) return undefined;
   try {
-    const facts = JSON.parse(entry.toString("utf8")) as SavedPlanMetadata & { readonly version: number };
-    if (facts.version !== version || !isMode(facts.mode)) return undefined;
-    return { ...facts, diagnostics: facts.diagnostics.map(withStoredCode) };
+    const facts = JSON.parse(entry.toString("utf8")) as StoredMetadata;
+    return isMode(facts.mode) ? facts : undefined;
   } catch {
     return undefined;
   }

@@ -3,7 +3,13 @@
  * tick, so that they can be batched into one request per host.
  */
 
-import type { DriftDescriptionsByAttribute, Provider, ReadResponse, RealNames } from "../../../core/index.ts";
+import {
+  type DriftDescriptionsByAttribute,
+  outdatedStateError,
+  type Provider,
+  type ReadResponse,
+  type RealNames,
+} from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { SshEndpoint } from "../../../host/login/index.ts";
 import { storesSshSettings } from "../../../host/login/index.ts";
@@ -13,7 +19,6 @@ import type { InstanceKey } from "../../../values/address.ts";
 import type { ValuePathWithMarks } from "../../../values/marks.ts";
 import { memoize, memoizeByString } from "../../../values/memoize.ts";
 import { formatPath } from "../../../values/path.ts";
-import { storesCredentials } from "../../../values/schema/credential-settings.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { findSensitivePaths, withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
 import { isSameData } from "../../../values/sharing/same-data.ts";
@@ -196,7 +201,10 @@ export function loadStoredInstance(
 ): RefreshedInstance | undefined {
   const subject = getInstanceSubject(loaded.resources.get(address)?.resource, address, stored.key);
   const upgraded = provider.upgradeState(type.name, stored.schemaVersion, stored.attributes);
-  problems.reportAll(upgraded.diagnostics.map((diagnostic) => ({ address: subject.address, ...diagnostic })));
+  for (const diagnostic of upgraded.diagnostics)
+    problems.report(
+      diagnostic === outdatedStateError ? diagnostic : { address: subject.address, ...diagnostic },
+    );
   if (upgraded.value === undefined) return undefined;
   const object = internLogin(upgraded.value, subject.host, share);
   const login = logins.forInstance(address, stored.key) ?? logins.forRemovedInstance(subject, object);
@@ -229,10 +237,7 @@ export const isStoredFormOutdated = (
   { schema }: ResourceTypeInfo,
   stored: StateInstance,
   configured: LoadedResource | undefined,
-): boolean =>
-  stored.schemaVersion !== schema.version ||
-  storesCredentials(schema, stored.attributes) ||
-  hasStaleLoginForm(stored, configured);
+): boolean => stored.schemaVersion !== schema.version || hasStaleLoginForm(stored, configured);
 
 /**
  * Checks whether the stored dependencies or `create_before_destroy` differ from the configuration. The stored values

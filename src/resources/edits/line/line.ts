@@ -23,7 +23,6 @@ import {
   errorDiagnostic,
   getDefaultCreateMode,
   importByRegexp,
-  type JsonObject,
   type ModifyRequest,
   type Operation,
   type PartialValues,
@@ -83,7 +82,6 @@ export const lineKind = defineStep({
       request.phase === "delete" && request.failure.state === "absent"
         ? []
         : refuseUnreadableFile(request.settings.path, request),
-    upgrade: { version: 1, convert: ({ stored }) => hashStoredId(stored) },
   },
   plan: {
     modify: replaceIfLineIsAbandoned,
@@ -115,17 +113,6 @@ function formatId({ path, regexp, line }: Pick<Stored<LineSettings>, "path" | "r
  * file.
  */
 const hashLine = (line: string): string => createHash("sha256").update(line).digest("hex").slice(0, 12);
-
-/**
- * Upgrades an ID from schema version 0 by replacing the line's text with its hash. The text is taken from the old ID,
- * because the `line` attribute in the state may have drifted.
- */
-function hashStoredId(stored: JsonObject): JsonObject {
-  const { id, path, regexp } = stored;
-  if (typeof id !== "string" || typeof path !== "string" || typeof regexp === "string") return stored;
-  const before = `${path}:`;
-  return id.startsWith(before) ? { ...stored, id: before + hashLine(id.slice(before.length)) } : stored;
-}
 
 function readValues({
   settings,
