@@ -36,7 +36,6 @@ const forTests = [
   "escapeMarkdown",
   "renderCodeBlock",
   "lookUpChecksum",
-  "matchesAnyPattern",
   "attributeToHost",
 ];
 

@@ -173,10 +173,10 @@ const listExports = (index: string): readonly string[] =>
       .filter((name) => name !== ""),
   );
 
-/** Returns at least one cycle from every group of files that import each other. */
-function findCycles(): readonly (readonly string[])[] {
-  const targets = new Map(sources.map((file) => [file, new Set<string>()]));
-  for (const { file, target } of imports) targets.get(file)!.add(target);
+/** Returns at least one cycle from every group of files or folders that import each other. */
+function findCycles(edges: readonly Pick<Import, "file" | "target">[]): readonly string[] {
+  const targets = new Map(edges.map(({ file }) => [file, new Set<string>()]));
+  for (const { file, target } of edges) targets.get(file)!.add(target);
   const finished = new Set<string>();
   const cycles: string[][] = [];
   const visit = (file: string, path: readonly string[]): void => {
@@ -188,8 +188,8 @@ function findCycles(): readonly (readonly string[])[] {
     for (const target of targets.get(file) ?? []) visit(target, [...path, file]);
     finished.add(file);
   };
-  for (const file of sources) visit(file, []);
-  return cycles;
+  for (const file of targets.keys()) visit(file, []);
+  return cycles.map((cycle) => cycle.join(" → "));
 }
 
 describe("layers", () => {
@@ -233,7 +233,16 @@ describe("layers", () => {
   });
 
   test("there are no import cycles", () => {
-    expect(findCycles().map((cycle) => cycle.join(" → "))).toEqual([]);
+    expect(findCycles(imports)).toEqual([]);
+  });
+
+  // Folders can depend on each other although no file is part of a cycle.
+  test("there are no import cycles between the folders of a kind", () => {
+    const findKind = (folder: string) => /^src\/resources\/(?!framework)\w+\/\w+/.exec(folder)?.[0];
+    const edges = imports
+      .map(({ file, target }) => ({ file: dirname(file), target: dirname(target) }))
+      .filter(({ file, target }) => file !== target && findKind(file) && findKind(file) === findKind(target));
+    expect(findCycles(edges)).toEqual([]);
   });
 });
 

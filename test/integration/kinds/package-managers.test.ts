@@ -23,7 +23,7 @@ import { packageKind } from "../../../src/resources/software/package/package.ts"
 import {
   buildTransactionScript,
   withPackageManager,
-} from "../../../src/resources/software/package/transaction.ts";
+} from "../../../src/resources/software/package/shared/transaction.ts";
 import type { Plain, PlainObject } from "../../../src/values/plain-data.ts";
 
 let root: string;

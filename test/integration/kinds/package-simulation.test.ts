@@ -12,13 +12,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { managers } from "../../../src/resources/software/package/facts.ts";
-import type { PackageChange } from "../../../src/resources/software/package/package-manager.ts";
-import { listSideEffects } from "../../../src/resources/software/package/side-effects.ts";
+import type { PackageChange } from "../../../src/resources/software/package/shared/package-manager.ts";
 import {
   buildTransactionScript,
   parseSimulation,
   querySimulation,
-} from "../../../src/resources/software/package/transaction.ts";
+} from "../../../src/resources/software/package/shared/transaction.ts";
+import { listSideEffects } from "../../../src/resources/software/package/side-effects.ts";
 
 let root: string;
 beforeEach(() => {

@@ -3,7 +3,7 @@
 import type { PartialValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
 import { cloudPatterns } from "./schema.ts";
-import { isName, nameOrEmpty } from "./validate-facts.ts";
+import { isName, nameOrEmpty } from "./shared/validate-facts.ts";
 
 /**
  * Patterns that identify a hypervisor from DMI data on hosts without systemd-detect-virt(1). The keys match the names

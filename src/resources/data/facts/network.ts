@@ -3,12 +3,8 @@
 import { isIP, isIPv4 } from "node:net";
 import { groupBy, type PartialValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
-import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./validate-facts.ts";
-
-/**
- * Matches the loopback interface and the short-lived interfaces that are created for containers and virtual machines.
- */
-export const omittedInterfacePattern = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
+import { omittedInterfacePattern } from "./shared/omitted-interface-pattern.ts";
+import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./shared/validate-facts.ts";
 
 /**
  * Parses the network facts from the output of `facts.sh`.

@@ -7,7 +7,7 @@ import { parseAnsibleFacts } from "./ansible/parse-ansible-facts.ts";
 import { parseHardwareFacts } from "./hardware.ts";
 import { parseNetworkFacts } from "./network.ts";
 import type { FactsSettings } from "./schema.ts";
-import { isName, nameOrEmpty } from "./validate-facts.ts";
+import { isName, nameOrEmpty } from "./shared/validate-facts.ts";
 
 /**
  * Parses the output of `facts.sh` into the attributes of `conn3x_facts`.

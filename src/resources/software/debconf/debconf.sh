@@ -1,4 +1,4 @@
-# Sends commands to debconf on behalf of $package. Needs c3x_try (package/retry-while-locked.ts).
+# Sends commands to debconf on behalf of $package. Needs c3x_try (package/shared/retry-while-locked.ts).
 
 # c3x_communicate COMMAND...
 # Sends the commands through a pipe, which keeps passwords out of process lists, and prints the replies.

@@ -34,7 +34,7 @@ import {
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { requireRootScript, tryWithLock } from "../package/retry-while-locked.ts";
+import { requireRootScript, tryWithLock } from "../package/shared/retry-while-locked.ts";
 import debconfLibrary from "./debconf.sh";
 import { type DebconfFacts, debconfFacts, getOwningPackage, packageTemplates } from "./facts.ts";
 import { type DebconfSettings, debconfSettings } from "./schema.ts";

@@ -28,7 +28,7 @@ import {
   script,
   walkFunctions,
 } from "../../framework/index.ts";
-import { requireRootScript } from "../package/retry-while-locked.ts";
+import { requireRootScript } from "../package/shared/retry-while-locked.ts";
 import { getTimeout } from "../shared/settings.ts";
 import { type FlatpakFacts, flatpakFacts } from "./facts.ts";
 import { type FlatpakSettings, flatpakSettings } from "./schema.ts";

@@ -11,10 +11,10 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
-import type { PackageChange, PackageManager } from "./package-manager.ts";
 import { getNameSetting, isRemoval } from "./package-names.ts";
 import type { PackageSettings } from "./schema.ts";
-import type { PackageDryRunResult } from "./transaction.ts";
+import type { PackageChange, PackageManager } from "./shared/package-manager.ts";
+import type { PackageDryRunResult } from "./shared/transaction.ts";
 
 /** The number of dependent packages that a removal checks. Each one needs a dry run. */
 const maxCheckedDependants = 3;

@@ -26,12 +26,12 @@ import { apk } from "./apk/apk.ts";
 import { apt } from "./apt/apt.ts";
 import { listAbsentPackages, queryConflicts } from "./dependency-conflicts.ts";
 import { createDnfManager } from "./dnf/dnf.ts";
-import type { InstalledPackageSnapshot, PackageChange, PackageManager } from "./package-manager.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
 import { pacman } from "./pacman/pacman.ts";
 import { findRequiredChange } from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";
-import { type PackageDryRunResult, parseSimulation, querySimulation } from "./transaction.ts";
+import type { InstalledPackageSnapshot, PackageChange, PackageManager } from "./shared/package-manager.ts";
+import { type PackageDryRunResult, parseSimulation, querySimulation } from "./shared/transaction.ts";
 import type { UpgradeFacts } from "./upgrade/upgrade-query.ts";
 import { zypper } from "./zypper/zypper.ts";
 

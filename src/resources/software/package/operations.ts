@@ -12,9 +12,7 @@ import type {
 } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
 import { upgradeToLatest } from "./latest.ts";
-import type { LockWaitOptions, PackageChange } from "./package-manager.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
-import { getListsAge, getLockOptions, packageOperation } from "./package-operation.ts";
 import {
   describeExternalHolds,
   findExternalHolds,
@@ -22,8 +20,10 @@ import {
   listPackagesToMarkManual,
 } from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";
+import type { LockWaitOptions, PackageChange } from "./shared/package-manager.ts";
+import { getListsAge, getLockOptions, packageOperation } from "./shared/package-operation.ts";
+import { buildTransactionScript, withPackageManager } from "./shared/transaction.ts";
 import { listAllowedRemovals } from "./side-effects.ts";
-import { buildTransactionScript, withPackageManager } from "./transaction.ts";
 
 const noRemovals: PlannedRemovals = { named: new Set() };
 

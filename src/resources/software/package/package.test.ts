@@ -7,7 +7,7 @@ import type { ScriptOperation } from "../../framework/operation.ts";
 import { apt } from "./apt/apt.ts";
 import type { PackageFacts } from "./facts.ts";
 import { packageKind } from "./package.ts";
-import type { PackageState } from "./package-manager.ts";
+import type { PackageState } from "./shared/package-manager.ts";
 
 const packageObject = (settings: PlainObject): PlainObject => ({
   name: null,

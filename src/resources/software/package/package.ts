@@ -31,7 +31,6 @@ import {
 import { checkAbsentDependencies } from "./dependency-conflicts.ts";
 import { type PackageFacts, packageDetailsQuery, packageFacts } from "./facts.ts";
 import { checkLatest, planLatest, predictLatest, warnAboutLatest, withLatestVersions } from "./latest.ts";
-import { findPackageLockout } from "./lockout.ts";
 import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operations.ts";
 import { getNameSetting, getPackageNames, isRemoval } from "./package-names.ts";
 import {
@@ -41,6 +40,7 @@ import {
   findRequiredChange,
 } from "./required-change.ts";
 import { matchesVersion, type PackageSettings, packageSettings } from "./schema.ts";
+import { findPackageLockout } from "./shared/lockout.ts";
 import {
   checkSideEffects,
   listInvolvedPackages,

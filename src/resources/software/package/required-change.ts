@@ -4,11 +4,15 @@
  */
 
 import { definiteValue, isSameSet, type Planned, type Stored } from "../../framework/index.ts";
-import type { InstalledPackageSnapshot, InstallPreferences, PackageChange } from "./package-manager.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
 import type { PackageSettings } from "./schema.ts";
+import type {
+  InstalledPackageSnapshot,
+  InstallPreferences,
+  PackageChange,
+} from "./shared/package-manager.ts";
+import type { PackageDryRunResult } from "./shared/transaction.ts";
 import { isInState, listPackagesToInstall } from "./status-to-attributes.ts";
-import type { PackageDryRunResult } from "./transaction.ts";
 
 /**
  * Returns the installation or removal that the host needs, or undefined if the packages are up to date. Removing a

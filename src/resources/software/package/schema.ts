@@ -9,7 +9,7 @@ import {
   string,
   stringList,
 } from "../../framework/index.ts";
-import { checkPatterns, managerOptions, upgradeAttributes } from "./shared-settings.ts";
+import { checkPatterns, managerOptions, upgradeAttributes } from "./shared/shared-settings.ts";
 
 /**
  * Validates a package name. It accepts the characters that Debian, RPM, Alpine and Arch allow, and an optional

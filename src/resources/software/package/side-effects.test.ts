@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { listAllowedRemovals, matchesAnyPattern } from "./side-effects.ts";
+import { matchesAnyPattern } from "./shared/matches-any-pattern.ts";
+import { listAllowedRemovals } from "./side-effects.ts";
 
 test("allows only the removals that the plan showed or that another step requests", () => {
   const object = { allow_removal: ["x-*"], removed_later: ["y"] };

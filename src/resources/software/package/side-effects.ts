@@ -12,13 +12,13 @@ import {
   type PlannedRemovals,
   type SideEffects,
   warningDiagnostic,
-  wildcardRegExp,
 } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
 import { getNameSetting, getPackageNames } from "./package-names.ts";
 import { findMatchingSimulation, findRequiredChange } from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";
-import type { PackageDryRunResult, PackageSideEffect } from "./transaction.ts";
+import { matchesAnyPattern } from "./shared/matches-any-pattern.ts";
+import type { PackageDryRunResult, PackageSideEffect } from "./shared/transaction.ts";
 
 const getEffects = (simulation: PackageDryRunResult | undefined): readonly PackageSideEffect[] =>
   simulation !== undefined && "effects" in simulation ? simulation.effects : [];
@@ -102,10 +102,6 @@ export const listAllowedRemovals = (
   { named, shown }: PlannedRemovals,
 ): readonly string[] =>
   shown === undefined ? listRemovablePatterns(planned, named) : [...new Set([...shown, ...named])];
-
-/** Checks whether a package name matches any of the wildcard patterns. */
-export const matchesAnyPattern = (patterns: readonly string[], name: string): boolean =>
-  patterns.some((pattern) => wildcardRegExp(pattern).test(name));
 
 /**
  * Reports removals that are not allowed, changes to held packages, and a failed simulation.

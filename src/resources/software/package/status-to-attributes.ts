@@ -1,9 +1,9 @@
 /** @module Converts the package status found on the host into the resource's attribute values. */
 import type { PartialValues, Planned, Stored } from "../../framework/index.ts";
-import type { InstalledPackageSnapshot, PackageState } from "./package-manager.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
 import type { PackageInstallState, PackageSettings } from "./schema.ts";
 import { matchesVersion } from "./schema.ts";
+import type { InstalledPackageSnapshot, PackageState } from "./shared/package-manager.ts";
 
 /** Checks whether a package is in the desired state, regardless of its version. */
 export function isInState(state: Planned<PackageSettings>["state"], packageState: PackageState): boolean {

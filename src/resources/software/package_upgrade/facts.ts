@@ -11,7 +11,7 @@ import {
   tidy,
 } from "../../framework/index.ts";
 import { managers, unknownManager, withManager } from "../package/facts.ts";
-import type { PackageManager } from "../package/package-manager.ts";
+import type { PackageManager } from "../package/shared/package-manager.ts";
 import {
   parseUpgrade,
   queryUpgrade,

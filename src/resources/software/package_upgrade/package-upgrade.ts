@@ -25,9 +25,9 @@ import {
   persistentErrorAt,
   reportReadFailure,
 } from "../../framework/index.ts";
-import { getLockOptions, packageOperation } from "../package/package-operation.ts";
-import { matchesAnyPattern } from "../package/side-effects.ts";
-import { withPackageManager } from "../package/transaction.ts";
+import { matchesAnyPattern } from "../package/shared/matches-any-pattern.ts";
+import { getLockOptions, packageOperation } from "../package/shared/package-operation.ts";
+import { withPackageManager } from "../package/shared/transaction.ts";
 import {
   describePendingChanges,
   describeUpgradeDrift,

@@ -1,6 +1,6 @@
 /** @module Declares the settings of `conn3x_package_upgrade`. */
 import { bool, isSameSet, stringList } from "../../framework/index.ts";
-import { checkPatterns, managerOptions, upgradeAttributes } from "../package/shared-settings.ts";
+import { checkPatterns, managerOptions, upgradeAttributes } from "../package/shared/shared-settings.ts";
 
 export type PackageUpgradeSettings = typeof packageUpgradeSettings;
 

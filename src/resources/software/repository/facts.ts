@@ -9,7 +9,7 @@ import {
   script,
 } from "../../framework/index.ts";
 import { managers } from "../package/facts.ts";
-import type { PackageManager } from "../package/package-manager.ts";
+import type { PackageManager } from "../package/shared/package-manager.ts";
 import { formats, type RepositoryFileFormat } from "./formats.ts";
 import type { RepositorySettings } from "./schema.ts";
 

@@ -17,7 +17,7 @@ import {
   script,
 } from "../../framework/index.ts";
 import { downloadToFile } from "../download/fetch.ts";
-import { withPackageManager } from "../package/transaction.ts";
+import { withPackageManager } from "../package/shared/transaction.ts";
 import { toLocalPath } from "../shared/settings.ts";
 import armorKeyScript from "./armor-key.sh";
 import type { RepositoryFacts } from "./facts.ts";

@@ -23,7 +23,7 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
-import { requireRootScript, tryWithLock } from "../package/retry-while-locked.ts";
+import { requireRootScript, tryWithLock } from "../package/shared/retry-while-locked.ts";
 import { getTimeout } from "../shared/settings.ts";
 import { type InstalledSnap, type SnapFacts, snapFacts } from "./facts.ts";
 import { expandChannel, type SnapSettings, snapSettings } from "./schema.ts";

@@ -1,7 +1,7 @@
 /** @module Defines the input and the validation that the parsers of Ansible's facts share. */
 
 import type { Plain } from "../../../framework/index.ts";
-import { isName } from "../validate-facts.ts";
+import { isName } from "../shared/validate-facts.ts";
 
 /** Returns the lines of the host's response that have a tag, without the tag. */
 export type FactLines = (tag: string) => readonly string[];

@@ -5,7 +5,7 @@
  */
 
 import type { Plain } from "../../../framework/index.ts";
-import { isAddress, isName } from "../validate-facts.ts";
+import { isAddress, isName } from "../shared/validate-facts.ts";
 import {
   type FactLines,
   type FactValues,

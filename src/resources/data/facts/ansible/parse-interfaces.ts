@@ -1,8 +1,8 @@
 /** @module Derives Ansible's network facts, such as `default_ipv4` and `eth0`. */
 
 import { groupBy } from "../../../framework/index.ts";
-import { omittedInterfacePattern } from "../network.ts";
-import { isAddress, isName } from "../validate-facts.ts";
+import { omittedInterfacePattern } from "../shared/omitted-interface-pattern.ts";
+import { isAddress, isName } from "../shared/validate-facts.ts";
 import { type FactLines, type FactValues, type OptionalFacts, omitMissing } from "./fact-lines.ts";
 
 /** An address of an interface, as `ip -o addr` prints it. */

@@ -12,7 +12,7 @@ import {
   type PackageSpec,
   type PackageState,
   type PackageTransactionScripts,
-} from "../package-manager.ts";
+} from "../shared/package-manager.ts";
 import apkLibrary from "./apk.sh";
 
 export const apk: PackageManager = {

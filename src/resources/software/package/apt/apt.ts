@@ -16,7 +16,7 @@ import type {
   PackageTransactionScripts,
   PackageUpgradeScripts,
   SuccessAndLockPatterns,
-} from "../package-manager.ts";
+} from "../shared/package-manager.ts";
 import aptLibrary from "./apt.sh";
 import { parseDetails, parseInstalled, queryDetails, queryInstalled, readOnlyFunctions } from "./query.ts";
 import refreshScript from "./refresh.sh";

@@ -6,7 +6,7 @@ import {
   type InstalledPackageSnapshot,
   type PackageState,
   stripArchitecture,
-} from "../package-manager.ts";
+} from "../shared/package-manager.ts";
 import readOnlyLibrary from "./read-only.sh";
 
 /** The shell function `c3x_read_only`, which runs apt commands without updating apt's cache files. */

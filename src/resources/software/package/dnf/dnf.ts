@@ -12,7 +12,7 @@ import {
   type PackageState,
   type PackageTransactionScripts,
   stripArchitecture,
-} from "../package-manager.ts";
+} from "../shared/package-manager.ts";
 import {
   type AvailablePackage,
   parseRpm,
@@ -20,7 +20,7 @@ import {
   queryProviders,
   queryRpm,
   toRpmName,
-} from "../rpm.ts";
+} from "../shared/rpm.ts";
 import parseSimulationLibrary from "./parse-simulation.sh";
 import { createUpgradeScripts } from "./upgrade.ts";
 

@@ -1,7 +1,7 @@
 /** @module Lists the upgrades of dnf and yum. See "Upgrade Command" in dnf(8). */
 import { raw, script } from "../../../framework/index.ts";
-import type { PackageUpgradeScripts } from "../package-manager.ts";
-import { convertRpmArguments, toRpmName } from "../rpm.ts";
+import type { PackageUpgradeScripts } from "../shared/package-manager.ts";
+import { convertRpmArguments, toRpmName } from "../shared/rpm.ts";
 
 /** A filter that adds the old version to each `change` line, because the transaction table omits it. */
 const addOldVersions = script`while IFS='	' read -r c3x_does c3x_name c3x_a c3x_b; do

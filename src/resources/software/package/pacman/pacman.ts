@@ -10,7 +10,7 @@ import {
   type PackageManager,
   type PackageState,
   type PackageTransactionScripts,
-} from "../package-manager.ts";
+} from "../shared/package-manager.ts";
 import installEffectsScript from "./install-effects.sh";
 import pacmanLibrary from "./pacman.sh";
 

@@ -1,6 +1,6 @@
 /** @module Describes an upgrade in plans and drift reports. */
 import type { Difference, Displayed, PlanDetail } from "../../../framework/index.ts";
-import type { UpgradeSettings } from "../shared-settings.ts";
+import type { UpgradeSettings } from "../shared/shared-settings.ts";
 import { isUpgradePlanned } from "./upgrade-plan.ts";
 
 type DisplayedUpgrade = Displayed<UpgradeSettings>;

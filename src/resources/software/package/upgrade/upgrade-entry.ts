@@ -1,6 +1,6 @@
 /** @module Converts the changes of an upgrade to and from the strings in `package_changes` and `pending_changes`. */
 import { ResponseError } from "../../../framework/index.ts";
-import type { PackageSideEffect } from "../transaction.ts";
+import type { PackageSideEffect } from "../shared/transaction.ts";
 
 /** The change of one package. `from` is unset for an installation, and `to` is unset for a removal. */
 export interface UpgradeEntry {

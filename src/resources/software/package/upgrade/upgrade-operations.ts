@@ -1,10 +1,14 @@
 /** @module Builds the operations that install exactly the package versions of a planned upgrade. */
 
 import { lines, type Operation, type Planned, raw, type Script, script } from "../../../framework/index.ts";
-import type { InstallPreferences, PackageManager, PackageTransactionScripts } from "../package-manager.ts";
-import { getListsAge, getLockOptions, packageOperation } from "../package-operation.ts";
-import type { UpgradeSettings } from "../shared-settings.ts";
-import { refusalStatus, withListUpdate, withPackageManager } from "../transaction.ts";
+import type {
+  InstallPreferences,
+  PackageManager,
+  PackageTransactionScripts,
+} from "../shared/package-manager.ts";
+import { getListsAge, getLockOptions, packageOperation } from "../shared/package-operation.ts";
+import type { UpgradeSettings } from "../shared/shared-settings.ts";
+import { refusalStatus, withListUpdate, withPackageManager } from "../shared/transaction.ts";
 import { parseEntries, type UpgradeEntry } from "./upgrade-entry.ts";
 import { isOutstanding, type UpgradeFacts } from "./upgrade-query.ts";
 

@@ -11,9 +11,9 @@ import {
   type SettingsDiff,
   warningDiagnostic,
 } from "../../../framework/index.ts";
-import { findPackageLockout } from "../lockout.ts";
-import type { UpgradeSettings } from "../shared-settings.ts";
-import { matchesAnyPattern } from "../side-effects.ts";
+import { findPackageLockout } from "../shared/lockout.ts";
+import { matchesAnyPattern } from "../shared/matches-any-pattern.ts";
+import type { UpgradeSettings } from "../shared/shared-settings.ts";
 import { parseEntries } from "./upgrade-entry.ts";
 import type { UpgradeFacts } from "./upgrade-query.ts";
 

@@ -16,11 +16,11 @@ import {
   type Stored,
   script,
 } from "../../../framework/index.ts";
-import type { InstalledPackageSnapshot, PackageManager, UpgradeScope } from "../package-manager.ts";
-import { getListsAge } from "../package-operation.ts";
-import { tryWithLock } from "../retry-while-locked.ts";
-import type { UpgradeSettings } from "../shared-settings.ts";
-import { defineFreshnessCheck, parseEffect, toCasePatterns } from "../transaction.ts";
+import type { InstalledPackageSnapshot, PackageManager, UpgradeScope } from "../shared/package-manager.ts";
+import { getListsAge } from "../shared/package-operation.ts";
+import { tryWithLock } from "../shared/retry-while-locked.ts";
+import type { UpgradeSettings } from "../shared/shared-settings.ts";
+import { defineFreshnessCheck, parseEffect, toCasePatterns } from "../shared/transaction.ts";
 import skipBlockedLibrary from "./skip-blocked.sh";
 import { formatEntries, parseEntries, type UpgradeEntry } from "./upgrade-entry.ts";
 

@@ -8,7 +8,7 @@ import {
   type PackageManager,
   type PackageTransactionScripts,
   stripArchitecture,
-} from "../package-manager.ts";
+} from "../shared/package-manager.ts";
 import {
   type AvailablePackage,
   convertRpmArguments,
@@ -17,7 +17,7 @@ import {
   queryProviders,
   queryRpm,
   toRpmName,
-} from "../rpm.ts";
+} from "../shared/rpm.ts";
 import upgradeLibrary from "./upgrade.sh";
 import zypperLibrary from "./zypper.sh";
 

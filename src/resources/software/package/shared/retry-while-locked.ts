@@ -2,7 +2,7 @@
  * @module Runs package manager commands, and retries them while another process holds the lock. The shell captures
  * their output, so that a lost connection cannot interrupt a command by closing its output stream.
  */
-import { raw, type Script, script } from "../../framework/index.ts";
+import { raw, type Script, script } from "../../../framework/index.ts";
 import type { LockWaitOptions, SuccessAndLockPatterns } from "./package-manager.ts";
 import relayLibrary from "./relay.sh";
 

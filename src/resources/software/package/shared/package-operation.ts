@@ -1,5 +1,5 @@
 /** @module Provides the defaults of the operations that run a package manager. */
-import type { Planned, Script, ScriptOperation } from "../../framework/index.ts";
+import type { Planned, Script, ScriptOperation } from "../../../framework/index.ts";
 import type { LockWaitOptions } from "./package-manager.ts";
 import type { managerOptions } from "./shared-settings.ts";
 

@@ -6,7 +6,7 @@
  * itself.
  */
 
-import { lines, ResponseError, raw, type Script, script } from "../../framework/index.ts";
+import { lines, ResponseError, raw, type Script, script } from "../../../framework/index.ts";
 import type {
   InstallCommandWithoutDryRun,
   LockWaitOptions,

@@ -2,7 +2,7 @@
  * @module Defines the interface that each package manager implements, and helpers that the implementations share. Each
  * implementation is in a subfolder.
  */
-import { quote, raw, type Script, script } from "../../framework/index.ts";
+import { quote, raw, type Script, script } from "../../../framework/index.ts";
 
 /** The state of one package on the host. */
 export interface PackageState {

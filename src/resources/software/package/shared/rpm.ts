@@ -1,7 +1,7 @@
 /**
  * @module Queries the RPM database on behalf of dnf, yum and zypper. See "Query options" and "--queryformat" in rpm(8).
  */
-import { ResponseError, type Script, script } from "../../framework/index.ts";
+import { ResponseError, type Script, script } from "../../../framework/index.ts";
 import {
   absentPackage,
   type InstalledPackageSnapshot,

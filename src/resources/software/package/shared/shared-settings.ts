@@ -1,5 +1,5 @@
 /** @module Declares the settings and attributes that `conn3x_package` and `conn3x_package_upgrade` share. */
-import { bool, number, type Show, stringList } from "../../framework/index.ts";
+import { bool, number, type Show, stringList } from "../../../framework/index.ts";
 
 const checkSeconds = (value: number): string | undefined =>
   value >= 0 && Number.isInteger(value) ? undefined : "must be a whole number of seconds, 0 or more";

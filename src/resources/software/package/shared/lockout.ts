@@ -1,6 +1,6 @@
 /** @module Warns about the removal of packages that the login or the boot depends on. */
 
-import { type Diagnostic, lockoutWarning, type PlanContext } from "../../framework/index.ts";
+import { type Diagnostic, lockoutWarning, type PlanContext } from "../../../framework/index.ts";
 
 /** The names that Debian, Red Hat, SUSE, Alpine and Arch Linux use for each essential component. */
 const essentialPackages: readonly (readonly [names: RegExp, purpose: string])[] = [
