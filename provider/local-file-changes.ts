@@ -10,10 +10,10 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../src/diagnostics/
 import { getFields } from "../src/revision/proposed-new-state.ts";
 import { decodeMsgpack, encodeMsgpack } from "../src/values/msgpack/msgpack.ts";
 import { at } from "../src/values/path.ts";
+import { indexPlannedObjects, type PlannedObjectIndex } from "../src/values/planned-object-index.ts";
 import { type BlockSchema, schemaType } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
 import { createPinnedValueRestorer } from "./pinned-values.ts";
-import { indexSavedChanges, type SavedChangeIndex } from "./saved-change-index.ts";
 import type { SavedChange, SavedChangeLookup } from "./saved-plan-changes.ts";
 
 /** Imports the reader lazily, because loading its protobuf library would delay the start of the engine. */
@@ -73,19 +73,20 @@ function createChangedAttributeFinder(
   changes: readonly SavedChange[],
   attributes: readonly string[],
 ): ChangedAttributeFinder {
-  const isReplaced = indexSavedChanges(
-    changes.filter(({ isReplacement }) => isReplacement),
-    identity,
-  );
-  const indexes = new Map<string, SavedChangeIndex>();
-  const isSaved = (final: Value, names: readonly string[]): boolean => {
+  const indexes = new Map<string, PlannedObjectIndex<SavedChange>>();
+  const findSaved = (final: Value, names: readonly string[]): readonly SavedChange[] => {
     const key = names.join();
-    if (!indexes.has(key)) indexes.set(key, indexSavedChanges(changes, [...identity, ...names]));
+    if (!indexes.has(key))
+      indexes.set(
+        key,
+        indexPlannedObjects(changes, ({ planned }) => planned, [...identity, ...names]),
+      );
     return indexes.get(key)!(final);
   };
+  const isSaved = (final: Value, names: readonly string[]): boolean => findSaved(final, names).length > 0;
   return (prior, final) => {
     // The engine discards the result of this call, and plans a replacement again without the prior object.
-    if (!isNull(prior) && isReplaced(final)) return [];
+    if (!isNull(prior) && findSaved(final, []).some(({ isReplacement }) => isReplacement)) return [];
     if (isSaved(final, attributes) || !isSaved(final, [])) return [];
     return attributes.filter((name) => !isSaved(final, [name]));
   };

@@ -198,12 +198,14 @@ export function createProvider({
       );
     };
     const { onProgress } = request;
-    const onOutput = (tail: string): void => {
-      const mask = secrets.createOutputMask(requestSecrets, tail);
-      const line = mask && extractProgressLine(tail, mask);
-      if (line !== undefined) onProgress?.({ output: line });
+    if (onProgress === undefined) return { prepared: request, finish };
+    const reportMasked: typeof onProgress = (progress) => {
+      if (!("output" in progress)) return onProgress(progress);
+      const mask = secrets.createOutputMask(requestSecrets, progress.output);
+      const line = mask && extractProgressLine(progress.output, mask);
+      if (line !== undefined) onProgress({ output: line });
     };
-    return { prepared: onProgress ? { ...request, onOutput } : request, finish };
+    return { prepared: { ...request, onProgress: reportMasked }, finish };
   };
   const ephemeral = createEphemeralResourceProvider(secrets, stopping.signal);
   return {

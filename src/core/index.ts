@@ -69,7 +69,8 @@ export { withProvisionalId } from "./objects/object-identity.ts";
 // Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete
 // data.
 export { getAdoptionRole, recordedResults } from "./adoption/adoption-role.ts";
-export { adoptionKeys, plansAdoption } from "./objects/verify-adopted-object.ts";
+export { hasUndeclaredSecrets, isUndeclaredSecret } from "./hosts/undeclared-secrets.ts";
+export { plansAdoption } from "./objects/verify-adopted-object.ts";
 export { configuredWithId } from "./objects/object-claims.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss-warning.ts";
 export { hasIdentityError } from "./objects/data-loss-warning.ts";

@@ -11,11 +11,11 @@ import type { ClaimKey, SharedParts } from "../resources/framework/claim.ts";
 import type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { EditedFiles } from "../resources/framework/text/file-diffs.ts";
-import type { AdoptionDecision } from "../revision/adoption-decision.ts";
-import type { Decision, DependencyChange, PropertyChange } from "../revision/plan-decision.ts";
+import type { Decision, DependencyChange } from "../revision/plan-decision.ts";
 import type { Path } from "../values/path.ts";
 import type { PlainObject } from "../values/plain-data.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
+import type { StepIdentity } from "../values/step-name.ts";
 import type { Value } from "../values/value.ts";
 import type { AppliedInstance, ApplyMemory } from "./apply/apply-memory.ts";
 import type { EphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
@@ -39,7 +39,7 @@ export interface DataSourceReadRequest {
   readonly type: string;
   /** The configuration of the data source. It is wholly known, and its computed attributes are null. */
   readonly config: Value;
-  /** Whether the configuration contains sensitive values. See {@link ApplyRequest.sensitive}. */
+  /** Whether the configuration contains sensitive values. If so, diagnostics omit command output. */
   readonly sensitive?: boolean;
   /** The additional sensitive paths of `config`. See {@link PlanRequest.sensitivePaths}. */
   readonly sensitivePaths?: readonly Path[];
@@ -235,51 +235,27 @@ export interface ApplyRequest {
   readonly planned: Value;
   /** The configured object, or null for a delete. */
   readonly config: Value;
-  /**
-   * The name that identifies the instance across runs, if it is known. It is used to find commands that an earlier run
-   * left running.
-   */
-  readonly instance?: string;
-  /** The path of the step for the host's system log, such as `web/config`. OpenTofu and Terraform do not send it. */
-  readonly stepPath?: string | undefined;
+  /** The instance's name, for the host's system log and to find commands that an earlier run left running. */
+  readonly instance?: StepIdentity;
   /** The configured `ssh` block, if it is known. A delete uses it to log in instead of the stored block. */
   readonly login?: Value;
   /**
-   * Whether the resource has values that are marked sensitive, beyond those declared in the schema. If so, command
-   * output is omitted from diagnostics because it could contain them. OpenTofu and Terraform do not send this
-   * information. Defaults to false.
-   */
-  readonly sensitive?: boolean;
-  /**
    * The sensitive paths of `planned`, or of `prior` for a delete, in addition to those in the schema. Their values are
-   * masked in logs.
+   * masked in logs, and command output is omitted from diagnostics because it could contain them.
    */
   readonly sensitivePaths?: readonly Path[];
   /**
-   * The attribute and dependency changes that caused this update, with their final values. Attributes that were unknown
-   * at plan time are always included. If omitted, the provider recomputes the attribute changes and assumes that no
-   * dependency changed.
+   * The decision of the approved plan, which plain OpenTofu and Terraform cannot send. If it adopts an object, the apply
+   * fails when that object is missing. The embedded engine sends the `edits` with their final values.
    */
-  readonly update?: {
-    readonly changes: readonly PropertyChange[];
-    readonly dependencies: readonly DependencyChange[];
-    /** The additional sensitive paths of the object. See {@link PlanRequest.sensitivePaths}. */
-    readonly sensitivePaths: readonly Path[];
-  };
+  readonly decision?: Decision;
   /**
    * The private state of the instance being replaced, if its object was left on the host for the new instance to adopt.
    * It records whether Conn3x originally created the object.
    */
   readonly inheritedPrivate?: Uint8Array;
-  /** Whether the approved plan adopts an existing object. The apply then fails if the object is missing. Default: false. */
-  readonly adopts?: boolean;
-  /** The effect of `-adopt` on a create. It is undefined if the option has none. */
-  readonly adoption?: AdoptionDecision["outcome"] | undefined;
-  /** Whether creating a handler runs it even though its `when` is false, as `-replace` can request. Default: false. */
-  readonly runs?: boolean;
   /** Whether a removal leaves the object on the host because another instance manages it. Defaults to false. */
   readonly keepsObject?: boolean;
-  /** See {@link PlanRequest.isMissing}. */
   readonly isMissing?: boolean;
   /** The parts of the prior object that an update or a removal must keep, because other instances declare them. */
   readonly shared?: SharedParts | undefined;
@@ -289,13 +265,10 @@ export interface ApplyRequest {
    * caller must save the argument in place of `plannedPrivate`.
    * For an update, it is called if the ID changes. The caller must then record the planned object as it would for a
    * create.
+   * If the data is not saved at once, the callback returns a function that waits for it. A step outside a step batch
+   * calls that function before it changes the host, and fails if it yields an error.
    */
-  readonly onBegin?: (plannedPrivate: Uint8Array) => void;
-  /**
-   * Called after {@link onBegin} for a step outside a step batch. The host is changed only after the promise has
-   * resolved. If it resolves to an error, because the data could not be saved, the step fails instead.
-   */
-  readonly confirmBegin?: () => Promise<Diagnostic | undefined>;
+  readonly onBegin?: (plannedPrivate: Uint8Array) => SaveConfirmation | undefined;
   /** Whether the embedded engine's state can outlive its journal, so that the host must record the change (rule C19). */
   readonly mayLoseJournal?: boolean;
   /**
@@ -312,14 +285,15 @@ export interface ApplyRequest {
    * called for a sensitive step.
    */
   readonly onProgress?: (progress: StepProgress) => void;
-  /** Receives the unmasked end of the output. The provider sets it for its own use if {@link onProgress} is set. */
-  readonly onOutput?: (tail: string) => void;
   /**
    * The private state from the plan. With OpenTofu or Terraform, it comes from the re-plan that they run during the
    * apply.
    */
   readonly plannedPrivate: Uint8Array;
 }
+
+/** Waits until crash recovery data is saved, and returns the error if it could not be. */
+export type SaveConfirmation = () => Promise<Diagnostic | undefined>;
 
 export interface ApplyResponse {
   /**

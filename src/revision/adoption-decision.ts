@@ -40,20 +40,20 @@ export const isAdoptedAssertion = (change: {
 }): boolean => change.type === "conn3x_assert" && change.decision.adoption !== undefined;
 
 /**
- * Returns the outcome to request from the provider. A command runs after all if an uncertain step has made a change. For
+ * Returns the decision to send to the provider. A command runs after all if an uncertain step has made a change. For
  * a handler, the provider finds that out from the triggers.
  *
  * @param wasAdopted checks whether the apply has given an instance an adopted revision
  */
-export function confirmOutcome(
-  adoption: AdoptionDecision | undefined,
+export function confirmOutcome<D extends { readonly adoption?: AdoptionDecision }>(
+  decision: D,
   isHandler: boolean,
   wasAdopted: (address: string) => boolean,
-): AdoptionDecision["outcome"] | undefined {
-  const isRefuted =
-    !isHandler &&
-    adoption !== undefined &&
-    "unless" in adoption &&
-    adoption.unless?.every(wasAdopted) === false;
-  return isRefuted ? "runs" : adoption?.outcome;
+): D {
+  const { adoption } = decision;
+  if (isHandler || adoption === undefined || !("unless" in adoption)) return decision;
+  const address = adoption.unless?.find((step) => !wasAdopted(step));
+  if (address === undefined) return decision;
+  const refuted: AdoptionDecision = { outcome: "runs", obstacle: { kind: "changes", address } };
+  return { ...decision, adoption: refuted };
 }

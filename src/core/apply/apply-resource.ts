@@ -11,6 +11,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
+import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { applyLiveRead } from "../live-reads/apply-live-read.ts";
 import { willBeForgotten } from "../login/forget-gone-host.ts";
 import {
@@ -40,7 +41,8 @@ import { createChangeLogger } from "./change-log.ts";
 import { performOperations } from "./perform-operations.ts";
 import { assertWritesAllowed, beginWriting } from "./preflight-check.ts";
 import { removeStep } from "./remove-step.ts";
-import { waitForEarlierCommands } from "./still-running-commands.ts";
+import { toOutputListener } from "./sample-output.ts";
+import { getCommandOwner, waitForEarlierCommands } from "./still-running-commands.ts";
 import { verifyAction } from "./verify-action.ts";
 
 /** Applies the planned change of one instance. Failures are returned as diagnostics in the response. */
@@ -80,11 +82,12 @@ async function applyAction(
   try {
     const plain = plainObject(planned);
     const hasToRun = isNull(prior)
-      ? request.runs === true || !wasSkipped(getFields(planned))
+      ? request.decision?.runs === true || !wasSkipped(getFields(planned))
       : needsFinalRun(plainObject(prior), plain);
     // A step that has changed the host contrary to the plan still notifies its handlers.
     const isRecorded =
-      request.adoption === "recorded" && hasOnlyAdoptedRevisions(getFields(planned)!.get("triggers")!);
+      request.decision?.adoption?.outcome === "recorded" &&
+      hasOnlyAdoptedRevisions(getFields(planned)!.get("triggers")!);
     if (hasToRun && !isRecorded && !isBeforeAction(planned))
       await runAction(
         context,
@@ -139,7 +142,8 @@ async function runAction(
   warnings: Diagnostic[],
 ): Promise<void> {
   const { restarts: renewals, stopping } = context;
-  const { instance, sensitive = false, onWatching } = request;
+  const { onWatching } = request;
+  const instance = getCommandOwner(context, request);
   const session = getSession(context, login);
   const host = getHostIdentity(session);
   assertWritesAllowed(context.writes.refusal(host));
@@ -161,7 +165,14 @@ async function runAction(
   });
   beginWriting(context, session);
   const logChange = createChangeLogger(context, request);
-  const progress = { done: 0, stopping, isQuiet: sensitive, instance, logChange, onOutput: request.onOutput };
+  const progress = {
+    done: 0,
+    stopping,
+    isQuiet: hasUndeclaredSecrets(kind.schema, request),
+    instance,
+    logChange,
+    onOutput: toOutputListener(request),
+  };
   await renewals.track(host, renewal, () => performOperations(session, run, progress));
   if (watch.length > 0) onWatching?.();
   await performOperations(session, watch, progress);

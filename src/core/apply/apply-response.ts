@@ -48,10 +48,10 @@ export function assignRevision(object: Value, generateRevision: () => string): V
  */
 export function createRevision(
   { generateRevision }: { readonly generateRevision: () => string },
-  { adoption }: ApplyRequest,
+  { decision }: ApplyRequest,
   isUnchanged: boolean,
 ): string {
-  const isAdopted = isUnchanged && adoption !== undefined && adoption !== "runs";
+  const isAdopted = isUnchanged && decision?.adoption !== undefined && decision.adoption.outcome !== "runs";
   return isAdopted ? toAdoptedRevision(generateRevision()) : generateRevision();
 }
 

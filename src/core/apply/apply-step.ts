@@ -18,6 +18,7 @@ import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.
 import type { GuardedChange } from "../guards/find-guarded-change.ts";
 import { findDeclaredChange } from "../guards/perform-guarded.ts";
 import { protectChange } from "../guards/protect-change.ts";
+import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
@@ -62,7 +63,9 @@ import { dropPriorIfMoved, hasMoved, needsRecreation } from "./moved-instance.ts
 import { applyDiagnostic, hasTouchedHost, hasUnfinishedRun, mayStillBeRunning } from "./partial-failure.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { listExplicitSettings, withAdvisorySettings } from "./resource-hook-inputs.ts";
+import { toOutputListener } from "./sample-output.ts";
 import { buildPrivateData, countsAsExisting, reportBegin, withDirectories } from "./step-private-data.ts";
+import { getCommandOwner } from "./still-running-commands.ts";
 import { isUnchangedUpdate } from "./unchanged-update.ts";
 
 /**
@@ -105,16 +108,16 @@ export function createStepApply(
     done: 0,
     stopping: context.stopping,
     isQuiet:
-      request.sensitive === true ||
+      hasUndeclaredSecrets(kind.schema, request) ||
       setsWriteOnly(kind, request.config) ||
       hasSecretForm(kind, request.prior) ||
       getFields(request.planned)?.get("hide_validation_output")?.data === true,
-    instance: request.instance,
+    instance: getCommandOwner(context, request),
     logChange(changed: Session) {
       logChange(changed);
       recordChange(work);
     },
-    onOutput: request.onOutput,
+    onOutput: toOutputListener(request),
     onUpload: request.onProgress,
     note: (warning: Diagnostic) => warnings.push(warning),
   };
@@ -144,7 +147,9 @@ async function withoutAbandonedChange(
   // An interrupted create can also be rolled back by the host's timer, an earlier step or the kind's own read.
   const mayBeUndone =
     (isGuarded || kind.isUnconfirmed !== undefined) && decodePlanned(request.plannedPrivate).begun;
-  return hasRolledBack || mayBeUndone ? { ...work, request: { ...request, adopts: false } } : work;
+  if (request.decision === undefined || !(hasRolledBack || mayBeUndone)) return work;
+  const { found: _, ...decision } = request.decision;
+  return { ...work, request: { ...request, decision } };
 }
 
 async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
@@ -162,10 +167,9 @@ async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
       : assertUnchangedSincePlan(context, kind, session, request),
   ]);
   const recreate = moved && needsRecreation(work, machine, found);
-  if (reportBegin(work, { found, machine, recreate, directories })) {
-    const unsaved = await request.confirmBegin?.();
-    if (unsaved !== undefined) return failureResponse(request, unsaved);
-  }
+  const confirmSaved = reportBegin(work, { found, machine, recreate, directories });
+  const unsaved = confirmSaved && (await confirmSaved());
+  if (unsaved !== undefined) return failureResponse(request, unsaved);
   const localRequest = dropPriorIfMoved(request, recreate);
   // A delivery and its later edits are one unconfirmed change, because the file may need the edits to allow the login.
   const local = { ...work, request: localRequest, isProtected: guarded !== undefined };
@@ -201,7 +205,7 @@ export async function buildStepResponse(
       await recordIndirectChange(work);
     const isUnchanged =
       (after.wasUpToDate === true && !editsDeliveredFile(context, kind, filled, "restored")) ||
-      request.adoption === "output_only" ||
+      request.decision?.adoption?.outcome === "output_only" ||
       getAdoptionRole(kind.type, filled) === "read";
     const state = assignRevision(filled, () => revision ?? createRevision(context, request, isUnchanged));
     const applied = plainObject(state);

@@ -1,5 +1,6 @@
 /** @module Builds the line that a step writes to the system log of the host that it changes. */
 import { formatLogLine, type Session } from "../../host/ssh/index.ts";
+import { stepPath } from "../../values/step-name.ts";
 import type { ApplyRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 
@@ -9,13 +10,15 @@ import type { ProviderContext } from "../provider-context.ts";
  */
 export function createChangeLogger(
   { sessions: { attribution } }: ProviderContext,
-  { type, stepPath }: ApplyRequest,
+  { type, instance }: ApplyRequest,
   action: "apply" | "remove" = "apply",
 ): (session: Session) => void {
   let isLogged = false;
   return (session) => {
     if (attribution === undefined || isLogged) return;
     isLogged = true;
-    session.logWithNextChange?.(formatLogLine(attribution, { action, type, step: stepPath }));
+    session.logWithNextChange?.(
+      formatLogLine(attribution, { action, type, step: instance && stepPath(instance) }),
+    );
   };
 }

@@ -17,7 +17,7 @@ import { isCreatedDirectory } from "../claims/created-directories.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-list-items.ts";
-import { assertAdoptable } from "../objects/verify-adopted-object.ts";
+import { assertAdoptable, plansAdoption } from "../objects/verify-adopted-object.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { type AnyStepImplementation, belongsToInstance, exactNames } from "../read/step-facts.ts";
@@ -96,7 +96,7 @@ export const getStoredSettings = (
  * @throws InstanceFailure if an operation or the verification fails
  */
 export async function converge(work: StepApplyContext, before: ReadResult<unknown>): Promise<ConvergeResult> {
-  if (work.request.adoption === "recorded") return recordedResult(work, before);
+  if (work.request.decision?.adoption?.outcome === "recorded") return recordedResult(work, before);
   const first = await decideOperations(work, before);
   const hasWaited = await waitForEarlierCommands(work.session, first.operations, work.progress);
   const { found, desired, operations } = hasWaited
@@ -184,7 +184,7 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     decodePlanned(request.plannedPrivate),
     request.shared,
   );
-  const changing = prior && (await determineUpdateChanges(context.hashes, kind, request));
+  const changing = prior && (await determineUpdateChanges(context, kind, request));
   const preserved = findPreservedSettings(work, found);
   if (stored === undefined)
     work.creation.wasMissing ??=
@@ -201,11 +201,16 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     removals,
     stored !== undefined && decodePrivate(kind.schema, request.plannedPrivate).holderMade === true,
   );
-  if (request.adoption === "required" && operations.length > 0)
+  if (request.decision?.adoption?.outcome === "required" && operations.length > 0)
     throw new InstanceFailure(outdatedAdoptionError(kind, desired));
   // Check whether an existing object may be adopted only if the create would change the host. Otherwise the object
   // already matches the configuration.
-  if (request.adopts && isCreate(request) && operations.length > 0 && !isPartOfChangedFile(work))
+  if (
+    plansAdoption(request.decision) &&
+    isCreate(request) &&
+    operations.length > 0 &&
+    !isPartOfChangedFile(work)
+  )
     assertAdoptable(kind, desired, found);
   return { found, desired, operations };
 }

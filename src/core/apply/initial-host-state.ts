@@ -2,6 +2,7 @@
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { isNull } from "../../values/value.ts";
 import { predictDirectories } from "../claims/missing-directories.ts";
+import { plansAdoption } from "../objects/verify-adopted-object.ts";
 import type { DirectoryRecords } from "../stored/directory-records.ts";
 import type { MachineId } from "../stored/machine-id.ts";
 import { readBeforeApply, type StepApplyContext } from "./converge.ts";
@@ -27,7 +28,7 @@ export async function readInitialState(
   const reading = readBeforeApply(work);
   prefetchRunningCommands(session, work.kind);
   const mayCreateDirectories =
-    isNull(request.prior) && !request.adopts && session.createdDirectories !== undefined;
+    isNull(request.prior) && !plansAdoption(request.decision) && session.createdDirectories !== undefined;
   const [found, directories] = await Promise.all([
     reading,
     mayCreateDirectories && request.onBegin ? predictDirectories(work, request.planned, reading) : undefined,

@@ -55,7 +55,7 @@ export interface OperationRunState extends OperationProgress {
   readonly instance?: string | undefined;
   /** Logs the step in the host's system log. It is called before each request that may change the host. */
   readonly logChange?: (session: Session) => void;
-  /** See `ApplyRequest.onOutput`. */
+  /** Receives the unmasked end of the output. */
   readonly onOutput?: ((tail: string) => void) | undefined;
   /** Receives the progress of the step's uploads, at most once per second. */
   readonly onUpload?: UploadListener | undefined;

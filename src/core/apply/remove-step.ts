@@ -19,6 +19,7 @@ import { forgetProvenance } from "../claims/provenance.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { findChangeToProtect, findDeclaredChange, performGuarded } from "../guards/perform-guarded.ts";
+import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import {
@@ -43,6 +44,7 @@ import { applyDiagnostic } from "./partial-failure.ts";
 import { type OperationRunState, performOperations } from "./perform-operations.ts";
 import { assertUnchangedSincePlan, beginWriting } from "./preflight-check.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./resource-hook-inputs.ts";
+import { toOutputListener } from "./sample-output.ts";
 import { waitForEarlierCommands } from "./still-running-commands.ts";
 import { verifyRemoval } from "./verify-object.ts";
 
@@ -92,10 +94,10 @@ async function removeObject(
   const progress = {
     done: 0,
     stopping: context.stopping,
-    isQuiet: request.sensitive === true || hasSecretForm(kind, request.prior),
+    isQuiet: hasUndeclaredSecrets(kind.schema, request) || hasSecretForm(kind, request.prior),
     note,
     logChange,
-    onOutput: request.onOutput,
+    onOutput: toOutputListener(request),
   };
   try {
     const session = getSession(context, request.login ?? getSshBlock(request.prior));

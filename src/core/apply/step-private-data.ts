@@ -5,7 +5,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { recordCreatedDirectories } from "../claims/created-directories.ts";
 import { inheritProvenance, updateProvenance } from "../claims/provenance.ts";
-import type { ApplyRequest } from "../provider.ts";
+import type { ApplyRequest, SaveConfirmation } from "../provider.ts";
 import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied, noPrivateData, type PrivateData } from "../stored/private-data.ts";
@@ -101,13 +101,13 @@ export function withDirectories(
  * Passes updated crash recovery data to the `onBegin` callback before the host is changed. This is only needed if the
  * planned data is out of date, for example because an earlier step has since created the object.
  *
- * @returns whether the callback was called
+ * @returns the result of the callback, if it was called
  */
-export function reportBegin(work: StepApplyContext, before: InitialHostState): boolean {
+export function reportBegin(work: StepApplyContext, before: InitialHostState): SaveConfirmation | undefined {
   const { kind, request } = work;
   const { schema } = kind;
   const { onBegin, plannedPrivate, prior } = request;
-  if (onBegin === undefined || !("on_remove" in schema.attributes)) return false;
+  if (onBegin === undefined || !("on_remove" in schema.attributes)) return undefined;
   const {
     existedBefore,
     holderMade = false,
@@ -123,22 +123,20 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): b
     const current = { ...planned, existedBefore, holderMade, directories, ...(parents && { parents }) };
     const isOutdated =
       planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade;
-    if (!isOutdated && !parents && !before.directories?.size) return false;
-    onBegin(encodePlanned(schema, current, decodePlanned(plannedPrivate)));
-    return true;
+    if (!isOutdated && !parents && !before.directories?.size) return undefined;
+    return onBegin(encodePlanned(schema, current, decodePlanned(plannedPrivate)));
   }
   // If the update changes the resource ID, for example through a new port in a firewall rule, the prior state does not
   // identify the new object. Record the new ID for crash recovery.
   const { id } = work.desired;
-  if (typeof id !== "string" || id === plainObject(prior).id) return false;
+  if (typeof id !== "string" || id === plainObject(prior).id) return undefined;
   const origin = {
     existedBefore,
     holderMade,
     ...(machine && { machine }),
     ...(recorded && { directories: recorded }),
   };
-  onBegin(encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id }));
-  return true;
+  return onBegin(encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id }));
 }
 
 /**

@@ -8,7 +8,8 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagn
 import type { RunCommandRequest, RunningCommandOrigin, Session } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { pause as defaultPause } from "../concurrency.ts";
-import { InstanceFailure } from "../provider-context.ts";
+import type { ApplyRequest } from "../provider.ts";
+import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { toRunRequest } from "./perform-operations.ts";
 
 export interface RunningCommandCheckOptions {
@@ -118,3 +119,9 @@ const stillRunningError = (
     "Earlier command is still running",
     `${login.host}: ${ownerDescriptions[owner].it} (${purposes}) is still running after ${Math.ceil(seconds)} s, which exceeds its timeout. Conn3x did not start a second copy. Stop the command on the host, then run apply again.`,
   );
+
+/** Returns the address that marks the commands of a request. Under an external engine, identical steps can swap names. */
+export const getCommandOwner = (
+  { engine }: ProviderContext,
+  { instance }: ApplyRequest,
+): string | undefined => (engine === "embedded" ? instance?.address : undefined);

@@ -9,25 +9,25 @@ import { compareObjects } from "../../revision/edits-and-drift.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { toSettingChanges } from "../../revision/setting-change.ts";
 import type { ApplyRequest } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
-import type { SecretHasher } from "../stored/secret-hash.ts";
 import { writeOnlyEdits } from "../stored/write-only-settings.ts";
 
 /**
- * Returns the changes that caused an update. If the request does not list them, they are computed the same way as
- * during planning.
+ * Returns the changes that caused an update. Only the embedded engine sends their final values. Otherwise, they are
+ * computed the same way as during planning.
  */
 export async function determineUpdateChanges(
-  hashes: SecretHasher,
+  { engine, hashes }: ProviderContext,
   kind: Pick<Kind, "schema">,
-  { update, config, prior, planned, plannedPrivate }: ApplyRequest,
+  { decision, sensitivePaths, config, prior, planned, plannedPrivate }: ApplyRequest,
 ): Promise<ChangeContext> {
   const { schema } = kind;
   const data = decodePrivate(schema, plannedPrivate);
   const unfinished = data.unsettled === true && ({ isUnfinished: true } as const);
-  if (update !== undefined) {
-    const { changes, dependencies, sensitivePaths } = update;
-    return { changes: toSettingChanges(changes, schema, sensitivePaths), dependencies, ...unfinished };
+  if (engine === "embedded" && decision !== undefined) {
+    const { edits, dependencies = [] } = decision;
+    return { changes: toSettingChanges(edits, schema, sensitivePaths), dependencies, ...unfinished };
   }
   const [now, before] = [getFields(planned)!, getFields(prior)!];
   const { edits } = compareObjects(schema, {

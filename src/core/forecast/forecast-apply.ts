@@ -58,7 +58,7 @@ export async function forecastOperations(
     config,
     plannedPrivate: priorPrivate,
     shared,
-    update: { changes: decision.edits, dependencies: [], sensitivePaths: [] },
+    decision,
   });
   return (await decideOperations(work, found)).operations;
 }

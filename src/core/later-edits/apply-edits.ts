@@ -55,7 +55,8 @@ export async function applyLaterEdits(
     { delivered, edited: isComplete ? getHostHash(kind, desired, found, path) : undefined },
   ]);
   const hasEdited =
-    request.adoption !== undefined && context.restarts.changeCount(getHostIdentity(session)) > changes;
+    request.decision?.adoption !== undefined &&
+    context.restarts.changeCount(getHostIdentity(session)) > changes;
   return { ...result, editedFiles: new Map(records), ...(hasEdited && { wasUpToDate: false }) };
 }
 
@@ -111,9 +112,10 @@ async function applyEdit(work: StepApplyContext, edit: LaterEdit): Promise<void>
   const found = await context.facts.read(session, kind, object, "act");
   const operations = kind.operate(object, found);
   if (operations.length === 0) return;
-  if (work.request.adoption === "required") throw new InstanceFailure(outdatedAdoptionError(kind, object));
+  if (work.request.decision?.adoption?.outcome === "required")
+    throw new InstanceFailure(outdatedAdoptionError(kind, object));
   // The edit's own step will find nothing to do, but `-adopt` must not count that step as unchanged.
-  if (work.request.adoption !== undefined) context.deliveries.on(session).restored.add(edit.path);
+  if (work.request.decision?.adoption !== undefined) context.deliveries.on(session).restored.add(edit.path);
   // The delivering step only restores content. A step that sets metadata must remove it, so it must not adopt it.
   if (amends !== "content") context.deliveries.recordOriginal({ session, kind, desired: object }, found);
   beginWriting(context, session);

@@ -13,6 +13,7 @@ import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isPlainObject, type PlainObject } from "../../values/plain-data.ts";
+import { stepPath } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -70,8 +71,8 @@ export function withCauseVariable(settings: PlainObject, cause: MaintenanceCause
 }
 
 /** Adds the ways past a failed `before` action to its error. Editing the action does not help on its own. */
-export const withBeforeActionAdvice = (error: Diagnostic, { prior, stepPath }: ApplyRequest): Diagnostic =>
+export const withBeforeActionAdvice = (error: Diagnostic, { prior, instance }: ApplyRequest): Diagnostic =>
   appendDetail(
     error,
-    `A "before" action uses the settings of its last apply, and the next apply tries it again. If those settings no longer work, do the action's work manually, run "conn3x state rm ${stepPath ?? getMaintenanceField(prior, "name") ?? "ADDRESS"} -limit ${getMaintenanceField(prior, "host") ?? "HOST"}" to skip the action once, and apply again.`,
+    `A "before" action uses the settings of its last apply, and the next apply tries it again. If those settings no longer work, do the action's work manually, run "conn3x state rm ${(instance && stepPath(instance)) ?? getMaintenanceField(prior, "name") ?? "ADDRESS"} -limit ${getMaintenanceField(prior, "host") ?? "HOST"}" to skip the action once, and apply again.`,
   );

@@ -3,37 +3,18 @@
  * Silently creating an empty replacement would hide the data loss.
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import { kinds } from "../../resources/index.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
-import { getPath } from "../../values/nested-values.ts";
-import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import type { Value } from "../../values/value.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
-import { getIdentities } from "./object-identity.ts";
 
 /**
  * Checks whether the plan adopts an object that already exists on the host. Replacements never count, because the
  * existing object may be the one that is being replaced.
  */
-export const plansAdoption = ({ action, found }: Decision): boolean =>
-  found !== undefined && (action === "create" || action === "update");
-
-/**
- * Returns keys for matching an instance in the apply with its planned adoption. The keys are derived from the settings,
- * because OpenTofu and Terraform pass neither the resource address nor the original plan's private state to the apply.
- */
-export function adoptionKeys(type: string, planned: Value): readonly string[] {
-  const schema = kinds.get(type)?.schema;
-  if (schema === undefined) return [];
-  const identities = getIdentities({ type: { name: type, schema }, planned });
-  return identities.length === 0
-    ? []
-    : [`${identities.join()} ${getHostIdentity(getPath(planned, at("ssh")))}`];
-}
+export const plansAdoption = (decision: Decision | undefined): boolean =>
+  decision?.found !== undefined && (decision.action === "create" || decision.action === "update");
 
 /**
  * Verifies at apply time that the existing object that the plan adopts is still on the host. Resource types without

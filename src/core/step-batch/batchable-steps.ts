@@ -9,6 +9,7 @@ import { decideOperations, type StepApplyContext } from "../apply/converge.ts";
 import { hasMoved } from "../apply/moved-instance.ts";
 import { mayBeUnconfirmed } from "../guards/abandoned-change.ts";
 import { findChangeToProtect, findDeclaredChange } from "../guards/perform-guarded.ts";
+import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
@@ -47,7 +48,7 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): StepApply
   if (kind.facts.ownChannel !== undefined) return undefined;
   // Do not merge a sensitive step into a shared transaction, because the other steps' error messages could leak its
   // values.
-  if (request.sensitive === true && kind.batch!.merge !== undefined) return undefined;
+  if (hasUndeclaredSecrets(kind.schema, request) && kind.batch!.merge !== undefined) return undefined;
   try {
     return createStepApply(context, kind, request);
   } catch (error) {

@@ -12,9 +12,9 @@ import { splitResourceAddress } from "../../values/address.ts";
 import { mapEntries } from "../../values/compact-entries.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
-import { at, isWithinPath } from "../../values/path.ts";
+import { at } from "../../values/path.ts";
 import { isUnknown, nullValue, type Value } from "../../values/value.ts";
-import type { LoadedConfiguration, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
@@ -312,19 +312,3 @@ export const locateDiagnostics = (
   diagnostics: readonly Diagnostic[],
 ): readonly Diagnostic[] =>
   diagnostics.map((diagnostic) => withInstanceLocation(subject, loaded?.resource, diagnostic));
-
-const loginPath = at("ssh");
-
-/**
- * Checks whether a resource has sensitive values in attributes that its schema does not declare sensitive, for example
- * from a sensitive variable. Secrets in the `ssh` connection settings do not count, because they are never passed to a
- * command.
- */
-export const hasUndeclaredSecrets = (
-  { sensitive }: Pick<ResourceTypeInfo, "sensitive">,
-  marks: readonly ValuePathWithMarks[],
-): boolean =>
-  marks.some(
-    ({ path }) =>
-      !isWithinPath(path, loginPath) && !sensitive.some((declared) => isWithinPath(path, declared.path)),
-  );

@@ -2,12 +2,12 @@
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { type ApplyRequest, type ApplyResponse, plansAdoption } from "../../core/index.ts";
+import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { displayName, stepPath } from "../../values/step-name.ts";
+import { displayName } from "../../values/step-name.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
@@ -19,7 +19,6 @@ import {
   type ApplyContext,
   emitApplyStart,
   failInstance,
-  hasUndeclaredSecrets,
   ignoreFailure,
   journalCreate,
   journalUpdate,
@@ -234,9 +233,9 @@ async function applyWithRetries(
   for (let attempt = 1; ; attempt++) {
     const { type, prior, config, onBegin } = request;
     let { plannedPrivate } = request;
-    const trackPrivate = (seen: Uint8Array): void => {
+    const trackPrivate = (seen: Uint8Array) => {
       plannedPrivate = seen;
-      onBegin?.(seen);
+      return onBegin?.(seen);
     };
     const latest = await provider.applyResource(onBegin ? { ...request, onBegin: trackPrivate } : request);
     mayBeComplete ??= latest.mayBeComplete;
@@ -266,26 +265,22 @@ export function buildApplyRequest(
   const { type, decision, existing, subject } = instance;
   const { config, planned, plannedPrivate, marks, edits } = plan;
   const updates = decision.action === "update";
-  const sensitivePaths = marks.map(({ path }) => path);
   return {
     type: type.name,
-    instance: subject.address,
-    stepPath: stepPath(subject),
+    instance: subject,
     prior: updates ? existing!.object : nullValue(type.objectType),
     planned,
     config,
     plannedPrivate,
-    sensitive: hasUndeclaredSecrets(type, marks),
-    sensitivePaths,
-    ...(updates && { update: { changes: edits, dependencies: decision.dependencies ?? [], sensitivePaths } }),
-    onBegin: (seen) => journalCreate(context, instance, { ...plan, plannedPrivate: seen }),
-    ...(store.hasRemoteJournal && { confirmBegin: () => store.durable().then(() => store.problem) }),
+    sensitivePaths: marks.map(({ path }) => path),
+    decision: { ...confirmAdoption(context, instance), edits },
+    onBegin(seen) {
+      journalCreate(context, instance, { ...plan, plannedPrivate: seen });
+      return store.hasRemoteJournal ? () => store.durable().then(() => store.problem) : undefined;
+    },
     ...(store.mayLoseJournal && { mayLoseJournal: true }),
     onProgress: createProgressReporter(context.events, subject),
     checked: true,
-    ...(plansAdoption(decision) && { adopts: true }),
-    ...(decision.runs && { runs: true }),
-    ...(decision.adoption && { adoption: confirmAdoption(context, instance) }),
     ...(updates && context.decided.forgotten.has(objectName(instance)) && { keepsObject: true }),
     ...(updates && { shared: context.decided.verdicts.get(objectName(instance))?.keptParts?.shared }),
     ...getInheritedPrivate(context, instance),

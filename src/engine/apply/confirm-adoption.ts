@@ -1,5 +1,3 @@
-/** @module Checks the decisions of `-adopt` against the results of the steps that have been applied (rule C18). */
-import type { ApplyRequest } from "../../core/index.ts";
 import { isAdoptedRevision } from "../../revision/adopted-revision.ts";
 import { confirmOutcome } from "../../revision/adoption-decision.ts";
 import { memoize } from "../../values/memoize.ts";
@@ -17,12 +15,12 @@ const indexByAddress = memoize(
   (instances: readonly PlannedInstance[]) => new Map(instances.map((one) => [one.subject.address, one])),
 );
 
-/** Returns the effect of `-adopt` on an instance that is about to be applied. */
+/** Returns the decision of an instance that is about to be applied, with the final effect of `-adopt`. */
 export const confirmAdoption = (
   context: ApplyContext,
   { decision, subject }: PlannedInstance,
-): ApplyRequest["adoption"] =>
-  confirmOutcome(decision.adoption, subject.role === "handler", (address) => {
+): PlannedInstance["decision"] =>
+  confirmOutcome(decision, subject.role === "handler", (address) => {
     const step = indexByAddress(context.decided.others).get(address);
     return step !== undefined && wasAdopted(context, step);
   });

@@ -5,7 +5,6 @@
 import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
-import { stepPath } from "../../values/step-name.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createProgressReporter } from "../event.ts";
@@ -16,7 +15,6 @@ import {
   type ApplyContext,
   emitApplyStart,
   failInstance,
-  hasUndeclaredSecrets,
   locateDiagnostics,
   reportAll,
   skipIfBlocked,
@@ -106,13 +104,11 @@ const requestDelete = (
 ): Promise<ApplyResponse> =>
   provider.applyResource({
     type: type.name,
-    stepPath: stepPath(subject),
-    ...(subject.role === "handler" && { instance: subject.address }),
+    instance: subject,
     prior: existing!.object,
     planned: nullValue(type.objectType),
     config: nullValue(type.objectType),
     ...(existing!.login === undefined ? {} : { login: existing!.login }),
-    sensitive: hasUndeclaredSecrets(type, existing!.marks),
     sensitivePaths: existing!.marks.map(({ path }) => path),
     onProgress: createProgressReporter(events, subject),
     checked: true,

@@ -8,7 +8,6 @@
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { stepPath } from "../../values/step-name.ts";
 import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../values/value.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
@@ -21,7 +20,6 @@ import {
   type ApplyContext,
   emitApplyStart,
   failInstance,
-  hasUndeclaredSecrets,
   locateDiagnostics,
   reportAll,
   skipIfBlocked,
@@ -155,12 +153,10 @@ async function runWithoutRecording(context: ApplyContext, instance: PlannedInsta
     ? plan
     : await provider.applyResource({
         ...request,
-        instance: subject.address,
-        stepPath: stepPath(subject),
+        instance: subject,
         onProgress: createProgressReporter(context.events, subject),
         planned: plan.planned,
         plannedPrivate: plan.private,
-        sensitive: hasUndeclaredSecrets(type, marks),
         checked: true,
       });
   const problems = withoutSecrets(diagnostics, config, marks);

@@ -16,7 +16,7 @@ import type { PlannedChange } from "../plan.ts";
 const isRequested = ({ reasons }: Decision): boolean => reasons.some(({ kind }) => kind === "requested");
 
 /** Returns a planned handler without the attributes that only the apply determines. */
-export const withoutGeneratedValues = (planned: Value): Value =>
+const withoutGeneratedValues = (planned: Value): Value =>
   ["id", "revision"].reduce(
     (object, name) => setPath(object, at(name), () => nullValue(getPath(object, at(name))!.type)),
     unmarkDeep(planned).value,

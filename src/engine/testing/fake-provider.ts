@@ -4,6 +4,8 @@
  * It has two resource types. `test_file` manages a file on a host. `test_action` runs when it is created, is replaced
  * when its `triggers` change, and has no object on the host.
  */
+
+import { hasUndeclaredSecrets } from "../../core/index.ts";
 import type {
   ApplyRequest,
   ApplyResponse,
@@ -167,7 +169,7 @@ export function fakeProvider(hosts: FakeHosts): Provider {
     async applyResource(request) {
       const object = isNull(request.planned) ? request.prior : request.planned;
       const target = `${getHostAddress(object)}:${text(object, request.type === "test_file" ? "path" : "name")}`;
-      if (request.sensitive === true) hosts.sensitiveApplies.add(target);
+      if (hasUndeclaredSecrets(resources.get(request.type)!, request)) hosts.sensitiveApplies.add(target);
       await hosts.beforeApply(target);
       return request.type === "test_file"
         ? applyFile(hosts, request, target, nextRevision)

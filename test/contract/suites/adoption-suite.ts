@@ -2,7 +2,7 @@
  * @module Tests that no kind creates an object that the plan was to adopt.
  */
 import { expect, onTestFinished, test } from "vitest";
-import { createProvider, plansAdoption } from "../../../src/core/index.ts";
+import { createProvider } from "../../../src/core/index.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { createDriver, normalizeSettings } from "../../../src/sdk/testing/engine-simulator.ts";
@@ -47,7 +47,7 @@ export function adoptionSuite(stage: () => ContractHost, cases: readonly Lifecyc
         config: fromPlain(normalizeSettings(schema, wanted), schemaType(schema)),
         planned: plan.planned,
         plannedPrivate: plan.private,
-        adopts: plansAdoption(plan.decision),
+        decision: plan.decision,
       });
       expect(diagnostics).toMatchObject([{ severity: "error", summary: "Missing object to adopt" }]);
       expect(isNull(state)).toBe(true);

@@ -102,7 +102,7 @@ async function runKilledApply(
   const applyResource: Provider["applyResource"] = (request) => {
     const state =
       stored?.state ?? rebuild(request.planned, (one) => (isWhollyKnown(one) ? one : nullValue(one.type)));
-    const onBegin = (data: Uint8Array): void => {
+    const onBegin = (data: Uint8Array): undefined => {
       begun = { state, private: data };
     };
     onBegin(request.plannedPrivate);

@@ -180,7 +180,7 @@ function prepareRound({ hosts, provider }: MemoryHosts, { faults = {}, cancelsAf
       ...own,
       applyResource: (request) =>
         own.applyResource(request).finally(() => {
-          if (request.instance?.includes(`__${cancelsAfter}[`)) cancellation.abort();
+          if (request.instance?.address.includes(`__${cancelsAfter}[`)) cancellation.abort();
         }),
     };
   };

@@ -35,12 +35,12 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
       ? removals.get(event.subject.address)
       : undefined;
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
-  const trackRunning = forwardProgress(changes, log, events);
+  const trackRunning = forwardProgress(log.approved, events);
   return (event) => {
     trackRunning(event);
     if (event.kind === "apply_complete" && event.action !== "delete") {
       const step = changes.get(event.subject.address);
-      if (step !== undefined && step.role !== "handler" && log.conditions.hasTurnedFalse(step)) {
+      if (step !== undefined && step.role !== "handler" && log.approved.hasTurnedFalse(step)) {
         events({ ...event, skipped: true });
         return;
       }
@@ -73,7 +73,7 @@ function resolveRunsField(
   if (event.action === "create" && isRecordedWithoutRunning(change.decision))
     return (
       getMaintenanceRunsField(change, "create") ??
-      (event.kind === "apply_complete" && log.adoptions.hasRun(change.address))
+      (event.kind === "apply_complete" && log.approved.hasRun(change))
     );
   if (change.role !== "handler") {
     const isApplied = event.kind === "apply_complete" && event.action !== "delete";

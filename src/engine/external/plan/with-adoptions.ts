@@ -7,15 +7,10 @@ import { decideAdoptions } from "../../plan/adoption/decide-adoptions.ts";
 import { listSharedHandlerOrigins } from "../../plan/shared-handler-origins.ts";
 import type { Plan } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
-import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import type { StaticallyKnownConfiguration } from "./static-configuration.ts";
 
-/** Returns the plan with its adoption decisions, and passes them to the provider. */
-export function withAdoptions(
-  plan: Plan,
-  { loaded, scope }: StaticallyKnownConfiguration,
-  log: ProviderSideChannel,
-): Plan {
+/** Returns the plan with its adoption decisions. */
+export function withAdoptions(plan: Plan, { loaded, scope }: StaticallyKnownConfiguration): Plan {
   const expand = memoize(
     ({ resource, module }: LoadedResource) =>
       expandResource(
@@ -30,9 +25,7 @@ export function withAdoptions(
     const each = targets?.kind === "each" ? targets.entries.get(String(change.key)) : undefined;
     return { ...change, resource, origins: listSharedHandlerOrigins(each) };
   });
-  const decided = addDecisions(plan, decideAdoptions(inputs, loaded));
-  log.adoptions.register(decided.changes);
-  return decided;
+  return addDecisions(plan, decideAdoptions(inputs, loaded));
 }
 
 /** Adds the decisions of the approved plan to the plan of one host batch. */

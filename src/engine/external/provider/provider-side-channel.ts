@@ -7,8 +7,6 @@
  */
 
 import {
-  type ApplyRequest,
-  adoptionKeys,
   type DriftDescriptionsByAttribute,
   enforcedSettings,
   type PlannedInstance,
@@ -17,7 +15,6 @@ import {
   type ReadResponse,
   type RealNames,
   type SharedParts,
-  type StepProgress,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Decision, KeepOnHostReason } from "../../../revision/plan-decision.ts";
@@ -25,7 +22,6 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
-import { withoutGeneratedValues } from "../../plan/requested-handlers.ts";
 import {
   affectsFileDiffs,
   type DiffedChange,
@@ -37,10 +33,7 @@ import {
   type SerializedPlannedAction,
   serializeDecision,
 } from "../../saved/serialize-planned-action.ts";
-import { createSecretObjects } from "../plan/sensitive-instances.ts";
-import { createStepPathLookup, type StepPathLookup } from "../plan/step-path-lookup.ts";
-import { AdoptionLookup } from "./adoption-lookup.ts";
-import { ConditionOutcomes } from "./condition-outcomes.ts";
+import { ApprovedChanges } from "./approved-changes.ts";
 
 /**
  * A side channel between Conn3x and its in-process provider. It records the results of provider calls, and carries
@@ -48,8 +41,7 @@ import { ConditionOutcomes } from "./condition-outcomes.ts";
  */
 export interface ProviderSideChannel {
   /**
-   * Wraps a provider so that its calls are recorded here and it obeys instructions such as {@link keep} and
-   * {@link hideOutput}.
+   * Wraps a provider so that its calls are recorded here and it obeys instructions such as {@link keep}.
    */
   watch(provider: Provider): Provider;
   /**
@@ -87,17 +79,10 @@ export interface ProviderSideChannel {
   keepParts(type: string, prior: Value, shared: SharedParts): void;
   /** Returns the reason that was passed to {@link keep} for an object, or undefined if the object is not to be kept. */
   keepReason(type: string, prior: Value): KeepOnHostReason | undefined;
-  /**
-   * Records that the plan adopts an existing object. If the object has disappeared by apply time, the apply fails
-   * instead of creating it.
-   */
-  adopt(type: string, planned: Value): void;
-  /** The decisions of `-adopt`. */
-  readonly adoptions: AdoptionLookup;
-  /** The values that `when` conditions had during the apply. */
-  readonly conditions: ConditionOutcomes;
-  /** Records that creating a handler must run it, although no step notifies it. */
-  requestRun(type: string, planned: Value): void;
+  /** The changes that are being applied. */
+  readonly approved: ApprovedChanges;
+  /** Makes later plans evaluate the guards of new commands, as `-adopt` requires. */
+  checkGuards(): void;
   /**
    * Returns the other names that the refresh found for an object on its host, or undefined if this process did not
    * refresh the object.
@@ -116,15 +101,6 @@ export interface ProviderSideChannel {
    * Sets the SSH settings to use when a resource is deleted, overriding the possibly outdated settings in the state.
    */
   setDeletionLogin(type: string, prior: Value, login: Value): void;
-  /**
-   * Hides the command output for a resource instance. This is needed when a sensitive value is assigned to a
-   * non-sensitive attribute, because the output could leak that value.
-   */
-  hideOutput(type: string, prior: Value, planned: Value): void;
-  /** Records the changes that are about to be applied, so that the system logs of the hosts can name their steps. */
-  nameSteps(changes: readonly PlannedChange[]): void;
-  /** Sets the function that receives the progress of the running applies. See `ApplyRequest.onProgress`. */
-  onProgress(listener: (request: ApplyRequest, progress: StepProgress) => void): void;
   /**
    * Returns the settings and names used to detect whether two resources manage the same object. Returns undefined if
    * the resource was not planned.
@@ -186,20 +162,15 @@ export function createProviderLog(
   const idle = new Set<string>();
   const toKeep = new Map(saved.keeps);
   const keptParts = new Map(saved.keptParts);
-  const adopted = new Set<string>();
-  const adoptions = new AdoptionLookup();
-  const conditions = new ConditionOutcomes();
-  const requestedRuns = new Map<string, Set<string>>();
+  const approved = new ApprovedChanges();
   const logins = new Map<string, Value>();
   const hostDiagnostics = new Set<string>();
-  const secrets = createSecretObjects();
   const wants = new Map<string, DesiredObjectSettings>();
   const realNames = new Map<string, RealNames>();
   const removalErrors = new Map<string, readonly Diagnostic[]>();
   const differences = new Map(saved.differences);
   let hasUnknown = false;
-  let findStepPath: StepPathLookup | undefined;
-  let reportProgress: ((request: ApplyRequest, progress: StepProgress) => void) | undefined;
+  let checksGuards = false;
   let planner: Provider | undefined;
   const diffed: DiffedChange[] = [];
   const listRealNames = () => [...realNames.values(), ...[...wants.values()].map((one) => one.realNames)];
@@ -227,8 +198,10 @@ export function createProviderLog(
   for (const { prior, planned, decision } of saved.decisions)
     addEntry(prior, { planned, decision: deserializeDecision(decision) });
   return {
-    adoptions,
-    conditions,
+    approved,
+    checkGuards() {
+      checksGuards = true;
+    },
     listDeliveredFiles: async (type, planned) => planner?.listDeliveredFiles?.(type, planned),
     watch: (provider) => ({
       ...provider,
@@ -253,9 +226,7 @@ export function createProviderLog(
       },
       async planResource(request) {
         planner = provider;
-        const response = await provider.planResource(
-          adoptions.isEnabled ? { ...request, checksGuards: true } : request,
-        );
+        const response = await provider.planResource(checksGuards ? { ...request, checksGuards } : request);
         const prior = objectKey(request.type, request.prior);
         if (response.removalErrors !== undefined) removalErrors.set(prior, response.removalErrors);
         const schema = provider.schema.resources.get(request.type);
@@ -291,27 +262,13 @@ export function createProviderLog(
           kept.add(key);
           return { state: request.planned, private: new Uint8Array(), diagnostics: [], kept: true };
         }
-        const adopts =
-          adopted.size > 0 && adoptionKeys(request.type, request.planned).some((one) => adopted.has(one));
-        const runs =
-          !isNull(request.planned) &&
-          requestedRuns.get(request.type)?.has(valueKey(withoutGeneratedValues(request.planned)));
-        const sensitive = secrets.has(request.type, request.prior, request.planned);
         const login = isNull(request.planned) ? logins.get(key) : undefined;
-        const response = await adoptions.apply(provider, {
+        const response = await approved.apply(provider, {
           ...request,
-          ...(sensitive && { sensitive }),
           ...(login && { login }),
-          ...(adopts && { adopts }),
-          ...(runs && { runs }),
           ...(toKeep.has(key) && { keepsObject: true }),
           shared: keptParts.get(key),
-          stepPath: findStepPath?.(request.type, request.prior, request.planned),
-          ...(reportProgress && {
-            onProgress: (progress: StepProgress) => reportProgress?.(request, progress),
-          }),
         });
-        conditions.record(request.type, request.planned);
         if (response.kept === true) kept.add(key);
         if (response.idle) idle.add(objectKey(request.type, request.planned));
         return response;
@@ -335,15 +292,6 @@ export function createProviderLog(
     keep: (type, prior, because) => void toKeep.set(objectKey(type, prior), because),
     keepParts: (type, prior, shared) => void keptParts.set(objectKey(type, prior), shared),
     keepReason: (type, prior) => toKeep.get(objectKey(type, prior)),
-    adopt(type, planned) {
-      for (const key of adoptionKeys(type, planned)) adopted.add(key);
-    },
-    requestRun(type, planned) {
-      requestedRuns.set(
-        type,
-        (requestedRuns.get(type) ?? new Set<string>()).add(valueKey(withoutGeneratedValues(planned))),
-      );
-    },
     removalErrors: (type, prior) => removalErrors.get(objectKey(type, prior)),
     realNames: (type, prior) => realNames.get(objectKey(type, prior)),
     listRealNames,
@@ -353,13 +301,6 @@ export function createProviderLog(
       return found === undefined ? {} : { differences: found };
     },
     setDeletionLogin: (type, prior, login) => void logins.set(objectKey(type, prior), login),
-    hideOutput: secrets.add,
-    nameSteps(changes) {
-      findStepPath = createStepPathLookup(changes);
-    },
-    onProgress(listener) {
-      reportProgress = listener;
-    },
     desiredObject: (type, planned) => wants.get(objectKey(type, planned)),
     hasUnknown: () => hasUnknown,
     serialise: (coverage) => ({

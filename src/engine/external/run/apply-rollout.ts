@@ -37,6 +37,7 @@ export async function applyRollout(
   const { attached, engine, file } = session;
   const { log } = attached;
   const path = file("batch");
+  log.approved.register(plan.changes);
   const outcome = await applyInStages({
     plan,
     stages,
@@ -64,7 +65,7 @@ export async function applyRollout(
       return { plan: options.adopts ? withApprovedAdoptions(batch, plan) : batch, streamed };
     },
     applyStage: (stagePlan, sink) => {
-      log.nameSteps(stagePlan.changes);
+      log.approved.register(stagePlan.changes);
       return runEngineApply(session, path, options, annotateApplyEvents(stagePlan, log, sink));
     },
   });

@@ -105,7 +105,7 @@ async function planInSession(
     return createRunWithoutPlan(selection.problems, session);
   const { targets, coverage } = selection.targets ?? {};
   const file = session.file("plan");
-  log.adoptions.isEnabled = options.adopts === true;
+  if (options.adopts) log.checkGuards();
   const streamed = await runEnginePlan(
     engine,
     file,
@@ -195,7 +195,7 @@ async function checkAndNarrowPlan(
     ? handleGoneHosts(retained, loaded, log, (change) => isHostListed(loaded, change))
     : retained;
   const { plan: whole, errors } = await reviewEnginePlan(
-    options.adopts ? withAdoptions(reachable, known, log) : reachable,
+    options.adopts ? withAdoptions(reachable, known) : reachable,
     log,
     loaded,
     excluded,

@@ -1,14 +1,12 @@
 /** @module Runs the `plan` and `apply` commands of OpenTofu or Terraform. */
 
 import type { Configuration } from "../../../compiler/index.ts";
-import { keepObject, plansAdoption, providerSchema, removesObject } from "../../../core/index.ts";
+import { keepObject, providerSchema, removesObject } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { writeFileSync } from "../../../platform/files/write.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
-import { schemaMarks } from "../../../values/schema/sensitive-paths.ts";
-import { isNull, nullValue } from "../../../values/value.ts";
-import { hasUndeclaredSecrets } from "../../apply/apply-context.ts";
+import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";
@@ -189,8 +187,8 @@ export interface PlanMetadata {
 }
 
 /**
- * Converts the engine's JSON plan to a Conn3x plan. As a side effect, it passes the provider the data needed for the
- * apply: which objects are sensitive, which are adopted, and which SSH settings to use for deletions.
+ * Converts the engine's JSON plan to a Conn3x plan. As a side effect, it passes the provider the SSH settings to use
+ * for deletions.
  */
 export function convertEnginePlan(
   json: Json,
@@ -207,16 +205,11 @@ export function convertEnginePlan(
     log,
     subjects: createSubjectResolver(loaded.configuration),
   });
-  hideSensitiveOutput(plan.changes, log);
   const changes = plan.changes.map((change) => {
     const origin = loaded.resources.get(getResourceAddress(change))?.resource.origin;
     const decision = withRequestedRun(change.decision, origin, change.after);
     return decision === change.decision ? change : { ...change, decision };
   });
-  for (const { type, decision, after } of changes) {
-    if (plansAdoption(decision)) log.adopt(type, unmarkDeep(after).value);
-    if (decision.runs && decision.action === "replace") log.requestRun(type, after);
-  }
   recordDeletionLogins(plan, log, createStoredLoginResolver(loaded, metadata.mode === "destroy"));
   return {
     ...plan,
@@ -225,23 +218,6 @@ export function convertEnginePlan(
     changes: withMaintenanceReasons(markKeptObjects(markUnreadInstances(changes, metadata, log), log)),
     diagnostics: [...metadata.diagnostics, ...plan.diagnostics, ...checkSkippedReplacements(changes)],
   };
-}
-
-/**
- * Records which resources have sensitive values in the plan, so that the provider hides any command output that could
- * leak them.
- */
-function hideSensitiveOutput(changes: Plan["changes"], log: ProviderSideChannel): void {
-  for (const { type, decision, before, after } of changes) {
-    const schema = providerSchema.resources.get(type);
-    if (schema === undefined || decision.action === "none") continue;
-    const [prior, planned] = [unmarkDeep(before), unmarkDeep(after)];
-    const known = { sensitive: schemaMarks(schema) };
-    if (!hasUndeclaredSecrets(known, [...prior.paths, ...planned.paths])) continue;
-    if (!isNull(before)) log.hideOutput(type, prior.value, planned.value);
-    // When a resource is replaced, the create request has a null prior state, so register that combination as well.
-    if (!isNull(after)) log.hideOutput(type, nullValue(planned.value.type), planned.value);
-  }
 }
 
 /**

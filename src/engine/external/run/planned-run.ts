@@ -38,7 +38,7 @@ export function createSinglePassRun(
         options.events(event);
       });
       session.attached.checkConflictsDuringApply();
-      session.attached.log.nameSteps(plan.changes);
+      session.attached.log.approved.register(plan.changes);
       const streamed = await runEngineApply(session, file, options, events);
       const outcome = withPendingHandlers(
         withMaintenanceOutcome(computeApplyOutcome(plan, received, streamed), plan),

@@ -60,7 +60,7 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     const plan =
       facts === undefined
         ? (await reviewEnginePlan(keepRetainedObjects(saved, loaded, log), log, loaded)).plan
-        : reviewSavedPlan(facts.adopts ? withAdoptions(saved, configured, log) : saved, log, loaded);
+        : reviewSavedPlan(facts.adopts ? withAdoptions(saved, configured) : saved, log, loaded);
     return createSinglePassRun(session, options, path, plan, loaded);
   });
 }

@@ -1,0 +1,119 @@
+/**
+ * @module Matches the apply requests of OpenTofu or Terraform with the changes of the approved plan, and adds the
+ * members that the embedded engine would send. Requests have no address, so new instances with identical settings
+ * cannot be told apart.
+ */
+
+import {
+  type ApplyRequest,
+  type ApplyResponse,
+  isUndeclaredSecret,
+  type Provider,
+  plansAdoption,
+  type StepProgress,
+} from "../../../core/index.ts";
+import { isAdoptedRevision } from "../../../revision/adopted-revision.ts";
+import { type AdoptionDecision, confirmOutcome } from "../../../revision/adoption-decision.ts";
+import type { Decision } from "../../../revision/plan-decision.ts";
+import { getFields } from "../../../revision/proposed-new-state.ts";
+import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
+import { groupBy } from "../../../values/group-by.ts";
+import { unmarkDeep } from "../../../values/marks.ts";
+import { indexPlannedObjects, type PlannedObjectIndex } from "../../../values/planned-object-index.ts";
+import { isNull } from "../../../values/value.ts";
+import { getRevision } from "../../plan/idle-revisions.ts";
+import type { PlannedChange } from "../../plan.ts";
+
+export class ApprovedChanges {
+  /** Receives the progress of a running request, together with the changes that the request matches. */
+  onProgress: ((matches: readonly PlannedChange[], progress: StepProgress) => void) | undefined;
+  readonly #byType = new Map<string, Record<"stored" | "created", PlannedObjectIndex<PlannedChange>>>();
+  /** The decisions to adopt an object, by address. They outlast the plan of a host batch that no longer finds it. */
+  readonly #adopting = new Map<string, Decision>();
+  /** The changes that a request has been named after, so that identical steps get their names in plan order. */
+  readonly #named = new WeakSet<PlannedChange>();
+  readonly #results = new Map<string, { readonly isAdopted: boolean; readonly isSkipped: boolean }>();
+
+  /** Sets the changes that the engine is about to apply. */
+  register(changes: readonly PlannedChange[]): void {
+    const pending = changes.filter(({ decision }) => decision.action !== "none");
+    for (const { address, decision } of pending)
+      if (plansAdoption(decision)) this.#adopting.set(address, decision);
+    this.#byType.clear();
+    for (const [type, group] of groupBy(pending, (change) => change.type)) {
+      const stored = group.filter(({ before }) => !isNull(before));
+      const created = group.filter(({ decision: { action } }) => action === "create" || action === "replace");
+      this.#byType.set(type, {
+        stored: indexPlannedObjects(stored, ({ before }) => unmarkDeep(before).value),
+        created: indexPlannedObjects(created, ({ after }) => unmarkDeep(after).value),
+      });
+    }
+  }
+
+  /** Applies a request with the name, the decision and the sensitive paths of its change, and records the result. */
+  async apply(provider: Provider, request: ApplyRequest): Promise<ApplyResponse> {
+    const { type, prior, planned } = request;
+    const index = this.#byType.get(type);
+    const matches = (isNull(prior) ? index?.created(planned) : index?.stored(prior)) ?? [];
+    const instance = matches.find((change) => !this.#named.has(change)) ?? matches[0];
+    if (instance === undefined) return provider.applyResource(request);
+    if (isNull(prior)) this.#named.add(instance);
+    const schema = provider.schema.resources.get(type)!;
+    const response = await provider.applyResource({
+      ...request,
+      instance,
+      decision: this.#mergeDecisions(matches, isNull(prior)),
+      sensitivePaths: matches
+        .flatMap(({ before, after }) => [...unmarkDeep(before).paths, ...unmarkDeep(after).paths])
+        .map(({ path }) => path)
+        .filter((path) => isUndeclaredSecret(schema, path)),
+      onProgress: (progress) => this.onProgress?.(matches, progress),
+    });
+    if (isNull(planned)) return response;
+    for (const { address, role } of matches) {
+      // A result holds for indistinguishable steps only if it holds for all of them.
+      const earlier = role === "handler" ? undefined : this.#results.get(address);
+      this.#results.set(address, {
+        isAdopted:
+          isNull(prior) &&
+          isAdoptedRevision(getRevision(response.state)?.data) &&
+          earlier?.isAdopted !== false,
+        isSkipped: wasSkipped(getFields(planned)) && earlier?.isSkipped !== false,
+      });
+    }
+    return response;
+  }
+
+  /** Checks whether an instance that `-adopt` planned to record has run or changed something after all. */
+  hasRun({ address }: PlannedChange): boolean {
+    return this.#results.get(address)?.isAdopted === false;
+  }
+
+  /** Checks whether a `when` condition that was unknown in the plan has turned out to be false. */
+  hasTurnedFalse({ address, after }: PlannedChange): boolean {
+    return hasUnknownCondition(after) && this.#results.get(address)?.isSkipped === true;
+  }
+
+  /** Returns one decision for indistinguishable instances. It runs a handler or requires an object if any of them does. */
+  #mergeDecisions(matches: readonly PlannedChange[], isCreate: boolean): Decision {
+    const decisions = matches.map(({ address, decision }) => this.#adopting.get(address) ?? decision);
+    const { adoption: _, ...decision } =
+      decisions.find((one) => one.runs || plansAdoption(one)) ?? decisions[0]!;
+    const adoption = isCreate && this.#selectAdoption(matches);
+    return adoption ? { ...decision, adoption } : decision;
+  }
+
+  /**
+   * Selects the effect of `-adopt`. The provider checks the triggers of a handler itself. Steps are recorded only if all
+   * of them are, so that none of them is skipped by mistake.
+   */
+  #selectAdoption(matches: readonly PlannedChange[]): AdoptionDecision | undefined {
+    const isHandler = matches[0]!.role === "handler";
+    const wasAdopted = (address: string) => this.#results.get(address)?.isAdopted === true;
+    const adoptions = matches.map(({ decision }) => confirmOutcome(decision, isHandler, wasAdopted).adoption);
+    const outcomes = new Set(adoptions.map((adoption) => adoption?.outcome));
+    if (isHandler && outcomes.has("recorded")) return { outcome: "recorded" };
+    if (outcomes.size === 1) return adoptions[0];
+    return outcomes.has(undefined) || outcomes.has("runs") ? undefined : { outcome: "unchanged" };
+  }
+}
