@@ -8,7 +8,6 @@ import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resources/index.ts";
-import { generateRevision } from "../revision/revision.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
 import { createRestartTracker } from "./apply/restart-tracker.ts";
@@ -25,17 +24,16 @@ import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
 import { ChangedPaths } from "./live-reads/changed-paths.ts";
-import { HostIdRegistry } from "./login/host-id-registry.ts";
+import { EngineWalk } from "./login/engine-walk.ts";
 import { applyInstance, planInstance } from "./login/plan-and-apply.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./login/provider-settings.ts";
 import { refreshInstance } from "./login/refresh-instance.ts";
 import { recordPlannedMembers } from "./members/track-list-items.ts";
 import { recordPeer } from "./objects/object-peers.ts";
-import { RemovalScopes } from "./objects/removal-scopes.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
 import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
-import { type ProviderContext, type RunProgress, withoutConnecting } from "./provider-context.ts";
+import { type ProviderContext, withoutConnecting } from "./provider-context.ts";
 import { createCanonicalNames } from "./read/canonical-names.ts";
 import { createFactReader } from "./read/fact-reader.ts";
 import { listDeliveredFiles } from "./read/list-delivered-files.ts";
@@ -76,11 +74,6 @@ export const providerSchema = createProviderSchema(registeredKinds);
 
 export interface ProviderOptions {
   readonly sessions: SessionPool;
-  /**
-   * Generates values for the `revision` attribute, which triggers handlers when it changes. Only tests override this
-   * function.
-   */
-  readonly createRevision?: () => string;
   /** The resource type implementations, keyed by type name such as `conn3x_file`. Defaults to all registered types. */
   readonly kinds?: ReadonlyMap<string, Kind>;
   /** The changes that were planned by a previous provider instance in the same run. Empty by default. */
@@ -92,39 +85,21 @@ export interface ProviderOptions {
   readonly problems?: readonly Diagnostic[];
   /** Set if the engine does not report which values are sensitive. Every setting is then scanned for known secrets. */
   readonly lacksSensitivePaths?: boolean;
-  /** See {@link ProviderContext.sharesOwnership}. Defaults to false. */
-  readonly sharesOwnership?: boolean;
-  /** See {@link ProviderContext.seesAllInstances}. Defaults to false. */
-  readonly seesAllInstances?: boolean;
   /** See {@link ProviderContext.engine}. Defaults to `embedded`. */
   readonly engine?: ProviderContext["engine"];
-  /** See {@link ProviderContext.getApplyPhase}. By default, it returns `no`. */
+  /** Returns whether an external engine that plans without a refresh is applying. By default, it returns `no`. */
   readonly getApplyPhase?: () => ApplyPhase;
 }
-
-const createRunProgress = (): RunProgress => ({
-  id: generateRevision(),
-  hasRefreshed: false,
-  hostIds: new HostIdRegistry(),
-  removalScopes: new RemovalScopes(),
-  hostWarnings: new Set(),
-  corrections: new Map(),
-  localTrees: new Map(),
-  changedPaths: new ChangedPaths(),
-});
 
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
 export function createProvider({
   sessions,
-  createRevision = generateRevision,
   kinds = registeredKinds,
   plannedChanges = createPlannedChanges(),
   problems = [],
   lacksSensitivePaths = false,
-  sharesOwnership = false,
-  seesAllInstances = false,
   engine = "embedded",
-  getApplyPhase = () => "no",
+  getApplyPhase,
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
@@ -135,7 +110,6 @@ export function createProvider({
   const context: ProviderContext = {
     kinds,
     sessions,
-    generateRevision: createRevision,
     facts: isCheckoutUntrusted() ? restrictReads(facts) : facts,
     names,
     shared: createSharedResults(),
@@ -143,24 +117,20 @@ export function createProvider({
     locks: createKeyedMutex(),
     hashes: createSlowHasher(),
     plannedChanges,
-    sharesOwnership,
-    seesAllInstances,
     objects: createWrittenObjects(names),
     peers: new Map(),
     changedLocks: new Set(),
     deliveries: new DeliveryRegistry(),
     rewrittenFiles: new Map(),
     guardedPaths: new Map(),
-    hostsWithNewKeys: new Set(),
     writes,
     restarts: createRestartTracker(),
     stopping: stopping.signal,
     configured: { now: readProviderSettings(undefined, {}) },
     engine,
-    getApplyPhase,
-    run: createRunProgress(),
-    failedSessions: new Set(),
-    becomeChecked: new Set(),
+    walk: new EngineWalk(getApplyPhase),
+    localTrees: new Map(),
+    changedPaths: new ChangedPaths(),
   };
   const getKind = (type: string): Kind => {
     const kind = kinds.get(type);
@@ -190,7 +160,7 @@ export function createProvider({
     ];
     const finish = (response: ApplyResponse): ApplyResponse => {
       // The step may have changed a source directory that a later step only plans during the apply.
-      context.run.localTrees.clear();
+      context.localTrees.clear();
       const advised = withBecomeAdvice(context.configured.now, request, response);
       return maskSecrets(
         { ...advised, diagnostics: advised.diagnostics.map(withoutFailureCause) },
@@ -218,7 +188,9 @@ export function createProvider({
     configure(config, onMissingSecret) {
       secrets.register(providerBlock, config);
       context.configured.now = { ...readProviderSettings(config, process.env), onMissingSecret };
-      Object.assign(context.run, createRunProgress());
+      context.walk = new EngineWalk(getApplyPhase);
+      context.localTrees.clear();
+      context.changedPaths = new ChangedPaths();
       return checkProviderEnvironment(process.env);
     },
     validateResourceConfig(type, config) {

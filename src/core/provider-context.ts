@@ -18,12 +18,9 @@ import { hostError } from "./hosts/host-diagnostics.ts";
 import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
 import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
 import type { ChangedPaths } from "./live-reads/changed-paths.ts";
-import type { HostIdRegistry } from "./login/host-id-registry.ts";
-import type { PriorCorrection } from "./login/prior-correction.ts";
+import type { EngineWalk } from "./login/engine-walk.ts";
 import type { ProviderSettings } from "./login/provider-settings.ts";
-import type { RemovalScopes } from "./objects/removal-scopes.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
-import type { ApplyPhase } from "./provider.ts";
 import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
 import type { MachineRegistry } from "./read/machine-registry.ts";
@@ -45,25 +42,8 @@ export interface ProviderContext {
   readonly machines: MachineRegistry;
   /** Serialises work that must not run at the same time on a host. */
   readonly locks: KeyedMutex;
-  /**
-   * The SSH sessions that failed during planning. They are remembered so that an unreachable host is not retried for
-   * every resource.
-   */
-  readonly failedSessions: Set<Session>;
-  /** The sessions in which privilege escalation has already been attempted, successfully or not. */
-  readonly becomeChecked: Set<Session>;
   /** The changes that this run plans to make on each host. */
   readonly plannedChanges: PlannedChanges;
-  /**
-   * Whether every instance that declares an object created by Conn3x may delete it. That is only safe if the engine
-   * keeps an object while another instance declares it, which plain OpenTofu and Terraform cannot do.
-   */
-  readonly sharesOwnership: boolean;
-  /**
-   * Whether the engine passes every instance to the provider before it applies a change, including those that a
-   * targeted run or a saved plan does not plan again. Only the embedded engine does.
-   */
-  readonly seesAllInstances: boolean;
   readonly objects: WrittenObjectTracker;
   /** See `src/core/objects/object-peers.ts`. */
   readonly peers: Map<string, ObjectPeer>;
@@ -74,41 +54,27 @@ export interface ProviderContext {
   readonly rewrittenFiles: Map<string, Buffer>;
   /** The locations of the guarded objects on each host. They are discarded whenever a step may have moved them. */
   readonly guardedPaths: Map<string, Map<Session, Promise<GuardedPaths>>>;
-  /** The hosts whose SSH host key this run has replaced. */
-  readonly hostsWithNewKeys: Set<string>;
   readonly writes: HostWriteGuard;
   readonly restarts: RestartTracker;
   /** The hasher for write-only values, which are never stored in plain text. */
   readonly hashes: SecretHasher;
   /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
-  /**
-   * Generates a new value for a step's `revision` attribute, which triggers handlers when it changes. The value has 16
-   * hexadecimal characters.
-   */
-  readonly generateRevision: () => string;
   /** The current provider configuration, which `configure` replaces. */
   readonly configured: { now: ProviderSettings };
-  /** The caller: the embedded engine, an external engine that Conn3x runs, or an external engine on its own. */
+  /**
+   * The caller of the provider.
+   * - `embedded` passes every instance to the provider before it applies a change, even in a targeted run.
+   * - `attached` is an external engine that Conn3x runs. Like `embedded`, it keeps an object while another instance
+   *   declares it, so every instance that declares an object created by Conn3x may delete it.
+   * - `standalone` is plain OpenTofu or Terraform, which can do neither.
+   */
   readonly engine: "embedded" | "attached" | "standalone";
-  /** Returns whether an external engine that plans without a refresh is applying. */
-  readonly getApplyPhase: () => ApplyPhase;
-  readonly run: RunProgress;
-}
-
-/** The progress of the current plan or apply, which starts when the provider is configured. */
-export interface RunProgress {
-  /** A random ID of 16 hexadecimal digits, which marks the run's change records (rule C19). */
-  readonly id: string;
-  hasRefreshed: boolean;
-  readonly hostIds: HostIdRegistry;
-  readonly removalScopes: RemovalScopes;
-  /** The code and the login of each failed connection that the refresh has reported. */
-  readonly hostWarnings: Set<string>;
-  /** The corrections of prior states, keyed by the resource type and the prior state. */
-  readonly corrections: Map<string, PriorCorrection>;
+  /** The current plan or apply, which `configure` replaces. */
+  walk: EngineWalk;
+  /** The source directories that have been scanned since the last step was applied. */
   readonly localTrees: LocalTreeScans;
-  readonly changedPaths: ChangedPaths;
+  changedPaths: ChangedPaths;
 }
 
 /**

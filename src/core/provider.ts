@@ -256,7 +256,6 @@ export interface ApplyRequest {
   readonly inheritedPrivate?: Uint8Array;
   /** Whether a removal leaves the object on the host because another instance manages it. Defaults to false. */
   readonly keepsObject?: boolean;
-  readonly isMissing?: boolean;
   /** The parts of the prior object that an update or a removal must keep, because other instances declare them. */
   readonly shared?: SharedParts | undefined;
   /**

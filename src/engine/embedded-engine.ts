@@ -292,7 +292,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     cleanup: { createProvider: () => createProvider({ sessions }), signal: forceSignal },
   };
   const renewProvider = () => {
-    const renewed = createProvider({ sessions, sharesOwnership: true, seesAllInstances: true });
+    const renewed = createProvider({ sessions });
     if (project.root !== undefined) maskConfiguredSecrets({ ...project.root, provider: renewed });
     return renewed;
   };

@@ -46,8 +46,6 @@ export async function runEngine(directory: string, work: EngineWork): Promise<En
   const configuration = await loadConfiguration(directory, { kinds });
   const provider = createProvider({
     sessions: hosts.sessions,
-    sharesOwnership: true,
-    seesAllInstances: true,
   });
   const run = await startRun({
     configuration,

@@ -72,7 +72,7 @@ test("removes the previous line of a step whose new line is already in the file"
 test("keeps the origin of each line if two steps exchange their lines", async () => {
   writeFileSync(conf(), "theirs\n");
   await embedded.apply(line("a", "ours") + line("b", "theirs"));
-  await embedded.apply(line("a", "theirs") + line("b", "ours"), { sharesOwnership: true });
+  await embedded.apply(line("a", "theirs") + line("b", "ours"));
   await embedded.apply("");
   expect(readFileSync(conf(), "utf8")).toBe("theirs\n");
 });

@@ -51,10 +51,6 @@ export interface FixtureRunOptions {
   readonly selection?: RunFilterOptions;
   /** The instance addresses for `-replace`. */
   readonly replace?: readonly string[];
-  /** Whether steps inherit the origin of an object from each other, as they do in the CLI. Default: false. */
-  readonly sharesOwnership?: boolean;
-  /** Whether steps share the records of created directories, as they do in the CLI. Default: false. */
-  readonly seesAllInstances?: boolean;
   /** Called between plan and apply. */
   readonly between?: () => void;
   /** Interrupts the run gracefully, like Ctrl-C. */
@@ -104,8 +100,6 @@ export async function createEmbeddedFixture(options: DemoHostOptions = {}): Prom
   ): Promise<T> => {
     const provider = createProvider({
       sessions: createSessionPool(),
-      sharesOwnership: more.sharesOwnership ?? false,
-      seesAllInstances: more.seesAllInstances ?? false,
     });
     try {
       const run = await start(circuit, more, provider);

@@ -306,14 +306,13 @@ test.each([
 describe("a new step with an ignored setting", () => {
   const ignore = (setting: string) => `drift {\nignore = ["${setting}"]\n}`;
   const restricted = () => step("b", "directory", `path = "${at("d")}"\nmode = "0700"`, ignore("mode"));
-  const options = { sharesOwnership: true, seesAllInstances: true };
 
   test.each([
     ["the same apply", 0o700],
     ["an earlier apply", 0o755],
   ])("has the planned mode if %s creates its directory as a parent", async (moment, mode) => {
-    if (moment === "an earlier apply") await embedded.apply(file("a", "d/f"), options);
-    expect((await embedded.apply(file("a", "d/f") + restricted(), options)).failed).toEqual([]);
+    if (moment === "an earlier apply") await embedded.apply(file("a", "d/f"));
+    expect((await embedded.apply(file("a", "d/f") + restricted())).failed).toEqual([]);
     expect(statSync(at("d")).mode & 0o777).toBe(mode);
   });
 

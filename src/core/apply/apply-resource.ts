@@ -98,7 +98,7 @@ async function applyAction(
       );
     const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
     return {
-      state: assignRevision(object, () => createRevision(context, request, isRecorded || !hasToRun)),
+      state: assignRevision(object, () => createRevision(request, isRecorded || !hasToRun)),
       private: await updateCredentialHashes(context, kind, planned, encodeActionPrivate(context, planned)),
       diagnostics: warnings,
     };

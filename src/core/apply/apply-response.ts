@@ -4,6 +4,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { toAdoptedRevision } from "../../revision/adopted-revision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { generateRevision } from "../../revision/revision.ts";
 import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
@@ -35,9 +36,9 @@ export const deletedResponse = (request: ApplyRequest): ApplyResponse => ({
  * Generates a value for a resource's `revision` attribute if it was unknown in the plan. A new revision triggers the
  * handlers that the step notifies, so a known value is left unchanged (rule C5).
  */
-export function assignRevision(object: Value, generateRevision: () => string): Value {
+export function assignRevision(object: Value, generate: () => string): Value {
   return setPath(object, at("revision"), (revision) =>
-    isUnknown(revision) ? stringValue(generateRevision()) : revision,
+    isUnknown(revision) ? stringValue(generate()) : revision,
   );
 }
 
@@ -46,11 +47,7 @@ export function assignRevision(object: Value, generateRevision: () => string): V
  *
  * @param isUnchanged whether the apply has left the host as it was, so that `-adopt` marks the revision (rule C18)
  */
-export function createRevision(
-  { generateRevision }: { readonly generateRevision: () => string },
-  { decision }: ApplyRequest,
-  isUnchanged: boolean,
-): string {
+export function createRevision({ decision }: ApplyRequest, isUnchanged: boolean): string {
   const isAdopted = isUnchanged && decision?.adoption !== undefined && decision.adoption.outcome !== "runs";
   return isAdopted ? toAdoptedRevision(generateRevision()) : generateRevision();
 }

@@ -30,7 +30,7 @@ export async function applySkipped(
   const hasNoId = plain.id instanceof Unknown && hasErrors(validateSettings(kind, request.config));
   const object = withPlain(kind.schema, planned, { ...plain, id: hasNoId ? "" : resolveId(kind, plain) });
   return {
-    state: assignRevision(object, () => createRevision(context, request, removed === undefined)),
+    state: assignRevision(object, () => createRevision(request, removed === undefined)),
     private: new Uint8Array(),
     diagnostics: removed?.diagnostics ?? [],
   };

@@ -8,6 +8,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { generateRevision } from "../../revision/revision.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
@@ -158,7 +159,7 @@ async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
   const { context, session, kind, desired, request, progress } = work;
   const guarded = hasLaterEdits(request.planned) ? declared : undefined;
   const changes = context.restarts.changeCount(getHostIdentity(session));
-  const moved = hasMoved(kind, request);
+  const moved = hasMoved(context, kind, request);
   const [{ found, directories }, machine] = await Promise.all([
     readInitialState(work),
     context.machines.getId(session),
@@ -207,7 +208,7 @@ export async function buildStepResponse(
       (after.wasUpToDate === true && !editsDeliveredFile(context, kind, filled, "restored")) ||
       request.decision?.adoption?.outcome === "output_only" ||
       getAdoptionRole(kind.type, filled) === "read";
-    const state = assignRevision(filled, () => revision ?? createRevision(context, request, isUnchanged));
+    const state = assignRevision(filled, () => revision ?? createRevision(request, isUnchanged));
     const applied = plainObject(state);
     context.objects.recordWrite(getHostIdentity(session), kind, applied);
     if (!isCreate(localRequest) || !after.wasUpToDate)
@@ -292,9 +293,9 @@ async function describeFailure(
   // the ignored settings would never be written.
   const keeps = getKeepReason(kind, work.desired, data);
   if (ignore.size === 0 || (isNew && (keeps === undefined || keeps === "no_object")))
-    return partialCreateResponse(context, kind, request, recorded, failure);
+    return partialCreateResponse(kind, request, recorded, failure);
   if (isNew && context.engine === "embedded") return { ...failure, mayBeComplete: true };
-  return partialCreateResponse(context, kind, request, recorded, withIgnoredAdvice(failure, ignore));
+  return partialCreateResponse(kind, request, recorded, withIgnoredAdvice(failure, ignore));
 }
 
 /** Adds to the error of a failed create that no later apply will write the ignored settings. */
@@ -383,7 +384,6 @@ async function findRevisionToKeep(
  * it can be destroyed later.
  */
 function partialCreateResponse(
-  context: ProviderContext,
   kind: AnyStepImplementation,
   request: ApplyRequest,
   data: PrivateData,
@@ -395,7 +395,7 @@ function partialCreateResponse(
   ]);
   const object = objectValue(Object.fromEntries(entries));
   return {
-    state: assignRevision(object, context.generateRevision),
+    state: assignRevision(object, generateRevision),
     private: encodePrivate(kind.schema, data),
     diagnostics,
   };

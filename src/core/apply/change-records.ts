@@ -56,7 +56,7 @@ export function recordChange(work: StepApplyContext): void {
     : applied.size > 0 && known?.settings === settings;
   const [key] = mayBeRepair ? [settings] : listRecordKeys(request.prior, undefined);
   if (key === undefined) return;
-  changeRecord.name = `${key}.${settings}.${context.run.id}`;
+  changeRecord.name = `${key}.${settings}.${context.walk.id}`;
   session.runBeforeNextChange?.(
     writeChangeRecord(changeRecord.name, [key, ...listAllKeys(request.prior, known)]),
   );
@@ -101,7 +101,7 @@ export function acknowledgeRecords(
       ? []
       : findChangeRecords(context, session, [settings])),
   ];
-  return { settings, run: context.run.id, names: [...new Set([...own, ...found])] };
+  return { settings, run: context.walk.id, names: [...new Set([...own, ...found])] };
 }
 
 /** Deletes the records of a removed instance. A host that cannot be reached keeps them, which is harmless. */
@@ -112,7 +112,7 @@ export async function removeChangeRecords(
 ): Promise<void> {
   if (!known?.names.length || abandoned !== undefined || unread) return;
   const session = findSession(context, login);
-  if (session?.runBeforeNextChange === undefined || context.failedSessions.has(session)) return;
+  if (session?.runBeforeNextChange === undefined || context.machines.hasFailed(session)) return;
   try {
     await session.mutate(deleteChangeRecords(listAllKeys(prior, known)), {
       purpose: "delete the step's change record",

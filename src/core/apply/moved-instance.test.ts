@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
 import { stringType } from "../../values/type.ts";
 import { nullValue, objectValue, stringValue } from "../../values/value.ts";
+import { EngineWalk } from "../login/engine-walk.ts";
 import { decodePrivate, encodePrivate } from "../stored/private-data.ts";
 import type { StepApplyContext } from "./converge.ts";
 import { hasMoved, needsRecreation } from "./moved-instance.ts";
@@ -19,6 +20,7 @@ function isRecreated(address: string, storedId: string | null, plannedId: string
   const kind = kinds.get("conn3x_file")!;
   const data = { ...decodePrivate(kind.schema, new Uint8Array()), machine: { id: "1".repeat(32) } };
   const work = {
+    context: { walk: new EngineWalk() },
     kind,
     session: { login: { host: address } },
     request: {
@@ -28,7 +30,8 @@ function isRecreated(address: string, storedId: string | null, plannedId: string
     },
   } as unknown as StepApplyContext;
   return (
-    hasMoved(work.kind, work.request) && needsRecreation(work, { id: "2".repeat(32) }, { state: "absent" })
+    hasMoved(work.context, work.kind, work.request) &&
+    needsRecreation(work, { id: "2".repeat(32) }, { state: "absent" })
   );
 }
 

@@ -5,7 +5,7 @@ import { hasEndpointChanged, mayBeClone } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { nullValue } from "../../values/value.ts";
 import type { ApplyRequest } from "../provider.ts";
-import { InstanceFailure } from "../provider-context.ts";
+import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
 import { isAnotherMachine, type MachineId } from "../stored/machine-id.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
@@ -14,11 +14,15 @@ import { getSshBlock } from "./apply-response.ts";
 import { isCreate, type StepApplyContext } from "./converge.ts";
 
 /** Checks whether an existing instance may be on a machine that the refresh did not read. */
-export function hasMoved(kind: AnyStepImplementation, request: ApplyRequest): boolean {
+export function hasMoved(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  request: ApplyRequest,
+): boolean {
   const { readAt } = decodePrivate(kind.schema, request.plannedPrivate);
   if (isCreate(request)) return false;
   return (
-    request.isMissing === true ||
+    context.walk.getCorrection(request)?.isMissing === true ||
     hasEndpointChanged(getSshBlock(request.prior), getSshBlock(request.planned), readAt)
   );
 }
@@ -28,13 +32,13 @@ export function hasMoved(kind: AnyStepImplementation, request: ApplyRequest): bo
  * @throws InstanceFailure if the machine is new although the plan relied on `host_id`, so that no handler would run
  */
 export function needsRecreation(
-  { kind, request, session }: StepApplyContext,
+  { context, kind, request, session }: StepApplyContext,
   machine: MachineId | undefined,
   found: ReadResult<unknown>,
 ): boolean {
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   const hasNewAddress = mayBeClone(getSshBlock(request.prior), getSshBlock(request.planned), data.readAt);
-  if (request.isMissing) return true;
+  if (context.walk.getCorrection(request)?.isMissing) return true;
   if (isAnotherMachine(data.machine, machine, hasNewAddress)) {
     if (hasNewAddress) return true;
     // `hasMoved` has found a new endpoint, so only an unchanged `host_id` can have ruled out a clone.

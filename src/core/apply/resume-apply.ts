@@ -25,7 +25,7 @@ export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
   restarts: context.restarts.hosts,
   deliveries: context.deliveries.hosts,
   changedLocks: context.changedLocks,
-  hostsWithNewKeys: context.hostsWithNewKeys,
+  hostsWithNewKeys: context.machines.hostsWithNewKeys,
 });
 
 /** Implements `Provider.resumeApply`. */
@@ -64,7 +64,7 @@ function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated
     context.deliveries.hosts.set(host, { ...copy, original: new Map(original) });
   }
   for (const key of memory.changedLocks) context.changedLocks.add(key);
-  for (const host of memory.hostsWithNewKeys) context.hostsWithNewKeys.add(host);
+  for (const host of memory.hostsWithNewKeys) context.machines.hostsWithNewKeys.add(host);
 }
 
 /** Repeats the bookkeeping of `removeStep`, so that a removed object no longer keeps its directories or list items. */

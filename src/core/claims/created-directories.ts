@@ -135,14 +135,15 @@ export function recordCreatedDirectories(
 
 /** Checks whether Conn3x created the directory that a `directory` step adopts, as the parent of another object. */
 export const isCreatedDirectory = (scope: ProvenanceScope, path: string): boolean =>
-  scope.context.seesAllInstances && spell(scope, path).some((one) => getRegistry(scope).created.has(one));
+  scope.context.engine === "embedded" &&
+  spell(scope, path).some((one) => getRegistry(scope).created.has(one));
 
 /**
  * Checks whether a directory with this origin may be removed. An inherited directory may belong to an instance that the
  * provider has not seen.
  */
 const isRemovable = ({ context }: ProvenanceScope, origin: DirectoryOrigin): boolean =>
-  origin === "created" || (origin === "inherited" && context.seesAllInstances);
+  origin === "created" || (origin === "inherited" && context.engine === "embedded");
 
 /** Ends the protection of the directories of an object that is about to be removed. */
 export const releaseDirectories = (scope: ProvenanceScope, object: Value): void =>
@@ -157,7 +158,7 @@ export function keepsOwnDirectory(
   const registry = getRegistry(scope);
   // An instance below the directory takes over its removal only if inherited directories are removable.
   const isInUse = (path: string) =>
-    scope.context.seesAllInstances && registry.created.has(path)
+    scope.context.engine === "embedded" && registry.created.has(path)
       ? registry.isNeeded(path)
       : registry.isDeclared(path);
   return listOwnDirectories(scope, object).some(({ spellings }) =>

@@ -46,7 +46,10 @@ function getKeys({ context, session, kind }: ProvenanceScope, object: PlainObjec
   ];
   const { id, on_remove, state } = object;
   const ownsObject =
-    context.sharesOwnership && typeof id === "string" && on_remove !== undefined && state !== "absent";
+    context.engine !== "standalone" &&
+    typeof id === "string" &&
+    on_remove !== undefined &&
+    state !== "absent";
   const container = kind.container?.(object) ?? kind.fileEdit?.getPath(object);
   return {
     object: ownsObject ? [...spell(kind.type, id), ...listEntryKeys(kind, object, names)] : [],
@@ -83,7 +86,7 @@ const getEntryKey = (path: string, text: Buffer): string => `entry ${removeExtra
 
 /** Returns the list items of an instance with the keys of their entries. Each item has its own origin. */
 function listItemKeys({ context, session, kind }: ProvenanceScope, object: PlainObject) {
-  if (kind.members === undefined || !context.sharesOwnership) return [];
+  if (kind.members === undefined || context.engine === "standalone") return [];
   return (kind.pathClaims?.(object, context.names.of(getHostIdentity(session))) ?? []).flatMap(
     ({ path, listItems }) =>
       listItems?.().map(({ item, edit }) => ({ item, key: getEntryKey(path, edit(Buffer.alloc(0))) })) ?? [],
@@ -103,7 +106,9 @@ const listOwnedClaims = (
   { context, session, kind }: ProvenanceScope,
   object: PlainObject,
 ): readonly Claim[] =>
-  context.sharesOwnership ? (kind.claims?.(object, context.names.of(getHostIdentity(session))) ?? []) : [];
+  context.engine !== "standalone"
+    ? (kind.claims?.(object, context.names.of(getHostIdentity(session))) ?? [])
+    : [];
 
 /** Checks whether Conn3x created an instance's object for a recursive claim, such as a grant on all tables. */
 const isCreatedByRecursiveClaim = (scope: ProvenanceScope, object: PlainObject): boolean =>

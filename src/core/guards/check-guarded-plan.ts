@@ -117,7 +117,7 @@ async function checkProposal(
 ): Promise<GuardPlanResult> {
   if (hasOwnPrediction(kind, proposal.object)) return nothingToReport;
   const session = findSession(context, ssh);
-  if (session === undefined || context.failedSessions.has(session)) return nothingToReport;
+  if (session === undefined || context.machines.hasFailed(session)) return nothingToReport;
   try {
     return await checkOnHost({ context, session, kind }, proposal);
   } catch (error) {

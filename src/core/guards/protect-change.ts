@@ -116,11 +116,11 @@ async function modifyAndTest<T>(
     const refusal = await confirmOverNewLogin(session, pending, otherPorts, progress.note);
     if (refusal === undefined) return result;
     const host = getHostIdentity(session);
-    if (onlyReplacesHostKey(change, inspected)) context.hostsWithNewKeys.add(host);
+    if (onlyReplacesHostKey(change, inspected)) context.machines.hostsWithNewKeys.add(host);
     const isExpected =
       refusal instanceof HostError &&
       refusal.code === "host_key_changed" &&
-      context.hostsWithNewKeys.has(host);
+      context.machines.hostsWithNewKeys.has(host);
     if (!isExpected)
       throw lockoutFailure(session, `change ${subject}`, refusal, `${await undo()}\n${lockoutAdvice}`);
     const type = session.access.current()?.hostKey?.split(" ")[0];

@@ -5,6 +5,7 @@ import { findCircuitLogin, sshBlock } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { toAdoptedRevision } from "../../revision/adopted-revision.ts";
+import { generateRevision } from "../../revision/revision.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -93,7 +94,7 @@ async function importOne(
   const observed = kind.observe(found.facts, object);
   const secrets = await hashImportedSecrets(context.hashes, kind, observed, found.facts);
   // An import does not change the host, so `-adopt` may record the handlers of the step (rule C18).
-  const revision = toAdoptedRevision(context.generateRevision());
+  const revision = toAdoptedRevision(generateRevision());
   const state = { ...observed, id: kind.id.of(observed), revision };
   return {
     type,

@@ -76,7 +76,7 @@ export function getEditHistory(
   const isNew = getId(prior) !== getId(planned) || wasSkipped(getFields(prior));
   const peer = findPeer(context, kind, planned);
   const latest =
-    peer !== undefined && (peer.isApplied || (isNew && context.seesAllInstances))
+    peer !== undefined && (peer.isApplied || (isNew && context.engine === "embedded"))
       ? peer
       : { state: prior, private: privateData };
   return {

@@ -24,7 +24,7 @@ const [prior, plannedPrivate] = [nullValue(planned.type), new Uint8Array()];
 function createContext(seesAllInstances: boolean, isApplied: boolean): ProviderContext {
   const context = {
     kinds,
-    seesAllInstances,
+    engine: seesAllInstances ? "embedded" : "attached",
     configured: { now: { sessions: { get: () => ({ login: { address: "10.0.0.1", port: 22 } }) } } },
     peers: new Map(),
   } as unknown as ProviderContext;

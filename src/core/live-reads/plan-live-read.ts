@@ -40,7 +40,7 @@ export async function planLiveRead(
 ): Promise<PlanResponse> {
   const { prior, config, priorPrivate } = request;
   const { decision } = outcome;
-  for (const { type, object } of request.removals ?? []) context.run.changedPaths.record(type, object);
+  for (const { type, object } of request.removals ?? []) context.changedPaths.record(type, object);
   const respond = (object: Value, { diagnostics, unseen }: PlannedResults): PlanResponse => {
     // Without a revision, a read can neither notify a handler nor start a maintenance.
     const planned = withValues(object, ["revision"], nullValue);
@@ -75,11 +75,7 @@ async function obtainResults(
   if (!isWhollyKnown(config)) return { diagnostics: [] };
   const isPinned = getFields(config)!.get("known_in_plan")!.data === true;
   const mayChange = (object: Value) =>
-    context.run.changedPaths.mayAffect(
-      kind.type,
-      config,
-      kind.liveRead.listWatchedPaths(plainObject(object)),
-    );
+    context.changedPaths.mayAffect(kind.type, config, kind.liveRead.listWatchedPaths(plainObject(object)));
   const isCurrent =
     decision.action === "none" && !unsettled && !decodePrivate(kind.schema, priorPrivate).unsettled;
   // OpenTofu and Terraform plan again during the apply, and would reject a result that has changed in between.
@@ -92,7 +88,7 @@ async function obtainResults(
   if (found.object === undefined) return found;
   const isAffected = mayChange(found.object);
   if (isAffected && !isPinned) return { diagnostics: [] };
-  return isAffected || context.run.changedPaths.followsAssumption(kind.type, config)
+  return isAffected || context.changedPaths.followsAssumption(kind.type, config)
     ? { ...found, object: withValues(found.object, ["outdated"], unknownValue) }
     : found;
 }
@@ -106,7 +102,7 @@ async function readHost(
   if (isCheckoutUntrusted()) return { diagnostics: [untrustedWarning] };
   const session = findSession(context, getFields(planned)!.get("ssh"));
   if (session === undefined) return { diagnostics: [] };
-  if (context.failedSessions.has(session)) return { diagnostics: [], unseen: true };
+  if (context.machines.hasFailed(session)) return { diagnostics: [], unseen: true };
   const settings = withWriteOnly(kind.schema, plainObject(planned), config);
   try {
     const found = await context.facts.read(session, kind, settings, "plan_check");
@@ -118,7 +114,7 @@ async function readHost(
     return { object, diagnostics: [] };
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
-    context.failedSessions.add(session);
+    context.machines.recordFailure(session);
     return error.hostDown
       ? { diagnostics: [hostWarning(error)], unseen: true }
       : { diagnostics: [hostError(error)] };

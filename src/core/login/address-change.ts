@@ -24,7 +24,7 @@ export const addressChangedWarning = (change: string, before: string): Diagnosti
  * report the change themselves. The text omits the addresses, because the protocol does not mark sensitive values.
  */
 export function warnAboutAddressChange(
-  { engine, kinds, run }: ProviderContext,
+  { engine, kinds, walk }: ProviderContext,
   { type, prior, config }: PlanRequest,
 ): readonly Diagnostic[] {
   if (engine !== "standalone" || isNull(prior) || isNull(config) || kinds.get(type)!.role === "action")
@@ -32,7 +32,6 @@ export function warnAboutAddressChange(
   const [stored, configured] = [getSshBlock(prior), getSshBlock(config)];
   if (getEndpoint(configured) === undefined || !mayBeClone(stored, configured, undefined)) return [];
   const key = `host-address-changed ${getEndpoint(stored)}`;
-  if (run.hostWarnings.has(key)) return [];
-  run.hostWarnings.add(key);
+  if (walk.isRepeatedWarning(key)) return [];
   return [addressChangedWarning("The address of this resource's host has changed.", "the old address")];
 }

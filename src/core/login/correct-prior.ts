@@ -51,14 +51,14 @@ export async function correctPrior(
     return isUnread ? { refreshed: read, diagnostics } : undefined;
   }
   // Only the apply plans without a refresh, apart from `-refresh=false`.
-  if (context.run.hasRefreshed || context.getApplyPhase() === "no") return undefined;
+  if (context.walk.applyPhase === "no") return undefined;
   let failure = await context.machines.findConnectionFailure(session);
   // The lost connection may have been to a machine that has since been replaced.
   if (failure?.code === "lost") failure = await context.machines.findConnectionFailure(session);
   if (failure !== undefined)
     return {
       diagnostics: [],
-      unverified: context.getApplyPhase() === "yes" ? hostError(failure) : hostWarning(failure),
+      unverified: context.walk.applyPhase === "yes" ? hostError(failure) : hostWarning(failure),
     };
   return isAnotherMachine(data.machine, await context.machines.getId(session), false)
     ? { isMissing: true, diagnostics: [machineChangedWarning(session)] }

@@ -32,7 +32,7 @@ export function getCurrentLogin(
  * @returns undefined if the paths are the same, or if a later refresh could not find the new paths
  */
 export function withStoredPaths(
-  { configured, run, getApplyPhase }: ProviderContext,
+  { configured, walk }: ProviderContext,
   kind: Kind,
   { prior, config }: Pick<PlanRequest, "prior" | "config">,
   data: PrivateData,
@@ -41,7 +41,7 @@ export function withStoredPaths(
   const [stored, desired] = [getSshBlock(prior), getSshBlock(config)];
   if (stored === undefined || desired === undefined || valuesEqual(stored, desired)) return undefined;
   // During an apply, the engine only plans instances that already have a change, which includes the new paths.
-  if (!run.hasRefreshed && getApplyPhase() !== "no") return undefined;
+  if (walk.applyPhase !== "no") return undefined;
   const entry = configured.now.loginFiles.findEntry(desired, data.loginFiles);
   const needsLogin = kind.role === "step" && !wasSkipped(getFields(prior));
   if (

@@ -18,11 +18,10 @@ export const isOnForgottenHost = ({ engine, configured }: ProviderContext, store
   engine === "standalone" && !isDelegated(stored) && configured.now.isHostForgotten(getSshBlock(stored));
 
 /** Returns the warning for the first forgotten instance of a host, because the engine shows each one as destroyed. */
-export function warnAboutForgottenHost({ run }: ProviderContext, stored: Value): readonly Diagnostic[] {
+export function warnAboutForgottenHost({ walk }: ProviderContext, stored: Value): readonly Diagnostic[] {
   const host = formatEndpoint(getEndpoint(getSshBlock(stored)) ?? "");
   const key = `removed-host-forgotten ${host}`;
-  if (run.hostWarnings.has(key)) return [];
-  run.hostWarnings.add(key);
+  if (walk.isRepeatedWarning(key)) return [];
   return [
     warningDiagnostic(
       "removed-host-forgotten",

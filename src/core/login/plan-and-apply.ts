@@ -2,8 +2,7 @@
 
 import { compareHostIds } from "../../host/login/index.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
-import { isNull, type Value } from "../../values/value.ts";
-import { valueKey } from "../../values/value-lookup-key.ts";
+import { isNull } from "../../values/value.ts";
 import { applyResource } from "../apply/apply-resource.ts";
 import { deletedResponse, getSshBlock, prependDiagnostics } from "../apply/apply-response.ts";
 import { readWithConfiguration } from "../credentials/read-with-configuration.ts";
@@ -17,15 +16,13 @@ import { correctPrior } from "./correct-prior.ts";
 import { getCurrentLogin } from "./current-login.ts";
 import { findGoneHost, withGoneHostAdvice } from "./forget-gone-host.ts";
 import { isOnForgottenHost, warnAboutForgottenHost } from "./forget-removed-host.ts";
-import type { PriorCorrection } from "./prior-correction.ts";
 
 /** Plans an instance against the machine that its configuration names. */
 export function planInstance(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
   const planning = planOnConfiguredMachine(context, request);
   if (context.engine === "embedded") return planning;
   return planning.then((response) => {
-    context.run.hostIds.record(request.type, response.planned);
-    context.run.removalScopes.record(response.planned);
+    context.walk.recordPlanned(request.type, response.planned);
     return prependDiagnostics(warnAboutAddressChange(context, request), response);
   });
 }
@@ -45,32 +42,32 @@ function planOnConfiguredMachine(context: ProviderContext, original: PlanRequest
 }
 
 async function planRemoval(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
-  const { type, prior, login } = request;
+  const { prior, login } = request;
   if (request.forgets) return planResource(context, request);
   if (isOnForgottenHost(context, prior))
     return prependDiagnostics(
       warnAboutForgottenHost(context, prior),
       await planResource(context, { ...abandon(context, request, "host_removed"), forgets: true }),
     );
+  const keeps = context.engine === "embedded" ? undefined : context.walk.findKeepReason(request);
   // When Conn3x runs the engine, it decides whether to keep the object once the plan is complete.
-  if (context.engine !== "embedded" && context.run.removalScopes.keeps(prior))
+  if (keeps === "keep_on_removal")
     return planResource(context, {
       ...(context.engine === "standalone" ? abandon(context, request, "keep_on_removal") : request),
       forgets: true,
     });
-  if (context.run.hostIds.isReplaced(type, prior))
-    return planResource(context, abandon(context, request, "host_replaced"));
+  if (keeps === "host_replaced") return planResource(context, abandon(context, request, "host_replaced"));
   const warning = await findGoneHost(context, login ?? getSshBlock(prior));
   if (warning === undefined) return planResource(context, request);
   return prependDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));
 }
 
 async function planWithCorrection(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
-  const { type, prior, config } = request;
+  const { config } = request;
   const correction =
     (await readWithConfiguration(context, request)) ?? (await correctPrior(context, request));
   if (correction === undefined) return planResource(context, request);
-  context.run.corrections.set(toKey(type, prior), correction);
+  context.walk.setCorrection(request, correction);
   const { refreshed, isMissing, unverified, diagnostics } = correction;
   const response = await planResource(context, {
     ...request,
@@ -94,15 +91,15 @@ export async function applyInstance(context: ProviderContext, request: ApplyRequ
   if (context.engine === "embedded") {
     // The plan may have been saved, so its read is repeated.
     const read = await readWithConfiguration(context, { ...request, priorPrivate: plannedPrivate });
-    return applyResource(context, withCorrection(request, read));
+    context.walk.setCorrection(request, read);
+    return applyResource(context, { ...request, prior: read?.refreshed?.state ?? prior });
   }
   if (isNull(planned) && isOnForgottenHost(context, prior)) return deletedResponse(request);
-  const { corrections } = context.run;
-  const correction = corrections.size > 0 ? corrections.get(toKey(type, prior)) : undefined;
   const login =
     request.login ?? getCurrentLogin(context, type, prior, extractRemovedPrivateData(plannedPrivate));
   const response = await applyResource(context, {
-    ...withCorrection(request, correction),
+    ...request,
+    prior: context.walk.getCorrection(request)?.refreshed?.state ?? prior,
     ...(login && { login }),
   });
   if (!isNull(planned)) return response;
@@ -111,15 +108,6 @@ export async function applyInstance(context: ProviderContext, request: ApplyRequ
   if (session !== undefined) context.machines.forget(session);
   return context.engine === "standalone" ? withGoneHostAdvice(response) : response;
 }
-
-const withCorrection = (
-  request: ApplyRequest,
-  { refreshed, isMissing }: Partial<PriorCorrection> = {},
-): ApplyRequest => ({
-  ...request,
-  ...(refreshed && { prior: refreshed.state }),
-  ...(isMissing && { isMissing }),
-});
 
 /** Records in the private data that the stored object must be left alone when its instance is destroyed. */
 function abandon(
@@ -130,5 +118,3 @@ function abandon(
   const { schema } = kinds.get(request.type)!;
   return { ...request, priorPrivate: updatePrivate(schema, request.priorPrivate, { abandoned }) };
 }
-
-const toKey = (type: string, prior: Value): string => `${type} ${valueKey(prior)}`;

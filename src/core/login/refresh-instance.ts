@@ -21,7 +21,7 @@ import { toStrictRefreshError } from "./strict-refresh.ts";
 export function refreshInstance(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
   const kind = context.kinds.get(request.type)!;
   // The plan uses this scan if the configured source is still the stored one.
-  if (request.precedesPlan) void readLocalTree(kind, request.current, context.run.localTrees);
+  if (request.precedesPlan) void readLocalTree(kind, request.current, context.localTrees);
   return credentialSettings(kind.schema).length === 0
     ? refreshObject(context, request)
     : refreshWithCredentials(context, kind, request);
@@ -38,7 +38,7 @@ async function refreshWithCredentials(
 
 function refreshObject(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
   // The provider also reads objects that it is about to destroy, which is not part of the engine's refresh.
-  context.run.hasRefreshed ||= !request.isEnding;
+  if (!request.isEnding) context.walk.recordRefresh();
   if (isOnForgottenHost(context, request.current))
     return Promise.resolve({ state: request.current, private: request.private, diagnostics: [] });
   const reading =
@@ -83,15 +83,13 @@ async function readWithStoredLogin(context: ProviderContext, request: ReadReques
 
 /** Checks whether a host's warning has already been returned. The other engines remove duplicates themselves. */
 function wasReported(
-  { engine, run }: ProviderContext,
+  { engine, walk }: ProviderContext,
   { current }: ReadRequest,
   { severity, code }: Diagnostic,
 ): boolean {
   if (engine !== "standalone" || severity === "error") return false;
   const key = `${code} ${valueKey(getSshBlock(current) ?? current)}`;
-  const isKnown = run.hostWarnings.has(key);
-  run.hostWarnings.add(key);
-  return isKnown;
+  return walk.isRepeatedWarning(key);
 }
 
 const storedLoginNote =

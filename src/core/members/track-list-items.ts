@@ -196,7 +196,7 @@ export function recordAppliedMembers(
       : !registry.hasWholePlan && !former.includes(member);
   const isSameObject = (member: string) =>
     isNull(prior) &&
-    !scope.context.sharesOwnership &&
+    scope.context.engine === "standalone" &&
     registry.otherLists(String(object.revision), member).some((list) => isSameSet(list, members));
   const created = listCreatedItems(scope, object);
   const added = members.filter(

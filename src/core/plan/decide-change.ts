@@ -34,7 +34,7 @@ export async function decideChange(
 ): Promise<PlannedValuesAndAction> {
   const { config, prior } = request;
   if (isNull(config)) return decideDelete(prior, { kind: "removed" });
-  const tree = await readLocalTree(kind, config, context.run.localTrees);
+  const tree = await readLocalTree(kind, config, context.localTrees);
   const edits = isNull(prior) ? [] : await writeOnlyEdits(context.hashes, kind, { config, prior }, data);
   const input = toPlanInput(request, data, edits);
   const outcome = decideWith(context, kind, input, data, local, tree);

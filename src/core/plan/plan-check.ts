@@ -8,7 +8,6 @@
 
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
-import { raw } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { HostCheck, Kind, LocalFiles, Requirement } from "../../resources/framework/kind.ts";
@@ -109,7 +108,7 @@ export async function checkPlan(
   const instance = `${kind.type} ${JSON.stringify(object.id)}`;
   context.plannedChanges.add(host, instance);
   if (wasSkipped(getFields(planned))) return emptyCheckResult;
-  if (context.failedSessions.has(session)) return { diagnostics: [], unseen: true };
+  if (context.machines.hasFailed(session)) return { diagnostics: [], unseen: true };
   if (kind.role === "action") {
     // A replacement is planned a second time as a create, so it is checked then.
     const look = decision.action === "create" ? kind.planCheck?.(object) : undefined;
@@ -309,7 +308,7 @@ async function checkAction(
   look: HostCheck,
   others: boolean,
 ): Promise<PlanCheckResult> {
-  context.becomeChecked.add(session);
+  context.machines.skipBecomeCheck(session);
   try {
     return { diagnostics: selectPlanDiagnostics(await checkRelatedObject(context, session, look), others) };
   } catch (error) {
@@ -324,7 +323,7 @@ export async function findExistingObject(
   { config, planned }: ObjectExistsRequest,
 ): Promise<ObjectExistsResponse> {
   const session = tryGetSession(context, planned);
-  if (session === undefined || "diagnostics" in session || context.failedSessions.has(session)) return {};
+  if (session === undefined || "diagnostics" in session || context.machines.hasFailed(session)) return {};
   const object = withWriteOnly(kind.schema, plainObject(planned), config);
   const hasHostObject = kind.role !== "action" && readsHost(kind) && !wasSkipped(getFields(planned));
   if (!hasHostObject || object.id instanceof Unknown) return {};
@@ -346,7 +345,7 @@ export async function findExistingObject(
  */
 function handleHostError(context: ProviderContext, session: Session, error: unknown): PlanCheckResult {
   if (!(error instanceof HostError)) throw error;
-  context.failedSessions.add(session);
+  context.machines.recordFailure(session);
   if (!error.hostDown) return { diagnostics: [hostError(error)] };
   return { diagnostics: [hostWarning(error)], unseen: true };
 }
@@ -359,10 +358,8 @@ async function checkPrivilegeEscalation(
   context: ProviderContext,
   session: Session,
 ): Promise<PlanCheckResult> {
-  if (!session.login.become || context.becomeChecked.has(session)) return emptyCheckResult;
-  context.becomeChecked.add(session);
   try {
-    await session.query(raw(":"), { purpose: "check privilege escalation" });
+    await context.machines.checkBecome(session);
     return emptyCheckResult;
   } catch (error) {
     return handleHostError(context, session, error);

@@ -101,7 +101,7 @@ function startLogin(context: ProviderContext, { prior, config }: PlanRequest): v
   const fields = getFields(config)!;
   if (!isNull(prior) || isSkippedByCondition(fields) !== false) return;
   const session = findSession(context, fields.get("ssh"));
-  if (session !== undefined && !context.failedSessions.has(session)) void context.machines.getId(session);
+  if (session !== undefined && !context.machines.hasFailed(session)) void context.machines.getId(session);
 }
 
 /**
@@ -157,17 +157,17 @@ function withInheritedValues(
 
 /** Records the objects of a change for the reads that are planned later, unless it leaves the host as it is. */
 function recordChangedPaths(
-  { run }: ProviderContext,
+  { changedPaths }: ProviderContext,
   { type, prior, recordableAs }: PlanRequest,
   { decision, planned, realNames }: PlanResponse,
 ): void {
   if (decision.action === "none") return;
   const role = recordableAs && getAdoptionRole(type, planned);
-  if (role === "evidence" && decision.needsNoOperation) run.changedPaths.recordEvidence(type, planned);
+  if (role === "evidence" && decision.needsNoOperation) changedPaths.recordEvidence(type, planned);
   if (!mayModifyHost({ type, decision, before: prior, after: planned })) return;
   if (recordableAs === "handler" || role === "once")
-    run.changedPaths.assumeRecorded(type, planned, recordableAs === "step");
-  else for (const object of [prior, planned]) run.changedPaths.record(type, object, realNames);
+    changedPaths.assumeRecorded(type, planned, recordableAs === "step");
+  else for (const object of [prior, planned]) changedPaths.record(type, object, realNames);
 }
 
 /** Checks whether a command that has already run must run again if its live condition is true (rule L3). */

@@ -60,7 +60,7 @@ export async function checkRemoval(
   const unread = { ...emptyCheckResult, needsNoOperation: stored.state === "absent" && !kind.program };
   try {
     const session = getSession(context, login ?? getSshBlock(prior));
-    if (context.failedSessions.has(session)) return unread;
+    if (context.machines.hasFailed(session)) return unread;
     const look = kind.leftover?.(stored);
     const [checkResult, left, edits, forecast, removalNotes] = await Promise.all([
       checkAbsentState(context, kind, session, {

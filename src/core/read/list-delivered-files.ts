@@ -21,7 +21,7 @@ export async function listDeliveredFiles(
   // An untrusted configuration could name any archive or repository on the host.
   if (kind.role !== "step" || kind.delivery === undefined || isCheckoutUntrusted()) return undefined;
   const [session, settings] = [findSession(context, getSshBlock(planned)), plainObject(planned)];
-  if (session === undefined || context.failedSessions.has(session) || settings.id instanceof Unknown)
+  if (session === undefined || context.machines.hasFailed(session) || settings.id instanceof Unknown)
     return undefined;
   try {
     // This purpose skips the follow-up query, which may contact a remote repository.

@@ -8,7 +8,7 @@ import { createHmac } from "node:crypto";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { listChangeRecords, parseChangeRecords } from "../../host/shell/change-records.ts";
-import { script, tidy } from "../../host/shell/script.ts";
+import { raw, script, tidy } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
@@ -24,7 +24,7 @@ type ChangeRecords = ReadonlyMap<string, readonly string[]>;
 
 const noChangeRecords: ChangeRecords = new Map();
 
-/** The identities of the machines that a run connects to. */
+/** The identities of the machines that a run connects to, and the results of logging in to them. */
 export interface MachineRegistry {
   /**
    * Identifies the machine behind an SSH session. The query runs once per session and is batched with other pending
@@ -49,6 +49,18 @@ export interface MachineRegistry {
   identify(session: Session): Promise<IdentifiedMachine>;
   /** Reads the machine ID, and returns the error if the host is down. Returns undefined if the host is reachable. */
   findConnectionFailure(session: Session): Promise<HostError | undefined>;
+  /** Records that a session has failed during planning, so that its host is not retried for every instance. */
+  recordFailure(session: Session): void;
+  hasFailed(session: Session): boolean;
+  /**
+   * Verifies that privilege escalation works, unless it has already been attempted in the session.
+   * @throws HostError if the login or the escalation fails
+   */
+  checkBecome(session: Session): Promise<void>;
+  /** Records that another query attempts privilege escalation, and reports its failure. */
+  skipBecomeCheck(session: Session): void;
+  /** The hosts whose SSH host key this run has replaced. */
+  readonly hostsWithNewKeys: Set<string>;
 }
 
 /**
@@ -72,6 +84,8 @@ interface MachineIdentity {
 
 export function createMachineRegistry(): MachineRegistry {
   const registered = new Set<Session>();
+  const failed = new Set<Session>();
+  const escalated = new Set<Session>();
   const identities = new Map<Session, Promise<MachineIdentity>>();
   const changeRecords = new Map<Session, ChangeRecords>();
   /** The first session that was registered for each machine identity. */
@@ -127,6 +141,15 @@ export function createMachineRegistry(): MachineRegistry {
       }));
     },
     findConnectionFailure,
+    recordFailure: (session) => void failed.add(session),
+    hasFailed: (session) => failed.has(session),
+    async checkBecome(session) {
+      if (!session.login.become || escalated.has(session)) return;
+      escalated.add(session);
+      await session.query(raw(":"), { purpose: "check privilege escalation" });
+    },
+    skipBecomeCheck: (session) => void escalated.add(session),
+    hostsWithNewKeys: new Set(),
   };
 }
 

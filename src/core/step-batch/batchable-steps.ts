@@ -39,7 +39,7 @@ export function selectCandidates(
 
 function toCandidate(context: ProviderContext, request: ApplyRequest): StepApplyContext | undefined {
   const kind = context.kinds.get(request.type)!;
-  if (kind.role !== "step" || wasSkipped(getFields(request.planned)) || hasMoved(kind, request))
+  if (kind.role !== "step" || wasSkipped(getFields(request.planned)) || hasMoved(context, kind, request))
     return undefined;
   // The later edits of a delivered file must be applied before the next step.
   if (hasLaterEdits(request.prior, request.planned)) return undefined;

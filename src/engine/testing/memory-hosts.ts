@@ -207,8 +207,6 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
         return known;
       };
       return createProvider({
-        sharesOwnership: true,
-        seesAllInstances: true,
         kinds: memoryKinds,
         sessions: { session: pool, close: async () => undefined },
       });

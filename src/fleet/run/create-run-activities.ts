@@ -80,7 +80,7 @@ function connect(
     ? listSecretVariableStrings(project.configuration, project.variables)
     : [])
     sessions.conceal!(text);
-  const provider = createProvider({ sessions, sharesOwnership: true, seesAllInstances: true });
+  const provider = createProvider({ sessions });
   const abandon = (): void => {
     provider.stop();
     void sessions.close();

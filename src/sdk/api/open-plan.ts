@@ -138,7 +138,7 @@ async function openRun(
       project,
       connections: {
         sessions,
-        provider: createProvider({ sessions, sharesOwnership: true, seesAllInstances: true }),
+        provider: createProvider({ sessions }),
         ...(signal && { signal }),
       },
       selection: { ...options, limit: splitPatterns(options.limit ?? []) },

@@ -46,7 +46,7 @@ test("plans and applies files in the same way with and without shared results", 
       const run = () => {
         writeFileSync(statePath, state);
         const { sessions } = simulatedHosts((address) => found[addresses.indexOf(address)]);
-        const provider = createProvider({ sessions, sharesOwnership: true, seesAllInstances: true });
+        const provider = createProvider({ sessions });
         return describeRun({ configuration, provider, statePath });
       };
       const expected = await withoutSharing(run);

@@ -111,7 +111,6 @@ export async function attachProvider(
       sessions: shared,
       plannedChanges,
       lacksSensitivePaths: true,
-      sharesOwnership: true,
       engine: "attached",
       getApplyPhase: () => (appliedPlanFile === undefined ? "no" : "yes"),
     });

@@ -1,0 +1,87 @@
+/**
+ * @module Infers the context of a request from the earlier requests of the same plan or apply. The plugin protocol
+ * reports neither why an instance is destroyed nor whether a refresh took place, and it passes the apply the prior
+ * state that the plan has found to be outdated.
+ */
+
+import { generateRevision } from "../../revision/revision.ts";
+import { getStringAt } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import type { Value } from "../../values/value.ts";
+import { valueKey } from "../../values/value-lookup-key.ts";
+import { RemovalScopes } from "../objects/removal-scopes.ts";
+import type { ApplyPhase } from "../provider.ts";
+import type { PriorCorrection } from "./prior-correction.ts";
+
+interface StoredObject {
+  readonly type: string;
+  readonly prior: Value;
+}
+
+/** One pass of an engine over its instances, which starts when the provider is configured. */
+export class EngineWalk {
+  /** A random ID of 16 hexadecimal digits, which marks the run's change records (rule C19). */
+  readonly id = generateRevision();
+  #getApplyPhase: (() => ApplyPhase) | undefined;
+  readonly #hostIds = new Map<string, Set<string>>();
+  readonly #removalScopes = new RemovalScopes();
+  readonly #corrections = new Map<string, PriorCorrection>();
+  readonly #warnings = new Set<string>();
+
+  constructor(getApplyPhase?: () => ApplyPhase) {
+    this.#getApplyPhase = getApplyPhase;
+  }
+
+  /** Whether an external engine is planning again as part of an apply. */
+  get applyPhase(): ApplyPhase {
+    return this.#getApplyPhase?.() ?? "no";
+  }
+
+  /** Records a refresh, which proves that the walk is not an apply. */
+  recordRefresh(): void {
+    this.#getApplyPhase = undefined;
+  }
+
+  /** Records the steps and the `host_id` that a planned object shows to be configured. */
+  recordPlanned(type: string, planned: Value): void {
+    this.#removalScopes.record(planned);
+    const id = getStringAt(planned, at("ssh", "host_id"));
+    if (id === undefined) return;
+    const name = getHostName(type, planned);
+    this.#hostIds.set(name, (this.#hostIds.get(name) ?? new Set<string>()).add(id));
+  }
+
+  /**
+   * Returns the reason why a destroy must leave its object alone, if the planned objects show one. With
+   * `create_before_destroy`, OpenTofu plans the destroy on a replaced machine after the objects on the new machine.
+   */
+  findKeepReason({ type, prior }: StoredObject): "keep_on_removal" | "host_replaced" | undefined {
+    if (this.#removalScopes.keeps(prior)) return "keep_on_removal";
+    const id = getStringAt(prior, at("ssh", "host_id"));
+    const isReplaced = id !== undefined && this.#hostIds.get(getHostName(type, prior))?.has(id) === false;
+    return isReplaced ? "host_replaced" : undefined;
+  }
+
+  /** Records how the latest read of an object differs from its prior state. */
+  setCorrection(object: StoredObject, correction: PriorCorrection | undefined): void {
+    if (correction !== undefined) this.#corrections.set(toKey(object), correction);
+    else if (this.#corrections.size > 0) this.#corrections.delete(toKey(object));
+  }
+
+  getCorrection(object: StoredObject): PriorCorrection | undefined {
+    return this.#corrections.size > 0 ? this.#corrections.get(toKey(object)) : undefined;
+  }
+
+  /** Records a warning about a whole host, and checks whether an earlier instance has already reported it. */
+  isRepeatedWarning(key: string): boolean {
+    const isRepeated = this.#warnings.has(key);
+    this.#warnings.add(key);
+    return isRepeated;
+  }
+}
+
+const toKey = ({ type, prior }: StoredObject): string => `${type} ${valueKey(prior)}`;
+
+/** A circuit names the host in `login`. For other resources, the object's own ID is the only link to its replacement. */
+const getHostName = (type: string, object: Value): string =>
+  getStringAt(object, at("ssh", "login")) ?? `${type} ${getStringAt(object, at("id"))}`;
