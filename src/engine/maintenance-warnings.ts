@@ -1,6 +1,7 @@
 /** @module Warns about hosts that are in maintenance, and about changes that happen without a `before` action. */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { isIdle } from "../revision/forecast.ts";
 import { getActionPhase, runsBeforeAction } from "../revision/maintenance-change.ts";
 import { getFields } from "../revision/proposed-new-state.ts";
 import { wasSkipped } from "../revision/skipped-instances.ts";
@@ -161,7 +162,7 @@ function selectTriggered(
     changes
       .filter(({ before, after, decision }) => {
         const revision = getRevision(after);
-        return !isNull(before) && !decision.isIdle && revision !== undefined && isUnknown(revision);
+        return !isNull(before) && !isIdle(decision) && revision !== undefined && isUnknown(revision);
       })
       .map((change) => `${getResourceAddress(change)} ${change.host}`),
   );

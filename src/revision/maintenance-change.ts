@@ -1,6 +1,7 @@
 /** @module Determines whether a planned change belongs to a maintenance action, and whether it runs one (rule C16). */
 
 import type { Value } from "../values/value.ts";
+import { isIdle } from "./forecast.ts";
 import { getMaintenancePhase, type MaintenancePhase } from "./maintenance-action.ts";
 import type { Decision } from "./plan-decision.ts";
 import { getFields } from "./proposed-new-state.ts";
@@ -26,8 +27,9 @@ export const getActionPhase = ({
 
 /** Checks whether a change runs a `before` action, which happens when it deletes or replaces the stored instance. */
 export function runsBeforeAction(change: Omit<ActionChange, "after">): boolean {
-  const { action, keeps, isIdle } = change.decision;
-  if ((action !== "delete" && action !== "replace") || keeps !== undefined || isIdle) return false;
+  const { action, keeps } = change.decision;
+  if ((action !== "delete" && action !== "replace") || keeps !== undefined || isIdle(change.decision))
+    return false;
   const { type, before } = change;
   return (
     type.endsWith("_action") && getMaintenancePhase(before) === "before" && !wasSkipped(getFields(before))

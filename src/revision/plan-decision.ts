@@ -7,6 +7,7 @@ import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { AdoptionDecision } from "./adoption-decision.ts";
 import type { FileDiff } from "./file-diff.ts";
+import type { Forecast } from "./forecast.ts";
 
 /**
  * A difference in one setting. Lists are compared by position and maps by key. An added or removed element is a single
@@ -173,21 +174,12 @@ export interface Decision {
   readonly besides?: readonly string[];
   /** The other packages that creating or updating the object involves, if they are known. See `OccupancyHooks.involves`. */
   readonly involvedPackages?: readonly string[];
-  /** Set if creating or updating the object needs no operation on the host as the plan found it. */
-  readonly needsNoOperation?: true;
-  /** Set if an update to another object needs no operation, provided that another step declares the previous object. */
-  readonly needsNoOperationIfShared?: true;
+  /** Set if the change may have nothing to do. Read it with the functions in `forecast.ts`. */
+  readonly forecast?: Forecast | undefined;
   /** Set if removing the old object needs no operation, for example because the step kept the object absent. */
   readonly removesNothing?: true;
   /** Set if the old object is a directory that is only deleted if it is empty. Lists some of the paths in it. */
   readonly removalObstacles?: readonly string[];
-  /** Set if an update needs no operation, provided that the removals of the plan delete all of these paths. */
-  readonly needsNoOperationWithout?: readonly string[];
-  /**
-   * Set if the whole change does nothing on the host, even after the earlier changes of the plan (rule P6). For a
-   * handler, it means that the handler does not run. Only an engine sets it.
-   */
-  readonly isIdle?: true;
   /** The effect of `-adopt` on the instance, if it has one (rule C18). Only an engine sets it. */
   readonly adoption?: AdoptionDecision;
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { isIdle } from "../../src/revision/forecast.ts";
 import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;
@@ -122,5 +123,5 @@ test("does not plan a step as idle if a command on another host may give it work
   const before = await toServerCircuit(command("touch ROOT/new"));
   const later = toCircuit(step("absent", "new"));
   const { changes } = await embedded.plan(`depends_on = [circuit.server]\n${later}`, { before });
-  expect(changes.filter(({ decision }) => decision.isIdle)).toEqual([]);
+  expect(changes.filter(({ decision }) => isIdle(decision))).toEqual([]);
 });

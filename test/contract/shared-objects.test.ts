@@ -13,6 +13,7 @@ import {
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { reasonData } from "../../src/engine/json/action-names.ts";
+import { isIdle } from "../../src/revision/forecast.ts";
 import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;
@@ -232,7 +233,7 @@ test("plans no work and no handler if two steps exchange their lines", async () 
   const handler = `handler "log" {\ncommand {\nrun = "echo ran >>${at("log")}"\n}\n}`;
   await apply(line("a", "one") + line("b", "two") + handler);
   const { plan } = await embedded.apply(line("a", "two") + line("b", "one") + handler);
-  expect(plan.changes.map(({ decision }) => decision.isIdle)).toEqual([true, true, true]);
+  expect(plan.changes.map(({ decision }) => isIdle(decision))).toEqual([true, true, true]);
   expect(readFileSync(at("f"), "utf8")).toBe("one\ntwo\n");
   expect(readFileSync(at("log"), "utf8")).toBe("ran\n");
 });

@@ -5,6 +5,7 @@ import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
 import { type AdoptionObstacle, isAdoptedAssertion } from "../../revision/adoption-decision.ts";
+import { isUpToDate } from "../../revision/forecast.ts";
 import { isNull } from "../../values/value.ts";
 import { describeCreationDoubt, describeUnknownCondition } from "./creation-doubt.ts";
 
@@ -55,7 +56,7 @@ export function suggestAdoption({ changes, procedure }: Plan): string {
   if (procedure !== undefined || !changes.every(isFirst)) return "";
   const having = (...effects: readonly ChangeEffect[]) =>
     changes.filter((change) => effects.includes(classifyEffect(change)) && !isReadOnly(change));
-  const open = having("new", "taken_over").filter(({ decision }) => !decision.needsNoOperation);
+  const open = having("new", "taken_over").filter(({ decision }) => !isUpToDate(decision));
   if (having("adopted").length === 0 || !open.every(isUncertain)) return "";
   const running = having("runs");
   if (open.length === 0 && running.some(({ role }) => role === "handler"))

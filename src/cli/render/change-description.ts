@@ -4,6 +4,7 @@ import { recordedResults } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../engine/index.ts";
 import { classifyEffect } from "../../engine/json/index.ts";
+import { isIdle, isUpToDate } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -30,7 +31,7 @@ interface ChangeReasonContext extends ChangeReasonLookups {
 export function describeChange(change: PlannedChange, names: ChangeReasonLookups): string {
   const { action, reasons } = change.decision;
   const has = (kind: Reason["kind"]): boolean => reasons.some((reason) => reason.kind === kind);
-  if (change.role === "handler" && change.decision.isIdle)
+  if (change.role === "handler" && isIdle(change.decision))
     return "will not run because the steps that notify it do not change the host";
   const recording = describeRecording(change, "will be", names.name);
   if (recording !== undefined) return recording;
@@ -53,7 +54,7 @@ export function describeChange(change: PlannedChange, names: ChangeReasonLookups
   const text =
     withReasons(outcome, reasons, { ...names, isImport: change.importing !== undefined }) +
     describeEarlierRun(change);
-  if (action !== "delete" && classifyEffect(change) === "recorded" && change.decision.needsNoOperation)
+  if (action !== "delete" && classifyEffect(change) === "recorded" && isUpToDate(change.decision))
     return `${text} (no effect on the host)`;
   return action === "replace" ? `${text}${describeKeptOldObject(change)}` : text + obstacle;
 }

@@ -1,6 +1,7 @@
 /** @module Describes the planned creations that may turn out to be unnecessary. */
 
 import type { PlannedChange } from "../../engine/index.ts";
+import { isUpToDate } from "../../revision/forecast.ts";
 import { hasUnknownCondition } from "../../revision/skipped-instances.ts";
 
 /** Returns the clause that follows a planned action if the step's `when` is not known yet, or an empty string. */
@@ -14,6 +15,6 @@ export const describeUnknownCondition = ({ after }: PlannedChange): string =>
 export function describeCreationDoubt(change: PlannedChange): string {
   return (
     describeUnknownCondition(change) ||
-    (change.decision.needsNoOperation ? " only if an earlier step makes that necessary" : "")
+    (isUpToDate(change.decision) ? " only if an earlier step makes that necessary" : "")
   );
 }

@@ -2,6 +2,7 @@
 import { type ClaimKey, type SharedParts, serializeClaimKey } from "../../resources/framework/claim.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
+import { upToDate } from "../../revision/forecast.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -148,7 +149,8 @@ export function withKeptParts(decision: Decision, kept: KeptParts | undefined): 
     };
   if (!kept?.keepsAll) return decision;
   const { fileDiffs: _diffs, ...withoutDiffs } = decision;
-  if (!decision.needsNoOperationIfShared) return kept.shared.isWhole ? withoutDiffs : decision;
+  if (decision.forecast?.outcome !== "up_to_date_if_shared")
+    return kept.shared.isWhole ? withoutDiffs : decision;
   const { besides: _besides, ...withoutEffects } = withoutDiffs;
-  return { ...withoutEffects, needsNoOperation: true };
+  return { ...withoutEffects, forecast: upToDate };
 }

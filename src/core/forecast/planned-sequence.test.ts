@@ -60,7 +60,10 @@ test.each([
   [["/srv/app/a", "/srv/app/b"], false],
 ])("treats a purge as idle only if the removals delete all of its files: %j", (paths, isIdle) => {
   const planned = planChange("create", "directory", { path: "/srv/app", purge: true });
-  const purge = { ...planned, decision: { ...planned.decision, needsNoOperationWithout: paths } };
+  const purge = {
+    ...planned,
+    decision: { ...planned.decision, forecast: { outcome: "up_to_date_without" as const, paths } },
+  };
   expect(
     confirmForecasts([planChange("delete", "file", { path: "/srv/app/a" }), purge]).idle.has(purge),
   ).toBe(isIdle);
@@ -156,7 +159,10 @@ test.each([
   "treats an up-to-date step as idle unless an earlier change reaches its path: %j",
   (earlier, isIdle) => {
     const planned = planChange("create", "absent", { path: "/srv/sites/default" });
-    const step = { ...planned, decision: { ...planned.decision, needsNoOperation: true as const } };
+    const step = {
+      ...planned,
+      decision: { ...planned.decision, forecast: { outcome: "up_to_date" as const } },
+    };
     const changes = earlier.map(([kind, settings]) => planChange("create", kind, settings));
     expect(confirmForecasts([...changes, step]).idle.has(step)).toBe(isIdle);
   },
@@ -190,7 +196,7 @@ test.each<[string, boolean, Change]>([
   ["a command", true, planChange("create", "command", { id: "command", run: "true" })],
 ])("a change to %s can affect a later package step: %s", (_, affects, earlier) => {
   const step = { ...planPackage("package", "lib", []), predecessors: [earlier.resource] };
-  const upToDate = { ...step, decision: { ...step.decision, needsNoOperation: true as const } };
+  const upToDate = { ...step, decision: { ...step.decision, forecast: { outcome: "up_to_date" as const } } };
   expect(confirmForecasts([earlier, upToDate]).idle.has(upToDate)).toBe(!affects);
   const error = errorDiagnostic("package-held", "Package is held", "");
   const held = { ...step, deferredErrors: [{ error, cause: { type: "software" as const } }] };
@@ -200,7 +206,7 @@ test.each<[string, boolean, Change]>([
 test("a new repository can resolve a package error, but leaves an installed package idle", () => {
   const repository = planChange("create", "repository", { id: "one", name: "one" });
   const step = { ...planPackage("package", "lib", []), predecessors: [repository.resource] };
-  const upToDate = { ...step, decision: { ...step.decision, needsNoOperation: true as const } };
+  const upToDate = { ...step, decision: { ...step.decision, forecast: { outcome: "up_to_date" as const } } };
   expect(confirmForecasts([repository, upToDate]).idle.has(upToDate)).toBe(true);
   const error = errorDiagnostic("unrequested-package-removal", "", "");
   const refused = { ...step, deferredErrors: [{ error, cause: { type: "software" as const } }] };

@@ -5,6 +5,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { kinds } from "../../resources/index.ts";
+import { isUpToDate } from "../../revision/forecast.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -57,7 +58,7 @@ export function confirmForecasts<C extends Change>(changes: readonly C[]): Confi
     change.deferredErrors ||
     change.removalErrors ||
     amendsFile(change.type) ||
-    change.decision.needsNoOperationWithout ||
+    change.decision.forecast?.outcome === "up_to_date_without" ||
     change.decision.removalObstacles?.length;
   if (!changes.some(isOpen)) return { idle, failing, blocked: new Set() };
   const removals = changes.filter(deletesObject).map((change) => toModification(change, true));
@@ -127,7 +128,9 @@ function findPreemptedUpdates<C extends Change>(
 ): readonly C[] {
   const updates = changes.filter(
     (change) =>
-      change.decision.needsNoOperationWithout && appliesObject(change) && !hasOverridingReason(change),
+      change.decision.forecast?.outcome === "up_to_date_without" &&
+      appliesObject(change) &&
+      !hasOverridingReason(change),
   );
   if (updates.length === 0) return [];
   const isDeleted = indexDeletedFiles(
@@ -135,7 +138,10 @@ function findPreemptedUpdates<C extends Change>(
   );
   return updates.filter((change) => {
     const { host } = toModification(change, false).footprint;
-    return change.decision.needsNoOperationWithout!.every((path) => isDeleted(path, host));
+    const { forecast } = change.decision;
+    return (
+      forecast?.outcome === "up_to_date_without" && forecast.paths.every((path) => isDeleted(path, host))
+    );
   });
 }
 
@@ -161,7 +167,7 @@ function findRemovedPrerequisites<C extends Change>(
 
 /** Checks whether a change removes an object, runs an action or has operations on the host as it is now. */
 export function mayModifyHost(change: PlannedObjectChange): boolean {
-  return deletesObject(change) || (appliesObject(change) && change.decision.needsNoOperation !== true);
+  return deletesObject(change) || (appliesObject(change) && !isUpToDate(change.decision));
 }
 
 const isAction = ({ type }: PlannedObjectChange): boolean => kinds.get(type)?.role === "action";
@@ -205,10 +211,10 @@ const hasOverridingReason = ({ decision }: Change): boolean =>
 
 /** Checks whether a step performs no operation on the host as it is now, apart from removing its old object. */
 function mayApplyNothing(change: Change): boolean {
-  const { action, needsNoOperation } = change.decision;
+  const { action } = change.decision;
   if (action === "none" || kinds.get(change.type)?.role !== "step") return false;
   if (hasOverridingReason(change)) return false;
-  return appliesObject(change) ? needsNoOperation === true : isNull(change.after) || renewsRevision(change);
+  return appliesObject(change) ? isUpToDate(change.decision) : isNull(change.after) || renewsRevision(change);
 }
 
 function toModification<C extends Change>(change: C, isRemoval: boolean): Modification<C> {

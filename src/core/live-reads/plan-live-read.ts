@@ -7,6 +7,7 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { LiveReadKind } from "../../resources/framework/kind.ts";
 import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
+import { upToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
@@ -50,7 +51,7 @@ export async function planLiveRead(
       decision: {
         ...decision,
         ...(isUpdate && { action: "update", reasons: [{ kind: "invalidated", aspect: "result" }] }),
-        needsNoOperation: true,
+        forecast: upToDate,
       },
       requiresReplace: decision.requiresReplace,
       private: priorPrivate,

@@ -4,6 +4,7 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint } from "../../host/login/index.ts";
+import { isUpToDate } from "../../revision/forecast.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { withAncestors } from "../../values/host-path.ts";
 import { grantsWriteAccess } from "../forecast/untrusted-paths.ts";
@@ -27,7 +28,7 @@ export function findCapabilityConflicts(claims: readonly PathRequirement[]): rea
 }
 
 const hasOperations = ({ instance: { decision } }: PathRequirement): boolean =>
-  decision?.action !== "none" && decision?.needsNoOperation !== true;
+  decision?.action !== "none" && !isUpToDate(decision);
 
 /** Checks whether a change lets another user modify its path, although the step's stored object did not. */
 function grantsNewAccess(claim: PathRequirement): boolean {

@@ -4,6 +4,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { EditedFiles } from "../../resources/framework/text/file-diffs.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import type { Forecast } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isKeptByLiveCondition } from "../../revision/skipped-instances.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
@@ -35,7 +36,11 @@ export interface PlannedInstance {
   /** The refreshed object with sensitivity marks removed, or undefined if there is none. */
   readonly existing?: { readonly object: Value } | undefined;
   /** The planned action, or undefined if the instance has not been planned yet. */
-  readonly decision?: { readonly action: string; readonly found?: string; readonly needsNoOperation?: true };
+  readonly decision?: {
+    readonly action: string;
+    readonly found?: string;
+    readonly forecast?: Forecast | undefined;
+  };
   /**
    * The canonical names that the host reported, such as `/run/x` for `/var/run/x`. Only set if they differ from the
    * configured names.

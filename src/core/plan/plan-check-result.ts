@@ -33,10 +33,9 @@ export interface PlanCheckResult {
   readonly removalNotes?: readonly string[];
   /** The data that was read from the host about this resource. Undefined if nothing was read. */
   readonly facts?: unknown;
-  /** Whether the checked create, update or removal needs no operation on the host as it is now. */
+  /** Whether the checked removal needs no operation on the host as it is now. */
   readonly needsNoOperation?: boolean;
-  /** See `Decision.needsNoOperationIfShared`. */
-  readonly needsNoOperationIfShared?: boolean;
+  readonly forecast?: Decision["forecast"];
   readonly involvedPackages?: Decision["involvedPackages"];
   readonly deferredErrors?: readonly DeferredError[];
   /** See `PlanResponse.removalErrors`. */

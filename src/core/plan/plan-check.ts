@@ -18,6 +18,7 @@ import {
   selectPlanDiagnostics,
 } from "../../resources/framework/setting-diagnostics.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
+import { upToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { toSettingChanges } from "../../revision/setting-change.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -125,7 +126,7 @@ export async function checkPlan(
   try {
     const checksGuards = input.checksGuards === true && decision.action === "create";
     if (checksGuards && (await isSkippedByGuard(context, session, kind, object)))
-      return { diagnostics: [], needsNoOperation: true };
+      return { diagnostics: [], forecast: upToDate };
     if (kind.planCheck === undefined && kind.diffFiles === undefined && needs.length === 0 && !isNew)
       return await checkPrivilegeEscalation(context, session);
     const [found, warning, ...needed] = await Promise.all([
@@ -224,19 +225,34 @@ async function checkAgainstHost(
   );
   const ignored =
     isNew && !isResumed ? findIgnoredOnAdoption(kind, planned, object, found) : new Set<string>();
+  const effects = getSideEffects(
+    kind,
+    found,
+    isWhollyKnown(config) ? withHostValues(kind, object, found, ignored) : object,
+    removals,
+    changes,
+  );
+  const pendingPaths = effects.besides?.pendingPaths;
+  // The step that delivers a file applies the later edits, which are not among its own operations.
+  const isDone =
+    operations?.length === 0 &&
+    (!hasLaterEdits(prior, planned) ||
+      (await hasCompleteEdits(
+        context,
+        session,
+        getEditHistory(context, kind, prior, planned, priorPrivate),
+      )));
   const advised = checked.map((one) => withPermissionAdvice(session.login, one));
   return {
     diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(advised, String(object.id), found), others),
-    // The step that delivers a file applies the later edits, which are not among its own operations.
-    needsNoOperation:
-      operations?.length === 0 &&
-      (!hasLaterEdits(prior, planned) ||
-        (await hasCompleteEdits(
-          context,
-          session,
-          getEditHistory(context, kind, prior, planned, priorPrivate),
-        ))),
-    needsNoOperationIfShared: ifShared?.length === 0,
+    forecast:
+      pendingPaths && (pendingPaths.length === 0 || !isDone)
+        ? { outcome: "up_to_date_without", paths: pendingPaths }
+        : isDone
+          ? upToDate
+          : ifShared?.length === 0
+            ? { outcome: "up_to_date_if_shared" }
+            : undefined,
     involvedPackages: forecastInvolvedPackages(kind, object, found),
     deferredErrors:
       object.when instanceof Unknown
@@ -247,13 +263,7 @@ async function checkAgainstHost(
             ...deferTrustRequirements(operations ?? [], session),
             ...deferErrorsIfUsed(kind, object, found),
           ],
-    ...getSideEffects(
-      kind,
-      found,
-      isWhollyKnown(config) ? withHostValues(kind, object, found, ignored) : object,
-      removals,
-      changes,
-    ),
+    ...effects,
     ...(found.state === "present" && { facts: found.facts }),
     contents:
       found.state === "present" && !ignored.has("sha256")

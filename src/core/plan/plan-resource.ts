@@ -6,6 +6,7 @@
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isLiveRead, type Kind, type LocalFiles } from "../../resources/framework/kind.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
+import { isUpToDate } from "../../revision/forecast.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
@@ -163,7 +164,7 @@ function recordChangedPaths(
 ): void {
   if (decision.action === "none") return;
   const role = recordableAs && getAdoptionRole(type, planned);
-  if (role === "evidence" && decision.needsNoOperation) changedPaths.recordEvidence(type, planned);
+  if (role === "evidence" && isUpToDate(decision)) changedPaths.recordEvidence(type, planned);
   if (!mayModifyHost({ type, decision, before: prior, after: planned })) return;
   if (recordableAs === "handler" || role === "once")
     changedPaths.assumeRecorded(type, planned, recordableAs === "step");

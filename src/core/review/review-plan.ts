@@ -1,5 +1,6 @@
 /** @module Runs the checks that need more than one instance of a plan. Every engine calls them only through this module. */
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { markIdle } from "../../revision/forecast.ts";
 import { withBlockedRemoval } from "../forecast/blocked-removals.ts";
 import { diffEditsInSequence } from "../forecast/edit-sequence.ts";
 import { confirmForecasts } from "../forecast/planned-sequence.ts";
@@ -65,8 +66,7 @@ function addForecasts(
   const { idle, failing, blocked } = confirmForecasts(sequence);
   for (const { change } of blocked)
     revise(change, ({ decision }) => ({ decision: withBlockedRemoval(decision) }));
-  for (const { change } of idle)
-    revise(change, ({ decision }) => ({ decision: { ...decision, isIdle: true } }));
+  for (const { change } of idle) revise(change, ({ decision }) => ({ decision: markIdle(decision) }));
   for (const [{ change }, errors] of failing) revise(change, () => ({ errors }));
   for (const [{ change }, fileDiffs] of diffEditsInSequence(sequence))
     revise(change, ({ decision }) => ({ decision: { ...decision, fileDiffs } }));

@@ -2,6 +2,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
+import { isUpToDate } from "../../revision/forecast.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { RecentResults } from "../../values/sharing/recent-results.ts";
 import { isSameData } from "../../values/sharing/same-data.ts";
@@ -53,7 +54,7 @@ const checksByField: Record<keyof PlannedInstance, FieldCheck> = {
       ? haveSameSettings(a.existing.object, b.existing.object)
       : a.existing === b.existing),
   decision: ({ decision: a }, { decision: b }) =>
-    a?.action === b?.action && a?.found === b?.found && a?.needsNoOperation === b?.needsNoOperation,
+    a?.action === b?.action && a?.found === b?.found && isUpToDate(a) === isUpToDate(b),
   realNames: (a, b) => isSameData(a.realNames, b.realNames),
   wanted: (a, b) => isSameData(a.wanted, b.wanted),
   currentFiles: (a, b) => isSameData(a.currentFiles, b.currentFiles),

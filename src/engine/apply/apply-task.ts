@@ -1,6 +1,7 @@
 /** @module Defines the tasks that an apply runs, and the plan data needed to schedule them. */
 
 import type { StepBatchProviderMethods } from "../../core/index.ts";
+import { isIdle } from "../../revision/forecast.ts";
 import { getActionPhase } from "../../revision/maintenance-change.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -87,7 +88,7 @@ const isDeletedFirst = ({ decision }: PlannedInstance): boolean =>
 export const isDeletedLate = (instance: PlannedInstance): boolean =>
   instance.subject.role === "handler" &&
   isDeletedFirst(instance) &&
-  (instance.decision.isIdle === true || getActionPhase(toActionChange(instance)) === undefined);
+  (isIdle(instance.decision) || getActionPhase(toActionChange(instance)) === undefined);
 
 /** Returns the instances with a deposed object, which is deleted only after all dependents have been applied (rule U2). */
 export const listDeposedDeletions = ({

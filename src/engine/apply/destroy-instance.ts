@@ -4,6 +4,7 @@
 
 import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
@@ -113,7 +114,7 @@ const requestDelete = (
     onProgress: createProgressReporter(events, subject),
     checked: true,
     shared,
-    ...((decision.keeps === "host_replaced" || (subject.role === "handler" && decision.isIdle)) && {
+    ...((decision.keeps === "host_replaced" || (subject.role === "handler" && isIdle(decision))) && {
       keepsObject: true,
     }),
     plannedPrivate: decision.action === "delete" ? plannedPrivate : existing!.private,

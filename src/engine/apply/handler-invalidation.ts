@@ -6,6 +6,7 @@
  */
 
 import { hasLaterEdits } from "../../core/index.ts";
+import { isIdle } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
@@ -107,7 +108,7 @@ const isNewStep = ({ existing, decision }: PlannedInstance): boolean =>
 
 function mayChangeHost(step: PlannedInstance): boolean {
   const { subject, decision, planned } = step;
-  if (subject.role === "handler" || decision.action === "none" || (decision.isIdle && isQuiet(step)))
+  if (subject.role === "handler" || decision.action === "none" || (isIdle(decision) && isQuiet(step)))
     return false;
   const revision = getRevision(planned);
   return revision === undefined || isUnknown(revision);

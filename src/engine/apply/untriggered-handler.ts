@@ -5,6 +5,7 @@
 
 import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isIdle, isUpToDate } from "../../revision/forecast.ts";
 import { getActionPhase } from "../../revision/maintenance-change.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -34,9 +35,9 @@ export async function skipUntriggeredHandler(
   // An empty `requiresReplace` means that the user forced the replacement or the last apply failed, so the handler must
   // run.
   const isReplaced = decision.action === "replace" && decision.requiresReplace.length > 0;
-  if (subject.role !== "handler" || !(isReplaced || decision.isIdle)) return undefined;
+  if (subject.role !== "handler" || !(isReplaced || isIdle(decision))) return undefined;
   // A `before` action has already run when its instance was deleted, so it needs the new revision.
-  if (!decision.isIdle && getActionPhase(toActionChange(instance)) === "before") return undefined;
+  if (!isIdle(decision) && getActionPhase(toActionChange(instance)) === "before") return undefined;
   const { object, private: priorPrivate } = existing!;
   const prior =
     !instance.hasPendingNotification && hasOnlyIdleTriggerChanges(instance, config, idleRevisions)
@@ -72,7 +73,7 @@ export function recordIdleRevisions(
 ): void {
   const { decision, existing, subject } = instance;
   if (isNewSkippedHandler(instance)) idleRevisions.add(getRevision(state)?.data);
-  if (subject.role === "handler" || !decision.isIdle || !isQuiet(instance)) return;
-  if (decision.needsNoOperation && !wasUpToDate) return;
+  if (subject.role === "handler" || !isIdle(decision) || !isQuiet(instance)) return;
+  if (isUpToDate(decision) && !wasUpToDate) return;
   for (const object of [existing?.object, state]) idleRevisions.add(object && getRevision(object)?.data);
 }

@@ -1,5 +1,6 @@
 /** @module Determines the result of each planned change from the events of an apply. */
 import { isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
+import { unmarkIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { Event } from "../event.ts";
@@ -90,7 +91,7 @@ function toFinishedResult(change: PlannedChange, last: Completion | undefined): 
       return {
         change,
         status: "done",
-        effect: classifyEffect({ ...change, decision: asActive(change.decision) }),
+        effect: classifyEffect({ ...change, decision: unmarkIdle(change.decision) }),
       };
     if (effect !== "none" && effect !== "left_out") return { change, status: "unneeded", effect: "none" };
   }
@@ -103,9 +104,6 @@ function toFinishedResult(change: PlannedChange, last: Completion | undefined): 
     return { change, status: "unneeded", effect: "none" };
   return { change, status: "done", effect: effect === "removed" && last?.kept === true ? "kept" : effect };
 }
-
-const asActive = ({ isIdle: _, ...decision }: PlannedChange["decision"]): PlannedChange["decision"] =>
-  decision;
 
 function wasUnneeded(change: PlannedChange, effect: ChangeEffect, last: Completion | undefined): boolean {
   const { decision } = change;

@@ -3,6 +3,7 @@
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { isAdoptedAssertion, isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
+import { isIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -53,25 +54,25 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   const { before, after } = change;
   // A step that was skipped by its `when` condition never created anything, so it is only removed from the state.
   if (action === "delete") return isSkipped(before) ? "forgotten" : classifyRemoval(change);
-  if (decision.isIdle && role === "handler") return "left_out";
+  if (isIdle(decision) && role === "handler") return "left_out";
   if (decision.runs) return "runs";
   if (isRecordedWithoutRunning(decision)) return "recorded";
   if (isSkipped(after))
     return action === "update" && !isSkipped(before) ? classifyRemoval(change) : "left_out";
   if (role === "handler") return action === "update" || isCreatedWithoutRunning(change) ? "recorded" : "runs";
-  if (action === "update" && (!changesRevision(change) || (decision.isIdle && !isSkipped(before))))
+  if (action === "update" && (!changesRevision(change) || (isIdle(decision) && !isSkipped(before))))
     return "recorded";
   if (!hasReadableObject(type)) return isAdoptedAssertion(change) ? "recorded" : "runs";
   if (action === "update" && !isSkipped(before)) return "updated";
-  if (action === "replace") return decision.isIdle ? "recorded" : "replaced";
-  if (isIdle(decision) && decision.found === undefined) return "recorded";
+  if (action === "replace") return isIdle(decision) ? "recorded" : "replaced";
+  if (leavesHostAlone(decision) && decision.found === undefined) return "recorded";
   return decision.found === "different" ? "taken_over" : decision.found === "as_wanted" ? "adopted" : "new";
 }
 
 /** Classifies a step or handler of a procedure. A procedure has no state, so it neither adopts nor records an object. */
 function classifyProcedureStep({ decision, type, after, condition }: PlannedChange): ChangeEffect {
   if (isSkipped(after)) return "left_out";
-  if (decision.isIdle) return "none";
+  if (isIdle(decision)) return "none";
   if (!hasReadableObject(type)) return "runs";
   const isNew = decision.found === undefined && condition !== "outdated" && !typesWithoutCreation.has(type);
   return isNew ? "new" : "updated";
@@ -104,12 +105,12 @@ const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.da
 export function changesHost(change: PlannedChange): boolean {
   if (isLiveRead(kinds.get(change.type))) return false;
   const { decision } = change;
-  if (isIdle(decision) || isRecordedWithoutRunning(decision)) return false;
+  if (leavesHostAlone(decision) || isRecordedWithoutRunning(decision)) return false;
   return decision.action === "update" ? changesRevision(change) : decision.action !== "none";
 }
 
-const isIdle = (decision: PlannedChange["decision"]): boolean =>
-  decision.isIdle === true || decision.adoption?.outcome === "required";
+const leavesHostAlone = (decision: PlannedChange["decision"]): boolean =>
+  isIdle(decision) || decision.adoption?.outcome === "required";
 
 function changesRevision({ before, after }: PlannedChange): boolean {
   const [old, now] = [before, after].map((object) => getFields(object)?.get("revision"));

@@ -1,4 +1,6 @@
 /** @module Finds the handlers that need not run, because the steps that notify them perform no operation (rule C15). */
+
+import { isIdle, markIdle } from "../../revision/forecast.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { isUnknown } from "../../values/value.ts";
 import { findReferencedInstances, indexByResource } from "./change-reasons.ts";
@@ -24,12 +26,12 @@ export function markIdleHandlers(
   foreign: readonly PlannedInstance[] = [],
 ): readonly PlannedInstance[] {
   const changing = [...foreign, ...instances.filter(({ decision }) => decision.action !== "none")];
-  const steps = changing.filter(({ decision }) => decision.isIdle);
+  const steps = changing.filter(({ decision }) => isIdle(decision));
   const pending = new Set(findPendingHandlers(changing, steps, getSuccessor));
   const idle = new Set(findIdleHandlers(changing, steps, pending));
   return instances.map((instance) => {
     if (pending.has(instance)) return { ...instance, hasPendingNotification: true };
-    return idle.has(instance) ? { ...instance, decision: { ...instance.decision, isIdle: true } } : instance;
+    return idle.has(instance) ? { ...instance, decision: markIdle(instance.decision) } : instance;
   });
 }
 

@@ -343,9 +343,9 @@ function buildDecision(
   // The instances of a step can then share one decision.
   if (chosen.action === "none" && first.decision.action === "none" && first.decision.reasons.length === 0)
     return withRequestedRun(first.decision, loaded.resource.origin, final.planned);
-  const { needsNoOperation: _, ...decision } = { ...first.decision, ...chosen };
+  const { forecast: _, ...decision } = { ...first.decision, ...chosen };
   const { action } = decision;
-  const { needsNoOperation } = final.decision;
+  const { forecast } = final.decision;
   return {
     ...withRequestedRun(decision, loaded.resource.origin, final.planned),
     // The host cannot show how far the interrupted first run of a command got.
@@ -353,7 +353,7 @@ function buildDecision(
       action === "create" &&
       !isObservable(loaded.type.schema) && { reasons: [...decision.reasons, { kind: "last_apply_failed" }] }),
     // The first plan of a replacement inherits unset settings from the old object, which the apply does not enforce.
-    ...(needsNoOperation && { needsNoOperation }),
+    ...(forecast && { forecast }),
     ...(action === "replace" && loaded.createBeforeDestroy ? { createFirst: true } : {}),
     ...(dependencies.length === 0 || action === "none" ? {} : { dependencies }),
   };

@@ -1,6 +1,7 @@
 /** @module Adds to the plan of a procedure the conditions under which its steps act. */
 
 import { isLiveReadType } from "../../core/index.ts";
+import { isIdle, isUpToDate, markIdle, unmarkIdle } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { findReferencedInstances, indexByResource } from "../plan/change-reasons.ts";
@@ -24,11 +25,11 @@ export function describeProcedurePlan(
   const instances = new Map(others.map((instance) => [instance.subject.address, instance]));
   const describe = (change: PlannedChange): PlannedChange => {
     const instance = instances.get(change.address)!;
-    const { isIdle: _, ...decision } = change.decision;
+    const decision = unmarkIdle(change.decision);
     return {
       ...change,
       condition: getCondition(instance),
-      decision: idle.has(instance) ? { ...decision, isIdle: true } : decision,
+      decision: idle.has(instance) ? markIdle(decision) : decision,
     };
   };
   return { ...plan, procedure, changes: plan.changes.map(describe) };
@@ -44,7 +45,7 @@ function getCondition(instance: PlannedInstance): ProcedureCondition {
   if (phase === "on_error" || phase === "finally") return phase;
   if (instance.subject.role === "handler") return "notified";
   if (isSkipped(instance) === undefined) return "when";
-  return instance.decision.needsNoOperation ? "outdated" : "always";
+  return isUpToDate(instance.decision) ? "outdated" : "always";
 }
 
 const isWait = ({ type }: PlannedInstance): boolean => /^conn3x_wait_for(_action)?$/.test(type.name);
@@ -60,14 +61,14 @@ function findIdleInstances(
     const { subject, decision, type } = instance;
     if (subject.role === "handler" || getPhase(instance) === "before" || isSkipped(instance)) continue;
     const onlyReads = type.name === "conn3x_facts" || isLiveReadType(type.name);
-    if (onlyReads || (decision.needsNoOperation && !changingHosts.has(subject.host))) idle.add(instance);
+    if (onlyReads || (isUpToDate(decision) && !changingHosts.has(subject.host))) idle.add(instance);
     else if (!isWait(instance)) {
       changing.push(instance);
       changingHosts.add(subject.host);
     }
   }
   const waits = instances.filter(isWait);
-  const foreign = foreignSteps.filter((step) => !step.decision.isIdle && !isSkipped(step));
+  const foreign = foreignSteps.filter((step) => !isIdle(step.decision) && !isSkipped(step));
   const notifiers = indexByResource([...changing, ...waits, ...foreign]);
   for (const handler of instances.filter(({ subject }) => subject.role === "handler")) {
     if (findReferencedInstances(handler, notifiers).length === 0) idle.add(handler);

@@ -8,6 +8,7 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import type { ChangeEffect } from "../../../engine/json/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
+import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
 import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-change.ts";
 import type { Reason } from "../../../revision/plan-decision.ts";
 import type { Path } from "../../../values/path.ts";
@@ -128,9 +129,8 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
 }
 
 function describeStateUpdate({ decision }: PlannedChange, why: string, { tense }: PlanRowContext): string {
-  const isUpToDate =
-    (decision.isIdle && decision.needsNoOperation) || decision.adoption?.outcome === "required";
-  const cause = isUpToDate ? `the host ${tense === "past" ? "was" : "is"} already up to date, so ` : "";
+  const isCurrent = (isIdle(decision) && isUpToDate(decision)) || decision.adoption?.outcome === "required";
+  const cause = isCurrent ? `the host ${tense === "past" ? "was" : "is"} already up to date, so ` : "";
   return `${why && `${why}; `}${cause}only the state ${verbs[tense].be} updated`;
 }
 

@@ -7,6 +7,7 @@ import { amendsFile, getAdoptionRole, recordedResults } from "../../../core/inde
 import { hasOnlyAdoptedRevisions, isAdoptedRevision } from "../../../revision/adopted-revision.ts";
 import type { AdoptionDecision, AdoptionObstacle } from "../../../revision/adoption-decision.ts";
 import { mayCause } from "../../../revision/changes-caused-by-dependencies.ts";
+import { isUpToDate } from "../../../revision/forecast.ts";
 import { getActionPhase } from "../../../revision/maintenance-change.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
@@ -73,7 +74,7 @@ const isSkipped = ({ after }: AdoptionInput): boolean => wasSkipped(getFields(af
 const isNew = ({ decision: { action, reasons }, isInterrupted }: AdoptionInput): boolean =>
   action === "create" && !isInterrupted && !reasons.some(({ kind }) => kind === "gone");
 
-const isUpToDate = ({ decision }: AdoptionInput): boolean => decision.needsNoOperation === true;
+const isStepUpToDate = ({ decision }: AdoptionInput): boolean => isUpToDate(decision);
 
 /** Checks whether a handler is replaced only because its triggers have changed since `-adopt` recorded it. */
 const isRetriggered = (handler: AdoptionInput): boolean =>
@@ -90,7 +91,7 @@ function findOwnObstacle(step: AdoptionInput): AdoptionObstacle | undefined {
   if (!isNull(before) && !isNull(after) && !isUnknown(getRevision(after) ?? after))
     return isAdoptedRevision(getRevision(before)?.data) ? undefined : { kind: "applied", address };
   if (!isNew(step)) return { kind: "changes", address };
-  if (isSkipped(step) || isUpToDate(step)) return undefined;
+  if (isSkipped(step) || isStepUpToDate(step)) return undefined;
   if (step.isForeign)
     return { kind: decision.adoption?.outcome === "unchanged" ? "uncertain" : "changes", address };
   // The ID is unknown if `when` or an identifying setting is.
@@ -150,7 +151,7 @@ class AdoptionPlanner {
 
   /** Checks whether a step is a command or a reboot that would run for the first time, whatever other commands report. */
   #isFirstRun(step: AdoptionInput): boolean {
-    if (step.role !== "step" || !isNew(step) || isSkipped(step) || isUpToDate(step)) return false;
+    if (step.role !== "step" || !isNew(step) || isSkipped(step) || isStepUpToDate(step)) return false;
     return getRole(step) === "once" && !this.#awaitsOutput(step);
   }
 
@@ -171,7 +172,8 @@ class AdoptionPlanner {
     if (this.#isFirstRun(step)) return this.#decideCommand(step);
     if (this.#findObstacle(step)?.kind === "changes")
       return role === "guarded" ? toDecision([{ kind: "guard" }], step) : undefined;
-    if (role === "once" || role === "guarded") return isUpToDate(step) ? { outcome: "guarded" } : unchanged;
+    if (role === "once" || role === "guarded")
+      return isStepUpToDate(step) ? { outcome: "guarded" } : unchanged;
     const [command] = this.#listFirstRuns(step);
     const isRequired =
       command !== undefined &&
@@ -216,7 +218,7 @@ class AdoptionPlanner {
   /** Checks whether a step is up to date now, but follows a change with wide effects, such as a package installation. */
   #mayBeUndone(step: AdoptionInput): boolean {
     return (
-      isUpToDate(step) && getRole(step) !== "read" && this.#precedes(this.#listWideChanges(step)[0], step)
+      isStepUpToDate(step) && getRole(step) !== "read" && this.#precedes(this.#listWideChanges(step)[0], step)
     );
   }
 
@@ -323,7 +325,7 @@ class AdoptionPlanner {
       if (typeof revision === "string" && !isAdoptedRevision(revision))
         return { kind: "applied", address: step.address };
     }
-    if (!steps.some((step) => isNew(step) && isUpToDate(step) && getRole(step) === "evidence"))
+    if (!steps.some((step) => isNew(step) && isStepUpToDate(step) && getRole(step) === "evidence"))
       return { kind: "no_evidence" };
     const foreign = [...firstRuns]
       .flatMap(({ resource }) => this.#loaded.resources.get(resource)?.uses ?? [])
