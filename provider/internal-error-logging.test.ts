@@ -9,8 +9,10 @@ it("logs an internal error with its stack trace, but does not log an expected fa
   const logged: string[] = [];
   const faulty = {
     ...shippedKinds.get("conn3x_file")!,
-    imported: () => {
-      throw new TypeError("asked to");
+    import: {
+      parse: () => {
+        throw new TypeError("asked to");
+      },
     },
   } as Kind;
   const provider = withInternalErrorLogging(

@@ -6,6 +6,7 @@ import { DisplayableError } from "../diagnostics/internal-error.ts";
 import { providerBlock } from "../host/login/index.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
+import { toConfigRequest } from "../resources/framework/hook-requests.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resources/index.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
@@ -262,7 +263,9 @@ export function createProvider({
     stepBatches: {
       familyOf(type, planned) {
         const kind = getKind(type);
-        return kind.role === "step" ? kind.batch?.family(plainObject(planned)) : undefined;
+        return kind.role === "step"
+          ? kind.execution?.batch?.group(toConfigRequest(kind, plainObject(planned)))
+          : undefined;
       },
       apply(requests, { begin, ended }) {
         const applies = requests.map(prepareApply);

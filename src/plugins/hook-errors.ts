@@ -35,10 +35,15 @@ export function attributeHookErrors(plugin: string, kind: Kind): Kind {
           throw isResponseError(error) ? error : fault(error);
         }
       };
+    // Data keeps its identity, because a hook may compare its facts with the value of `read.absent`.
+    if (!containsFunction(member)) return member;
     if (Array.isArray(member)) return member.map(guard);
-    if (typeof member !== "object" || member?.constructor !== Object) return member;
-    return Object.fromEntries(Object.entries(member).map(([name, inner]) => [name, guard(inner)]));
+    return Object.fromEntries(Object.entries(member as object).map(([name, inner]) => [name, guard(inner)]));
   }
 
   return guard(kind) as Kind;
 }
+
+const containsFunction = (value: unknown): boolean =>
+  typeof value === "function" ||
+  ((Array.isArray(value) || value?.constructor === Object) && Object.values(value).some(containsFunction));

@@ -8,14 +8,14 @@ import type { Kind } from "../resources/framework/kind.ts";
 export const isKindName = (name: string): boolean => /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/.test(name);
 
 /** The properties that every resource type definition must have, mapped to their expected `typeof` results. */
-const commonProperties = { name: "string", type: "string", schema: "object", id: "object" } as const;
+const commonProperties = { name: "string", type: "string", schema: "object", settings: "object" } as const;
 /**
  * The additional properties that a resource type definition must have. They differ between steps, which manage state on
  * a host, and actions, which only run an operation.
  */
 const propertiesByRole = {
-  step: { facts: "object", observe: "function", operate: "function", remove: "function" },
-  action: { run: "function" },
+  step: { occupies: "object", read: "object", apply: "function" },
+  action: { id: "object", run: "function" },
 } as const;
 
 /**

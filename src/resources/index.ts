@@ -86,6 +86,7 @@ import { findKind } from "./data/find/find.ts";
 import { getentKind } from "./data/getent/getent.ts";
 import { readFileKind } from "./data/read_file/read-file.ts";
 import { queryKind } from "./scripts/query/query.ts";
+import { getIdHooks } from "./framework/instance-id.ts";
 
 /** Settings that hold arbitrary text, such as a line with a password or a URL with a token, rather than a name. */
 const freeTextSettings: readonly string[] = ["line", "regexp", "command", "http", "url"];
@@ -96,8 +97,8 @@ const freeTextSettings: readonly string[] = ["line", "regexp", "command", "http"
  */
 function withIdSensitivity<K extends Kind>(kind: K): K {
   const { schema } = kind;
-  const concealed = kind.id.from.some((name) => freeTextSettings.includes(name));
-  const id = { ...schema.attributes.id!, reveals: kind.id.from, ...(concealed && { concealed }) };
+  const concealed = getIdHooks(kind).from.some((name) => freeTextSettings.includes(name));
+  const id = { ...schema.attributes.id!, reveals: getIdHooks(kind).from, ...(concealed && { concealed }) };
   return { ...kind, schema: { ...schema, attributes: { ...schema.attributes, id } } };
 }
 

@@ -39,8 +39,8 @@ describe.each(steps)("the step $name", (kind) => {
     const { attributes, paths = [] } = kind.schema;
     const known = (name: string) => contracts.get(kind.type)!.valid[name] ?? null;
     const declares =
-      kind.claims !== undefined ||
-      kind.pathClaims !== undefined ||
+      kind.occupies.claims !== undefined ||
+      kind.occupies.pathClaims !== undefined ||
       [...Object.values(attributes), ...paths].some(({ occupies }) => occupies?.(known) !== undefined);
     expect(declares).toBe(!(kind.name in withoutObject || kind.name in claimedById));
   });

@@ -46,7 +46,7 @@ describe.each([...kinds.values()].filter((kind) => kind.role === "step"))("the s
   const contract = contracts.get(kind.type);
 
   test("supports import, or has a reason in `notImported`", () => {
-    expect(kind.imported === undefined).toBe(contract?.notImported !== undefined);
+    expect(kind.import === undefined).toBe(contract?.notImported !== undefined);
   });
 
   test("supports removal, or has a reason in `notRemoved`", () => {

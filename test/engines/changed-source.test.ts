@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
+import { listFlaggedSettings } from "../../src/resources/framework/hook-requests.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
@@ -73,7 +74,10 @@ const readCopies = () =>
   });
 
 test("the table covers every kind that reads local files", () => {
-  const readers = [...kinds.values()].filter(({ localFiles, localTree }) => localFiles?.length || localTree);
+  const readers = [...kinds.values()].filter(
+    (kind) =>
+      listFlaggedSettings(kind, "localFile").length > 0 || (kind.role === "step" && kind.plan?.localTree),
+  );
   expect(sources.map(({ kind }) => kind)).toEqual(expect.arrayContaining(readers.map(({ name }) => name)));
 });
 

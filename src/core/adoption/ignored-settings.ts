@@ -1,5 +1,7 @@
 /** @module Keeps the externally managed settings of an object that already exists on the host (rules D2 and D3). */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
+import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -23,7 +25,7 @@ export function findIgnoredOnAdoption(
     desired.state !== "absent" &&
     found.state === "present" &&
     belongsToInstance(kind, found.facts, desired) &&
-    (kind.isPresent?.(found.facts) ?? true);
+    (kind.read.isPresent?.({ facts: found.facts }) ?? true);
   if (!adopts) return new Set();
   const unset = new Map([...fields].map(([name, { type }]) => [name, nullValue(type)]));
   return findExternallyManagedSettings(kind.schema, fields, unset);
@@ -37,8 +39,9 @@ export function preserveIgnoredSettings(
   ignored: ReadonlySet<string>,
 ): PlainObject {
   if (ignored.size === 0) return desired;
-  const observed = kind.observe(facts, desired);
-  const preserved = (name: string) => (kind.inheritsHostValue?.includes(name) ? observed[name]! : null);
+  const observed = observeObject(kind, desired, facts);
+  const preserved = (name: string) =>
+    listFlaggedSettings(kind, "inheritsHostValue").includes(name) ? observed[name]! : null;
   const settings = Object.entries(desired).map(([name, value]) => [
     name,
     ignored.has(name) ? preserved(name) : value,
@@ -79,7 +82,7 @@ export function withHostValues(
   ignored: ReadonlySet<string>,
 ): PlainObject {
   if (ignored.size === 0 || found.state !== "present") return object;
-  const observed = Object.entries(kind.observe(found.facts, withoutUnknowns(object))).filter(
+  const observed = Object.entries(observeObject(kind, withoutUnknowns(object), found.facts)).filter(
     ([name, value]) => ignored.has(name) && value != null && !kind.schema.attributes[name]!.writeOnly,
   );
   return { ...object, ...Object.fromEntries(observed) };

@@ -5,6 +5,7 @@
 
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -34,7 +35,7 @@ export function lockKey(
   kind: AnyStepImplementation,
   object: PlainObject,
 ): string | undefined {
-  const key = kind.exclusive?.(object);
+  const key = kind.occupies.lock?.(toObjectRequest(kind, object));
   if (key === undefined) return undefined;
   // Use the canonical path, because symbolic links can give one file several paths.
   const host = getHostIdentity(session);

@@ -2,6 +2,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { type ActionKind, isLiveRead } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
 import { hasOnlyAdoptedRevisions } from "../../revision/adopted-revision.ts";
@@ -147,15 +148,17 @@ async function runAction(
   const session = getSession(context, login);
   const host = getHostIdentity(session);
   assertWritesAllowed(context.writes.refusal(host));
-  const renewal = kind.renewal?.(desired);
+  const renewal = kind.restarts?.(toObjectRequest(kind, desired));
   const fresh = renewals.recentStart(host, renewal);
   const checks = kind.verify?.(desired) ?? [];
   // The next handler must not start before the verification has succeeded.
   const mayOverlap = onWatching !== undefined && checks.length === 0;
   const { run, watch } = renewals.isRedundant(host, renewal)
     ? { run: [], watch: [] }
-    : ((mayOverlap ? kind.runInParts?.(desired, fresh) : undefined) ?? {
-        run: kind.run(desired, fresh),
+    : ((mayOverlap
+        ? kind.runInParts?.({ ...toObjectRequest(kind, desired), started: fresh })
+        : undefined) ?? {
+        run: kind.run({ ...toObjectRequest(kind, desired), started: fresh }),
         watch: [],
       });
   await waitForEarlierCommands(session, run, {

@@ -1,6 +1,7 @@
 /** @module Builds the parts of an apply response that are the same for all resource types. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { toAdoptedRevision } from "../../revision/adopted-revision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -54,7 +55,7 @@ export function createRevision({ decision }: ApplyRequest, isUnchanged: boolean)
 
 /** Returns the planned `id` of a resource, or computes it from the settings if it was unknown during planning. */
 export const resolveId = (kind: Kind, plain: PlainObject): Plain =>
-  plain.id instanceof Unknown ? kind.id.of(plain) : plain.id!;
+  plain.id instanceof Unknown ? formatId(kind, plain) : plain.id!;
 
 /** Returns the `ssh` block, which holds a resource's connection settings. */
 export const getSshBlock = (object: Value): Value | undefined => getFields(object)!.get("ssh");

@@ -6,6 +6,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { getFacts } from "../../resources/framework/fact-query.ts";
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { generateRevision } from "../../revision/revision.ts";
@@ -147,7 +149,7 @@ async function withoutAbandonedChange(
   const hasRolledBack = isGuarded && (await rollBackAbandoned(work));
   // An interrupted create can also be rolled back by the host's timer, an earlier step or the kind's own read.
   const mayBeUndone =
-    (isGuarded || kind.isUnconfirmed !== undefined) && decodePlanned(request.plannedPrivate).begun;
+    (isGuarded || kind.read.isUnconfirmed !== undefined) && decodePlanned(request.plannedPrivate).begun;
   if (request.decision === undefined || !(hasRolledBack || mayBeUndone)) return work;
   const { found: _, ...decision } = request.decision;
   return { ...work, request: { ...request, decision } };
@@ -182,11 +184,17 @@ async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
   const outcome = await settle(
     guarded !== undefined ? protectChange(work, guarded, progress, modify) : modify(),
   );
-  const started =
-    outcome.status === "fulfilled"
-      ? kind.starts?.(desired, found, outcome.value.facts, getStoredSettings(kind, localRequest))
-      : undefined;
-  if (started !== undefined) context.restarts.recordStart(getHostIdentity(session), started, changes);
+  const before = found.state === "absent" ? kind.read.absent : getFacts(found);
+  if (outcome.status === "fulfilled" && before !== undefined && kind.execution?.started) {
+    const stored = getStoredSettings(kind, localRequest);
+    const started = kind.execution.started({
+      settings: withDefaults(kind, desired),
+      prior: stored && withDefaults(kind, stored),
+      before,
+      after: outcome.value.facts,
+    });
+    if (started !== undefined) context.restarts.recordStart(getHostIdentity(session), started, changes);
+  }
   return buildStepResponse(work, { found, machine, recreate }, outcome);
 }
 
@@ -285,7 +293,7 @@ async function describeFailure(
       ? { ...failure, mayBeComplete: true }
       : failure;
   if (!mayStillBeRunning(error) && !(await mayExistOnHost(work, data))) return failure;
-  if (kind.resumesFailedCreate && isCreate(request)) return { ...failure, mayBeComplete: true };
+  if (kind.removal?.resumesFailedCreate && isCreate(request)) return { ...failure, mayBeComplete: true };
   const recorded = withDirectories(work, request.planned, before, data);
   const { ignore } = parseDriftPolicy(getFields(request.planned)!);
   const isNew = isNull(request.prior);
@@ -330,7 +338,7 @@ function partialUpdateResponse(
  */
 async function mayExistOnHost(work: StepApplyContext, { holderMade }: PrivateData): Promise<boolean> {
   const { kind, desired } = work;
-  const hasCreatedPath = kind.reach === "paths" && holderMade === true;
+  const hasCreatedPath = kind.occupies.reach === "paths" && holderMade === true;
   try {
     return countsAsExisting(kind, await readAfterApply(work, desired), desired, hasCreatedPath);
   } catch {

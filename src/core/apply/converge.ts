@@ -3,8 +3,10 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { FileWrites, ReadResult } from "../../resources/framework/fact-query.ts";
-import type { StepOperationsOutcome } from "../../resources/framework/kind.ts";
+import { withDefaults, withoutUndefined } from "../../resources/framework/hook-requests.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
+import { buildApplyOperations, observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -66,7 +68,8 @@ export interface ConvergeResult {
   readonly facts: unknown;
   readonly exact: ReadonlyMap<string, string>;
   readonly observed: PlainObject;
-  readonly outcome: StepOperationsOutcome | undefined;
+  /** The result of `execution.result`. */
+  readonly outcome: { readonly attributes: PlainObject; readonly changed: boolean } | undefined;
   readonly idle?: boolean;
   /** Whether the object needed no operation when the step began. */
   readonly wasUpToDate?: boolean;
@@ -119,7 +122,7 @@ export const outdatedAdoptionError = (kind: AnyStepImplementation, desired: Plai
   errorDiagnostic(
     "host-changed-since-plan",
     "Host has changed since the plan",
-    `The ${kind.name} ${kind.id.of(desired)} is no longer up to date. Conn3x did not change it, because the plan relied on it to record commands without running them. Create a new plan, then apply it.`,
+    `The ${kind.name} ${formatId(kind, desired)} is no longer up to date. Conn3x did not change it, because the plan relied on it to record commands without running them. Create a new plan, then apply it.`,
   );
 
 /** Returns the result for a command or reboot that `-adopt` records as done (rule C18). */
@@ -193,14 +196,15 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     found.state === "present"
       ? preserveIgnoredSettings(kind, withCurrentMetadata(work, found.facts).desired, found.facts, preserved)
       : work.desired;
-  const operations = kind.operate(
-    desired,
-    stored ? withDeclaredMembers(work, stored, found) : found,
+  const operations = buildApplyOperations(kind, {
+    object: desired,
+    found: stored ? withDeclaredMembers(work, stored, found) : found,
     prior,
     changing,
     removals,
-    stored !== undefined && decodePrivate(kind.schema, request.plannedPrivate).holderMade === true,
-  );
+    createdPriorContainer:
+      stored !== undefined && decodePrivate(kind.schema, request.plannedPrivate).holderMade === true,
+  });
   if (request.decision?.adoption?.outcome === "required" && operations.length > 0)
     throw new InstanceFailure(outdatedAdoptionError(kind, desired));
   // Check whether an existing object may be adopted only if the create would change the host. Otherwise the object
@@ -222,7 +226,7 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
  * `alternatives`.
  */
 export function isPartOfChangedFile({ context, session, kind, desired }: StepApplyContext): boolean {
-  const key = kind.createsContainer && lockKey(context, session, kind, desired);
+  const key = kind.occupies.createsContainer && lockKey(context, session, kind, desired);
   return key !== undefined && context.changedLocks.has(key);
 }
 
@@ -235,13 +239,13 @@ export function unchangedResult(
   desired: PlainObject,
   facts: unknown,
 ): ConvergeResult {
-  const observed = kind.observe(facts, desired);
+  const observed = observeObject(kind, desired, facts);
   return {
     facts,
     observed,
     exact: exactNames(kind, facts, observed),
-    outcome: kind.outcome?.(desired, [], getStoredSettings(kind, request)),
-    idle: kind.outcome !== undefined,
+    outcome: getResult({ kind, request }, desired, []),
+    idle: kind.execution?.result !== undefined,
     wasUpToDate: true,
   };
 }
@@ -257,8 +261,24 @@ export const verifiedResult = (
   after: ReadResult<unknown>,
 ): ConvergeResult => ({
   ...verifyObject(kind, desired, after, progress.isQuiet ? hideValues : showValues),
-  outcome: kind.outcome?.(desired, responses, getStoredSettings(kind, request)),
+  outcome: getResult({ kind, request }, desired, responses),
 });
+
+function getResult(
+  { kind, request }: Pick<StepApplyContext, "kind" | "request">,
+  desired: PlainObject,
+  responses: readonly CommandResponse[],
+): ConvergeResult["outcome"] {
+  if (kind.execution?.result === undefined) return undefined;
+  const stored = getStoredSettings(kind, request);
+  const prior = stored && withDefaults(kind, stored);
+  const { attributes, changed } = kind.execution.result({
+    settings: withDefaults(kind, desired),
+    prior,
+    responses,
+  });
+  return { attributes: withoutUndefined(attributes), changed };
+}
 
 /**
  * Checks whether an operation is guaranteed to leave the host unchanged. A wait that polls a user-supplied command is
@@ -286,7 +306,7 @@ async function performAndRead(
     performGuarded(work, desired, operations, progress, (ordered) => {
       // Do not send the verification read early if it uses a separate SSH channel, because it could overtake the queued
       // operations.
-      if (kind.facts.ownChannel !== undefined) return;
+      if (kind.read.query.ownChannel !== undefined) return;
       early = readAfterApply({ ...work, session: ordered }, desired, writes);
       // Prevent an unhandled rejection, because this read is never awaited if an operation fails.
       early.catch(() => undefined);
@@ -303,7 +323,7 @@ async function performAndRead(
  */
 function withCurrentMetadata(work: StepApplyContext, facts: unknown): StepApplyContext {
   const { kind, desired, request } = work;
-  if (isCreate(request) || kind.reach !== "paths") return work;
+  if (isCreate(request) || kind.occupies.reach !== "paths") return work;
   const [config, prior] = [getFields(request.config), plainObject(request.prior)];
   const copied = ["mode", "owner", "group"].filter(
     (name) =>
@@ -313,7 +333,7 @@ function withCurrentMetadata(work: StepApplyContext, facts: unknown): StepApplyC
       desired[name] === prior[name],
   );
   if (copied.length === 0 || !belongsToInstance(kind, facts, desired)) return work;
-  const observed = kind.observe(facts, desired);
+  const observed = observeObject(kind, desired, facts);
   const current = copied.map((name) => [name, observed[name] ?? desired[name]!]);
   return { ...work, desired: { ...desired, ...Object.fromEntries(current) } };
 }

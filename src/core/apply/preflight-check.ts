@@ -8,6 +8,7 @@
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
@@ -55,7 +56,7 @@ export async function assertUnchangedSincePlan(
   if (differing === undefined) return;
   // Another resource may have started to change the host while this one was being read.
   const isUntouched = !context.writes.hasBegun(host);
-  const changed = hostChangedError(String(kind.id.of(plainObject(prior))), differing, isUntouched);
+  const changed = hostChangedError(String(formatId(kind, plainObject(prior))), differing, isUntouched);
   context.writes.refuse(host, changed);
   throw new InstanceFailure(changed);
 }

@@ -4,7 +4,9 @@ import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics
 import { getHostIdentity, mayBeClone } from "../../host/login/index.ts";
 import { script } from "../../host/shell/script.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import { keptResponse, type Operation, type ScriptOperation } from "../../resources/framework/operation.ts";
+import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -158,20 +160,20 @@ async function removeLocked(
       found.state === "present"
         ? await withRecoveredSecrets(context.hashes, kind, applied, found.facts, data)
         : applied;
-    const removal = kind.remove(
-      withRemovableMembers(scope, withExplicitSettingsOnly(kind, now, data), data, request.shared),
-      withDeclaredMembers(scope, prior, found),
-      data.holderMade,
-      getPlannedRemovals(
+    const removal = buildDeleteOperations(kind, {
+      prior: withRemovableMembers(scope, withExplicitSettingsOnly(kind, now, data), data, request.shared),
+      found: withDeclaredMembers(scope, prior, found),
+      createdContainer: data.holderMade,
+      removals: getPlannedRemovals(
         context,
         getHostIdentity(session),
         kind,
         decodePlanned(request.plannedPrivate),
         request.shared,
       ),
-      data.parents,
-      keepsOwnDirectory(scope, request.prior, data),
-    );
+      createdParents: data.parents,
+      keepsDirectory: keepsOwnDirectory(scope, request.prior, data),
+    });
     return data.directories?.size ? removal.map(withStableWorkKey) : removal;
   };
   const first = await decide();
@@ -241,12 +243,12 @@ const writtenByAnotherWarning = (
   warningDiagnostic(
     "object-not-deleted",
     "Object was not deleted",
-    `${kind.id.of(prior)} on ${login.host} was kept, because another step or this step's replacement instance wrote to the same object earlier in this run. The old instance was only removed from the state.`,
+    `${formatId(kind, prior)} on ${login.host} was kept, because another step or this step's replacement instance wrote to the same object earlier in this run. The old instance was only removed from the state.`,
   );
 
 const incompleteRemovalWarning = (kind: AnyStepImplementation, prior: PlainObject): Diagnostic =>
   warningDiagnostic(
     "incomplete-removal",
     "Object was not completely removed",
-    `${kind.id.of(prior)} was kept on the host because it has content that Conn3x did not create. It is no longer managed. Delete it manually if you do not need it.`,
+    `${formatId(kind, prior)} was kept on the host because it has content that Conn3x did not create. It is no longer managed. Delete it manually if you do not need it.`,
   );

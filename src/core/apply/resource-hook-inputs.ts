@@ -1,6 +1,7 @@
 /** @module Prepares the settings and the list of planned removals that are passed to a resource type's hooks. */
 
 import type { SharedParts } from "../../resources/framework/claim.ts";
+import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
 import type { PlannedRemovals } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -12,15 +13,15 @@ import type { PrivateData } from "../stored/private-data.ts";
 import { withConfiguredValues } from "../terraform-value-conversion.ts";
 
 /**
- * Sets each `StepKind.explicitOnly` setting to null unless the user configured it. This keeps a value that was merely
+ * Sets each `explicitOnly` setting to null unless the user configured it. This keeps a value that was merely
  * read from the host from being treated as managed.
  */
 export function withExplicitSettingsOnly(
-  { explicitOnly = [] }: AnyStepImplementation,
+  kind: AnyStepImplementation,
   prior: PlainObject,
   { claimed = [] }: PrivateData,
 ): PlainObject {
-  const found = explicitOnly.filter((name) => !claimed.includes(name));
+  const found = listFlaggedSettings(kind, "explicitOnly").filter((name) => !claimed.includes(name));
   return found.length === 0 ? prior : { ...prior, ...Object.fromEntries(found.map((name) => [name, null])) };
 }
 
@@ -30,27 +31,28 @@ export function withExplicitSettingsOnly(
  * @param after the object after the apply
  */
 export const listExplicitSettings = (
-  { explicitOnly = [] }: AnyStepImplementation,
+  kind: AnyStepImplementation,
   config: Value,
   prior: PlainObject | undefined,
   after: PlainObject,
 ): readonly string[] =>
-  explicitOnly.filter(
+  listFlaggedSettings(kind, "explicitOnly").filter(
     (name) =>
       !isNull(getFields(config)!.get(name)!) ||
       (prior !== undefined && prior[name] !== null && prior[name] === after[name]),
   );
 
 /**
- * Adds the settings that only permit an operation (`StepKind.permissionOnly`) to a step's desired settings. Their
+ * Adds the settings that only permit an operation (`permissionOnly`) to a step's desired settings. Their
  * values are taken from the configuration.
  */
 export function withAdvisorySettings(
-  { permissionOnly: advice = [] }: AnyStepImplementation,
+  kind: AnyStepImplementation,
   object: PlainObject,
   config: Value,
 ): PlainObject {
   const fields = getFields(config);
+  const advice = listFlaggedSettings(kind, "permissionOnly");
   if (advice.length === 0 || fields === undefined) return object;
   return withConfiguredValues(object, advice, fields);
 }

@@ -45,7 +45,10 @@ export function resumeApply(
 
 /** Implements `Provider.isRepeatable`. Only steps that change nothing but files qualify, because they have no other effects. */
 export const isRepeatable = (kind: Kind): boolean =>
-  kind.role === "step" && kind.reach === "paths" && kind.program === undefined && isObservable(kind.schema);
+  kind.role === "step" &&
+  kind.occupies.reach === "paths" &&
+  kind.program === undefined &&
+  isObservable(kind.schema);
 
 /** Copies the records, because the caller may share equal maps and sets between hosts. */
 function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated: boolean): void {

@@ -1,4 +1,6 @@
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
+import { buildApplyOperations, createsContainer } from "../../resources/framework/step-lifecycle.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -39,14 +41,14 @@ export function buildPrivateData(work: StepApplyContext, before: InitialHostStat
     return startsNewObject(work, prior, found)
       ? inheritProvenance(work, desired, found, {
           ...updated,
-          holderMade: updated.holderMade === true || kind.createsContainer?.(found) === true,
+          holderMade: updated.holderMade === true || createsContainer(kind, found) === true,
           existedBefore: countsAsExisting(kind, found, desired),
         })
       : updated;
   }
   const { begun = false } = decodePlanned(request.plannedPrivate);
   const isCreatedByConn3x = continuesOwnObject(kind, request);
-  const holderMade = (begun && planned.holderMade === true) || kind.createsContainer?.(found) === true;
+  const holderMade = (begun && planned.holderMade === true) || createsContainer(kind, found) === true;
   const existedBefore = (recreate || !isCreatedByConn3x) && countsAsExisting(kind, found, desired);
   const own = { ...data, holderMade, existedBefore };
   return recreate ? own : inheritProvenance(work, desired, found, own);
@@ -66,13 +68,13 @@ function startsNewObject(
   if (desired.on_remove === undefined || desired.state === "absent") return false;
   if (prior.state === "absent") return true;
   // Other kinds may read different facts with the new settings, so an adopted object could appear to be missing.
-  if (kind.fileEdit === undefined) return false;
+  if (kind.occupies.editedFile === undefined) return false;
   if (!countsAsExisting(kind, found, desired)) return !countsAsExisting(kind, found, prior);
   // If the only work is to remove the previous entry, the desired entry is a different one.
   return (
-    kind.id.of(prior) !== kind.id.of(desired) &&
-    kind.operate(desired, found).length === 0 &&
-    kind.operate(desired, found, prior).length > 0
+    formatId(kind, prior) !== formatId(kind, desired) &&
+    buildApplyOperations(kind, { object: desired, found }).length === 0 &&
+    buildApplyOperations(kind, { object: desired, found, prior }).length > 0
   );
 }
 

@@ -6,6 +6,7 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { RunCommandRequest, RunningCommandOrigin, Session } from "../../host/ssh/index.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { pause as defaultPause } from "../concurrency.ts";
 import type { ApplyRequest } from "../provider.ts";
@@ -67,11 +68,8 @@ export async function waitForEarlierCommands(
  * Lists a host's running commands in the same round trip as a pending read, if the kind will probably need them. The
  * session keeps the list for {@link waitForEarlierCommands}, which also reports any error.
  */
-export function prefetchRunningCommands(
-  session: Session,
-  kind: { readonly hasSlowOperations?: boolean },
-): void {
-  if (kind.hasSlowOperations) session.findOrphanedCommand([]).catch(() => undefined);
+export function prefetchRunningCommands(session: Session, kind: StepKind): void {
+  if (kind.execution?.hasSlowOperations) session.findOrphanedCommand([]).catch(() => undefined);
 }
 
 const getPurpose = (operation: Operation): string => ("purpose" in operation ? operation.purpose : "");

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { toDiagnostic } from "../provider-context.ts";
@@ -64,9 +65,12 @@ describe("a service that is down after its start", () => {
       stderr: Buffer.alloc(0),
     };
     expect(
-      service.followUp!.buildProbe(stopped, { ...unset, name: "shop", running: true }, "verify"),
+      service.read.followUp!.buildProbe({
+        ...toReadRequest(service, { ...unset, name: "shop", running: true }, stopped),
+        purpose: "verify",
+      }),
     ).toBeDefined();
-    return { state: "present", facts: service.followUp!.parse(response, stopped) };
+    return { state: "present", facts: service.read.followUp!.parse({ response, facts: stopped }) };
   }
 
   test.each([

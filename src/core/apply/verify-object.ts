@@ -11,6 +11,9 @@ import {
   displayName,
 } from "../../resources/framework/drift-descriptions.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
+import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
@@ -33,7 +36,7 @@ export function verifyObject(
   if (after.state === "absent" || !belongsToInstance(kind, after.facts, desired))
     throw mismatch("the expected result was not found on the host");
   const { facts } = after;
-  const observed = kind.observe(facts, desired);
+  const observed = observeObject(kind, desired, facts);
   const wrong = attributeEntries(kind.schema).find(
     ([name, attribute]) =>
       attribute.observed &&
@@ -44,12 +47,7 @@ export function verifyObject(
   );
   if (wrong !== undefined) {
     const [name] = wrong;
-    const differences = describeDifferences(
-      kind.differences,
-      name,
-      { expected: desired, found: observed },
-      { facts },
-    );
+    const differences = describeDifferences(kind, name, { expected: desired, found: observed }, { facts });
     if (differences !== undefined) {
       const differs = "the object still differed from the configuration";
       throw mismatch(`${differs}${listDifferences(differences, show)}`, differs, name);
@@ -110,9 +108,10 @@ const mismatchFailureFactory =
       after.state === "unreadable"
         ? ""
         : "Another process may be modifying the object. Run plan again to check.";
-    const cause = kind.explainMismatch?.(desired, after, show) ?? fallback;
+    const cause =
+      kind.execution?.explainMismatch?.({ settings: withDefaults(kind, desired), after, show }) ?? fallback;
     const describe = (text: string) =>
-      `${kind.id.of(desired)}: all operations succeeded, but afterwards ${text}. ${cause}`.trimEnd();
+      `${formatId(kind, desired)}: all operations succeeded, but afterwards ${text}. ${cause}`.trimEnd();
     const error = {
       ...errorDiagnostic("verification-failed", "Failed to verify the change", describe(problem)),
       // The engine shows the values only if it has the name of the setting that they belong to, and that setting is not sensitive.

@@ -4,6 +4,7 @@
  */
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { canonicalId } from "../objects/object-identity.ts";
@@ -63,7 +64,7 @@ function objectKey(
 ): string | undefined {
   const isObject = attributeEntries(kind.schema).some(([, { identity }]) => identity);
   if (!isObject) return undefined;
-  const id = typeof object.id === "string" ? object.id : kind.id.of(object);
+  const id = typeof object.id === "string" ? object.id : formatId(kind, object);
   // Use `join` to save memory when there are thousands of keys. It produces a flat string, whereas V8 keeps the parts
   // of a template literal as separate strings.
   return [host, kind.type, JSON.stringify(canonicalId(id, names))].join(" ");

@@ -9,6 +9,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
 import { walkFunctions } from "../../host/shell/walk/safe-walk.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import { quickScript, type ScriptOperation } from "../../resources/framework/operation.ts";
 import { removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
 import type { Value } from "../../values/value.ts";
@@ -47,12 +48,13 @@ export function listPaths(
   facts?: unknown,
   declared = listOccupiedPaths(scope.kind.schema, object),
 ): readonly string[] {
-  const { otherPaths } = scope.kind;
+  const { otherPaths } = scope.kind.occupies;
   if (knownSetting(object, "state") === "absent") return [];
   const occupied = declared.filter(({ occupant }) => occupant?.fileType !== "absent");
-  return [...occupied.map(({ path }) => path), ...(otherPaths?.(plainObject(object), facts) ?? [])].flatMap(
-    (path) => spell(scope, path),
-  );
+  return [
+    ...occupied.map(({ path }) => path),
+    ...(otherPaths?.(toReadRequest(scope.kind, plainObject(object), facts)) ?? []),
+  ].flatMap((path) => spell(scope, path));
 }
 
 /** Returns the spellings of the directory that an object fills, such as the directory of a checkout. */
@@ -80,7 +82,8 @@ export function useDirectories(
   isReleased = false,
 ): void {
   // A stored object has no facts, so its records stand in for the paths that only the host can resolve.
-  const recorded = isReleased || scope.kind.otherPaths === undefined ? [] : (directories?.keys() ?? []);
+  const recorded =
+    isReleased || scope.kind.occupies.otherPaths === undefined ? [] : (directories?.keys() ?? []);
   const declared = listOccupiedPaths(scope.kind.schema, object);
   const paths = [...listPaths(scope, object, undefined, declared), ...recorded];
   if (paths.length === 0) return;

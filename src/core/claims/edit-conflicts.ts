@@ -3,6 +3,7 @@
  * impossible to compare the parts by name, so the edits are applied to a copy of the content instead.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { applyEdit, removeEdit } from "../../resources/framework/text/file-edit.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { describeInstance, diagnosticLocation, type PlannedInstance } from "../objects/planned-instance.ts";
 import { type Claimant, type FileEditor, getFileEditors } from "./instance-claims.ts";
@@ -10,11 +11,11 @@ import { type Claimant, type FileEditor, getFileEditors } from "./instance-claim
 type PlannedEditor = FileEditor<PlannedInstance>;
 
 /** Returns the content after an edit, or undefined if the edit is refused or depends on unknown values. */
-const applyEdit = ({ kind, object }: FileEditor<Claimant>, content: Buffer): Buffer | undefined =>
-  kind.fileEdit!.apply(object, content);
+const runEditor = ({ kind, object }: FileEditor<Claimant>, content: Buffer): Buffer | undefined =>
+  applyEdit(kind, object, content);
 
 const isSatisfied = (editor: FileEditor<Claimant>, content: Buffer | undefined): boolean =>
-  content !== undefined && applyEdit(editor, content)?.equals(content) === true;
+  content !== undefined && runEditor(editor, content)?.equals(content) === true;
 
 /**
  * Returns an error for each file whose edits undo or prevent each other (G1). A file is only checked if one of its
@@ -31,7 +32,7 @@ export function findEditConflicts(instances: readonly PlannedInstance[]): readon
     const { content = empty } = current;
     // An edit that the file refuses may be prevented by the part that another step has already written.
     const isRefused = (editor: PlannedEditor) =>
-      editor.instance.currentFiles !== undefined && applyEdit(editor, content) === undefined;
+      editor.instance.currentFiles !== undefined && runEditor(editor, content) === undefined;
     const pair =
       findConflictingPair(ordered, content) ??
       (ordered.some(isRefused) ? findConflictingPair(ordered, empty) : undefined);
@@ -47,13 +48,13 @@ function findConflictingPair(
   const applied: { readonly editor: PlannedEditor; readonly content: Buffer }[] = [];
   let content = original;
   for (const editor of editors) {
-    const edited = applyEdit(editor, content);
+    const edited = runEditor(editor, content);
     if (edited !== undefined) {
       content = edited;
       applied.push({ editor, content });
-    } else if (applyEdit(editor, original) !== undefined) {
+    } else if (runEditor(editor, original) !== undefined) {
       // The edit works on the host's content, so an earlier edit prevents it.
-      return [applied.find((one) => applyEdit(editor, one.content) === undefined)!.editor, editor];
+      return [applied.find((one) => runEditor(editor, one.content) === undefined)!.editor, editor];
     }
   }
   for (const [i, { editor, content: afterOwnEdit }] of applied.entries()) {
@@ -101,10 +102,10 @@ export function createSharedEditFinder<I extends DeclaredEditor>(
  */
 function needsPartOf(declared: FileEditor<DeclaredEditor>, removed: FileEditor<Claimant>): boolean {
   const isUndoneBy = (one: FileEditor<Claimant>, other: FileEditor<Claimant>, content: Buffer): boolean =>
-    !isSatisfied(one, other.kind.fileEdit!.remove(other.object, content) ?? content);
+    !isSatisfied(one, removeEdit(other.kind, other.object, content) ?? content);
   // A part is shared if the edit of one step is enough to satisfy both.
   return [declared, removed].some((writer) => {
-    const content = applyEdit(writer, Buffer.alloc(0));
+    const content = runEditor(writer, Buffer.alloc(0));
     if (!isSatisfied(declared, content) || !isSatisfied(removed, content)) return false;
     // A step with a planned change writes its part again, so a larger part around it can still be removed.
     return (

@@ -5,6 +5,7 @@
 import { posix } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint } from "../../host/login/index.ts";
+import { applyEdit } from "../../resources/framework/text/file-edit.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { hasSensitivePath, type PathRequirement } from "../objects/path-conflicts.ts";
@@ -22,7 +23,7 @@ export const emptyFile = Buffer.alloc(0);
 
 /** Returns the content after a step's edit. A refused edit leaves the content unchanged. */
 export const applyEditOrKeep = ({ kind, object }: FileEditor<Claimant>, content: Buffer): Buffer =>
-  kind.fileEdit!.apply(object, content) ?? content;
+  applyEdit(kind, object, content) ?? content;
 
 /** Checks whether an entry and an edit still change the file after each of them has been applied twice. */
 function undoEachOther(entry: EntryEdit, editor: FileEditor<Claimant>): boolean {

@@ -1,6 +1,8 @@
 /** @module Collects the claims and the file edit of a planned or stored instance. */
 import { formatEndpoint, getEndpoint, getHostIdentity } from "../../host/login/index.ts";
 import type { Claim, PathClaim } from "../../resources/framework/claim.ts";
+import { toObjectRequest, toPlanRequest } from "../../resources/framework/hook-requests.ts";
+import { getIdHooks } from "../../resources/framework/instance-id.ts";
 import { kinds } from "../../resources/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -47,7 +49,7 @@ function getClaimHost(kind: AnyStepImplementation, { planned }: Claimant): Claim
   const when = fields.get("when");
   if (when !== undefined && isUnknown(when)) return undefined;
   const endpoint = getEndpoint(fields.get("ssh"));
-  if (endpoint === undefined || !kind.id.from.every((name) => isWhollyKnown(fields.get(name)!)))
+  if (endpoint === undefined || !getIdHooks(kind).from.every((name) => isWhollyKnown(fields.get(name)!)))
     return undefined;
   return { host: getHostIdentity(fields.get("ssh"))!, hostName: formatEndpoint(endpoint) };
 }
@@ -60,7 +62,9 @@ function collectEnforced<I extends Claimant, T extends { readonly setting: strin
   instance: I,
   selectHook: (
     kind: AnyStepImplementation,
-  ) => ((object: PlainObject, names: Claimant["realNames"]) => readonly T[]) | undefined,
+  ) =>
+    | ((request: Parameters<NonNullable<AnyStepImplementation["occupies"]["claims"]>>[0]) => readonly T[])
+    | undefined,
 ): readonly (T & ClaimHost & { readonly instance: I })[] {
   const { type, planned, realNames, wanted } = instance;
   const kind = kinds.get(type.name);
@@ -71,27 +75,30 @@ function collectEnforced<I extends Claimant, T extends { readonly setting: strin
   if (host === undefined || mode !== "enabled") return [];
   const isFromHost = (setting: string) =>
     type.schema.attributes[setting]?.computed && wanted?.has(setting) === false;
-  return hook(plainObject(planned), realNames)
+  return hook({ ...toObjectRequest(kind, plainObject(planned)), realNames })
     .filter(({ setting }) => !ignore.has(setting) && !isFromHost(setting))
     .map((claim) => ({ ...claim, ...host, instance }));
 }
 
 /** Returns the claims that an instance declares. */
 export const getClaims = <I extends Claimant>(instance: I): readonly InstanceClaim<I>[] =>
-  collectEnforced(instance, (kind) => kind.claims);
+  collectEnforced(instance, (kind) => kind.occupies.claims);
 
 /** Returns the requirements that an instance declares for paths that are not in its settings. */
 export const getDeclaredPathClaims = (instance: Claimant): readonly PathClaim[] =>
-  collectEnforced(instance, (kind) => kind.pathClaims);
+  collectEnforced(instance, (kind) => kind.occupies.pathClaims);
 
 /** Returns a claim for each user and group that an instance needs, such as the owner of a file. */
 export const getAccountClaims = <I extends Claimant>(instance: I): readonly InstanceClaim<I>[] =>
   collectEnforced(
     instance,
-    ({ needs }) =>
-      needs &&
-      ((object) =>
-        needs(object, new Map()).flatMap((need): readonly Claim[] =>
+    (kind) =>
+      kind.plan?.needs &&
+      (() =>
+        kind.plan!.needs!({
+          ...toPlanRequest(kind, plainObject(instance.planned)),
+          localFiles: new Map(),
+        }).flatMap((need): readonly Claim[] =>
           (need.type === "user" || need.type === "group") && !need.optional
             ? [{ key: [`${need.type}:${need.name}`], setting: need.attribute }]
             : [],
@@ -104,13 +111,13 @@ export const getAccountClaims = <I extends Claimant>(instance: I): readonly Inst
  */
 export function getFileEditors<I extends Claimant>(instance: I): readonly FileEditor<I>[] {
   const kind = kinds.get(instance.type.name);
-  if (kind?.role !== "step" || kind.fileEdit === undefined) return [];
+  if (kind?.role !== "step" || kind.occupies.editedFile === undefined) return [];
   const host = getClaimHost(kind, instance);
   const { mode, ignore } = parseDriftPolicy(getFields(instance.planned) ?? new Map());
   if (host === undefined || mode !== "enabled" || ignore.size > 0) return [];
   const planned = plainObject(instance.planned);
   const object = instance.addSecrets?.(planned) ?? planned;
-  const path = kind.fileEdit.getPath(object);
+  const path = kind.occupies.editedFile!(toObjectRequest(kind, object));
   const file = `${removeExtraSlashes(instance.realNames?.[path] ?? path)} ${host.host}`;
   return [{ ...host, instance, kind, object, path, file }];
 }

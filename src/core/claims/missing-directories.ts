@@ -50,7 +50,7 @@ export async function predictDirectories(
   const countMissing = (paths: readonly string[]) =>
     Promise.all(
       paths.filter(posix.isAbsolute).map(async (path) => {
-        const query = { type: "directories", facts: missingComponentsQuery };
+        const query = { type: "directories", read: { query: missingComponentsQuery } };
         return {
           path,
           count: await scope.context.facts.read(scope.session, query, { path: getDirectory(path) }, "act"),

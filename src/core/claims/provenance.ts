@@ -6,8 +6,11 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import { type Claim, type ClaimKey, serializeClaimKey } from "../../resources/framework/claim.ts";
 import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
+import { toObjectRequest, toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
+import { createsContainer } from "../../resources/framework/step-lifecycle.ts";
+import { applyEdit } from "../../resources/framework/text/file-edit.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
@@ -50,7 +53,9 @@ function getKeys({ context, session, kind }: ProvenanceScope, object: PlainObjec
     typeof id === "string" &&
     on_remove !== undefined &&
     state !== "absent";
-  const container = kind.container?.(object) ?? kind.fileEdit?.getPath(object);
+  const container =
+    kind.occupies.container?.(toObjectRequest(kind, object)) ??
+    kind.occupies.editedFile?.(toObjectRequest(kind, object));
   return {
     object: ownsObject ? [...spell(kind.type, id), ...listEntryKeys(kind, object, names)] : [],
     container: container?.startsWith("/")
@@ -72,10 +77,17 @@ function listEntryKeys(
   object: PlainObject,
   names: RealNames | undefined,
 ): readonly string[] {
-  const { fileEdit, pathClaims } = kind;
-  const entries = fileEdit
-    ? [{ path: fileEdit.getPath(object), edit: (content: Buffer) => fileEdit.apply(object, content) }]
-    : (pathClaims?.(object, names) ?? []).filter(({ listItems }) => listItems === undefined);
+  const { editedFile, pathClaims } = kind.occupies;
+  const entries = editedFile
+    ? [
+        {
+          path: editedFile(toObjectRequest(kind, object)),
+          edit: (content: Buffer) => applyEdit(kind, object, content),
+        },
+      ]
+    : (pathClaims?.({ ...toObjectRequest(kind, object), realNames: names }) ?? []).filter(
+        ({ listItems }) => listItems === undefined,
+      );
   return entries.flatMap(({ path, edit }) => {
     const text = edit?.(Buffer.alloc(0));
     return text?.length ? [getEntryKey(path, text)] : [];
@@ -86,8 +98,13 @@ const getEntryKey = (path: string, text: Buffer): string => `entry ${removeExtra
 
 /** Returns the list items of an instance with the keys of their entries. Each item has its own origin. */
 function listItemKeys({ context, session, kind }: ProvenanceScope, object: PlainObject) {
-  if (kind.members === undefined || context.engine === "standalone") return [];
-  return (kind.pathClaims?.(object, context.names.of(getHostIdentity(session))) ?? []).flatMap(
+  if (kind.occupies.members === undefined || context.engine === "standalone") return [];
+  return (
+    kind.occupies.pathClaims?.({
+      ...toObjectRequest(kind, object),
+      realNames: context.names.of(getHostIdentity(session)),
+    }) ?? []
+  ).flatMap(
     ({ path, listItems }) =>
       listItems?.().map(({ item, edit }) => ({ item, key: getEntryKey(path, edit(Buffer.alloc(0))) })) ?? [],
   );
@@ -107,7 +124,10 @@ const listOwnedClaims = (
   object: PlainObject,
 ): readonly Claim[] =>
   context.engine !== "standalone"
-    ? (kind.claims?.(object, context.names.of(getHostIdentity(session))) ?? [])
+    ? (kind.occupies.claims?.({
+        ...toObjectRequest(kind, object),
+        realNames: context.names.of(getHostIdentity(session)),
+      }) ?? [])
     : [];
 
 /** Checks whether Conn3x created an instance's object for a recursive claim, such as a grant on all tables. */
@@ -130,7 +150,7 @@ const getPartKey = (key: ClaimKey): string => `part ${serializeClaimKey(key)}`;
 
 /** Checks whether Conn3x created everything that exists below a recursive claim, such as a grant on a single table. */
 function consistsOfCreatedParts(scope: ProvenanceScope, object: PlainObject, facts: unknown): boolean {
-  const parts = scope.kind.existingParts?.(facts) ?? [];
+  const parts = scope.kind.occupies.existingParts?.({ facts }) ?? [];
   const isCreated = ({ key, scope: extent }: Claim) =>
     extent === "recursive" && parts.every((part) => getCreatedKeys(scope).has(getPartKey([...key, part])));
   return parts.length > 0 && listOwnedClaims(scope, object).some(isCreated);
@@ -237,7 +257,7 @@ export function inheritProvenance(
 ): PrivateData {
   if (found.state !== "present") return data;
   const [created, keys] = [getCreatedKeys(scope), getKeys(scope, desired)];
-  const parents = (scope.kind.parents?.(desired, found.facts) ?? [])
+  const parents = (scope.kind.occupies.parents?.(toReadRequest(scope.kind, desired, found.facts)) ?? [])
     .map(({ key, exists }) => ({ key: serializeClaimKey(key), exists }))
     // The data of a resumed create lists the parents that the interrupted run created.
     .filter(({ key, exists }) => !exists || created.has(key) || data.parents?.includes(key))
@@ -262,8 +282,9 @@ export function updateProvenance(
   found: ReadResult<unknown>,
   data: PrivateData,
 ): PrivateData {
-  const { container, createsContainer } = scope.kind;
-  if (container?.(prior) === container?.(desired)) return data;
+  const { container } = scope.kind.occupies;
+  if (container?.(toObjectRequest(scope.kind, prior)) === container?.(toObjectRequest(scope.kind, desired)))
+    return data;
   const isInherited = getKeys(scope, desired).container.some((key) => getCreatedKeys(scope).has(key));
-  return { ...data, holderMade: isInherited || createsContainer?.(found) === true };
+  return { ...data, holderMade: isInherited || createsContainer(scope.kind, found) === true };
 }

@@ -1,6 +1,7 @@
 /** @module Determines which parts of their previous objects the changes of a plan must keep for other steps (G4). */
 import { type ClaimKey, type SharedParts, serializeClaimKey } from "../../resources/framework/claim.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import { upToDate } from "../../revision/forecast.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
@@ -32,13 +33,15 @@ export interface KeptParts {
 
 /** Returns what an update gives up: its previous object, or the parts that it no longer claims, such as a group membership. */
 export function getReleasedParts(
-  { claims }: AnyStepImplementation,
+  kind: AnyStepImplementation,
   [before, after]: readonly [PlainObject, PlainObject],
   realNames: RealNames | undefined,
 ): SharedParts {
   if (before.id !== after.id) return { isWhole: true, keys: [] };
-  const remaining = new Set(claims?.(after, realNames).map(({ key }) => serializeClaimKey(key)));
-  const keys = (claims?.(before, realNames) ?? []).flatMap(({ key, value }) =>
+  const claims = (object: PlainObject) =>
+    kind.occupies.claims?.({ ...toObjectRequest(kind, object), realNames }) ?? [];
+  const remaining = new Set(claims(after).map(({ key }) => serializeClaimKey(key)));
+  const keys = claims(before).flatMap(({ key, value }) =>
     typeof value === "string" && !remaining.has(serializeClaimKey(key)) ? [key] : [],
   );
   return { isWhole: false, keys };
@@ -84,7 +87,7 @@ function canRelease(change: PlannedObjectChange): boolean {
   const kind = kinds.get(type);
   if (kind?.role !== "step" || decision.action === "none" || isNull(before) || wasSkipped(getFields(before)))
     return false;
-  return kind.claims !== undefined || deliversDirectory(kind, before) || changesId(change);
+  return kind.occupies.claims !== undefined || deliversDirectory(kind, before) || changesId(change);
 }
 
 /**

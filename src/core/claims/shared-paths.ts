@@ -5,6 +5,8 @@
 
 import { getHostIdentity } from "../../host/login/index.ts";
 import { type ClaimKey, declaredPathType } from "../../resources/framework/claim.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
@@ -23,7 +25,9 @@ const listClaims = (object: ManagedObject): readonly PathRequirement[] =>
 
 /** Returns the directory that holds the data of an object without being one of its paths, as a list of at most one element. */
 function listDataDirectories({ type, planned, realNames }: ManagedObject): readonly HostPath[] {
-  const path = getDataLossDeclaration(type.name)?.getDirectory?.(plainObject(planned));
+  const path = getDataLossDeclaration(type.name)?.directory?.(
+    toObjectRequest(kinds.get(type.name)!, plainObject(planned)),
+  );
   if (typeof path !== "string" || isSkipped(planned)) return [];
   const ssh = getFields(planned)!.get("ssh");
   const host = getHostIdentity(ssh) ?? "";

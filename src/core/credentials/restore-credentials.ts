@@ -7,6 +7,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
@@ -139,7 +140,7 @@ export function unrefreshedWarning(kind: Kind, { object, missing }: RestoredCred
   return warningDiagnostic(
     "missing-credentials",
     "Missing credentials for the refresh",
-    `${kind.id.of(plainObject(object))} was not checked for drift. Reading it requires ${problem}. To supply the value, ${advice}.`,
+    `${formatId(kind, plainObject(object))} was not checked for drift. Reading it requires ${problem}. To supply the value, ${advice}.`,
   );
 }
 
@@ -150,7 +151,7 @@ export function undeletableError(kind: Kind, { object, missing, cause }: Restore
   const [subject, outcome] =
     kind.role === "action"
       ? ['Running the "before" action', "skip the action"]
-      : [`Deleting ${kind.id.of(plainObject(object))}`, "leave the object on the host"];
+      : [`Deleting ${formatId(kind, plainObject(object))}`, "leave the object on the host"];
   return errorDiagnostic(
     "missing-credentials",
     "Missing credentials for the deletion",

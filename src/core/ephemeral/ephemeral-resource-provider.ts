@@ -69,7 +69,7 @@ export function createEphemeralResourceProvider(
   };
   const validate: EphemeralResourceProvider["validate"] = (type, config) => {
     const schema = ephemeralResourceSchemas.get(type)!;
-    return secrets.hide(validateResource({ schema }, config), secrets.register(schema, config));
+    return secrets.hide(validateResource({ schema, settings: {} }, config), secrets.register(schema, config));
   };
   const close: EphemeralResourceProvider["close"] = async (handle) => {
     const release = releases.get(handle);

@@ -4,8 +4,11 @@
  */
 
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import { getFileAfter } from "../../resources/framework/text/file-diffs.ts";
+import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
 import type { TextFile } from "../../resources/framework/text/text-file.ts";
 import { kinds } from "../../resources/index.ts";
 import { type FileDiff, hideFileDiff } from "../../revision/file-diff.ts";
@@ -61,10 +64,17 @@ export function diffEditsInSequence<C extends Change & Verdict>(
   for (const { change, isRemoval, kind, object, file, current, getOperations } of edits) {
     if (!diffs.has(change)) continue;
     const facts = edited.get(file) ?? current;
-    const own = kind.diffFiles!(facts, object, (known) => {
-      const operations = getOperations(known, facts);
-      edited.set(file, getFileAfter(kind.fileEdit!.getPath(object), facts, operations));
-      return operations;
+    const own = diffStepFiles(kind, {
+      facts,
+      object,
+      getOperations: (known) => {
+        const operations = getOperations(known, facts);
+        edited.set(
+          file,
+          getFileAfter(kind.occupies.editedFile!(toObjectRequest(kind, object)), facts, operations),
+        );
+        return operations;
+      },
     });
     for (const diff of own) {
       // Only the diff that creates a file reflects the mode that the file gets.
@@ -113,7 +123,12 @@ function toRemoval<C extends Change & Verdict>(change: C): readonly Edit<C>[] {
         secret_intact: edit.object.secret_intact ?? null,
       },
       getOperations: (known, facts) =>
-        kind.remove(known, { state: "present", facts }, data.holderMade, undefined, data.parents),
+        buildDeleteOperations(kind, {
+          prior: known,
+          found: { state: "present", facts },
+          createdContainer: data.holderMade,
+          createdParents: data.parents,
+        }),
     };
   });
 }
@@ -129,7 +144,11 @@ function toWrite<C extends Change & Verdict>(change: C): readonly Edit<C>[] {
     getOperations(known, facts) {
       const found = { state: "present", facts } as const;
       const desired = isNew ? getSettingsForCreate(edit.kind, after, known, found) : known;
-      return edit.kind.operate(desired, found, hasPrior ? plainObject(before) : undefined);
+      return buildApplyOperations(edit.kind, {
+        object: desired,
+        found,
+        prior: hasPrior ? plainObject(before) : undefined,
+      });
     },
   }));
 }
@@ -137,10 +156,11 @@ function toWrite<C extends Change & Verdict>(change: C): readonly Edit<C>[] {
 /** Finds the file that a stored or planned object edits. The list is empty if the plan has not read that file. */
 function locateEdit<C extends Change & Verdict>(change: C, value: Value) {
   const kind = kinds.get(change.type);
-  if (kind?.role !== "step" || kind.fileEdit === undefined || kind.diffFiles === undefined) return [];
+  if (kind?.role !== "step" || kind.occupies.editedFile === undefined || kind.plan?.editedFiles === undefined)
+    return [];
   if (isNull(value) || wasSkipped(getFields(value))) return [];
   const object = plainObject(value);
-  const path = kind.fileEdit.getPath(object);
+  const path = kind.occupies.editedFile!(toObjectRequest(kind, object));
   const current = change.currentFiles![path];
   const { host } = getFootprint(change.type, value, undefined);
   if (current === undefined || host === undefined) return [];

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Claim, ClaimKey } from "../../resources/framework/claim.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Reach } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -71,18 +72,26 @@ export function getFootprint(
   const fields = getFields(object);
   const host = kind && getHostIdentity(fields?.get("ssh"));
   const unlimited = { host, reach: undefined, paths: [], inputs: [], accounts: [], claims: [] };
-  if (kind?.role !== "step" || kind.reach === undefined || host === undefined) return unlimited;
+  if (kind?.role !== "step" || kind.occupies.reach === undefined || host === undefined) return unlimited;
   const hasUnknownPath = [...fields!].some(
     ([name, value]) => isUnknown(value) && (name === "id" || kind.schema.attributes[name]?.occupies),
   );
   if (hasUnknownPath) return unlimited;
-  if (kind.reach === "containers")
-    return { ...unlimited, reach: kind.reach, objects: kind.claims?.(plainObject(object), realNames) ?? [] };
-  if (kind.reach === "software" || kind.reach === "configuration" || kind.reach === "repositories")
+  if (kind.occupies.reach === "containers")
+    return {
+      ...unlimited,
+      reach: kind.occupies.reach,
+      objects: kind.occupies.claims?.({ ...toObjectRequest(kind, plainObject(object)), realNames }) ?? [],
+    };
+  if (
+    kind.occupies.reach === "software" ||
+    kind.occupies.reach === "configuration" ||
+    kind.occupies.reach === "repositories"
+  )
     return {
       ...unlimited,
       software: getSoftwareFootprint(kind, String(fields!.get("id")!.data), involved),
-      offersPackages: kind.reach === "repositories" && fields!.get("enabled")?.data !== false,
+      offersPackages: kind.occupies.reach === "repositories" && fields!.get("enabled")?.data !== false,
     };
   const claims = getPathClaims({
     type: { name: type, schema: kind.schema },
@@ -93,7 +102,7 @@ export function getFootprint(
   const mentioned = [...fields!].flatMap(([name, { data }]) =>
     name !== "id" && typeof data === "string" ? (/^(?:file:\/\/)?(\/.*)$/.exec(data)?.[1] ?? []) : [],
   );
-  const accounts = kind.reach === "accounts" ? [String(fields!.get("id")!.data)] : [];
+  const accounts = kind.occupies.reach === "accounts" ? [String(fields!.get("id")!.data)] : [];
   const paths = [
     ...claims.map(({ path }) => path),
     ...Object.values(realNames ?? {}),
@@ -101,11 +110,14 @@ export function getFootprint(
   ];
   return {
     host,
-    reach: kind.reach,
+    reach: kind.occupies.reach,
     claims,
     paths: normalizePaths(paths),
     inputs: normalizePaths(mentioned),
-    accounts: kind.reach === "accounts" ? (kind.provides?.(plainObject(object)) ?? []) : [],
+    accounts:
+      kind.occupies.reach === "accounts"
+        ? (kind.occupies.provides?.(toObjectRequest(kind, plainObject(object))) ?? [])
+        : [],
   };
 }
 

@@ -10,6 +10,7 @@ import type { Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { Claim, ClaimKey, SharedParts } from "../../resources/framework/claim.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { toPlanRequest } from "../../resources/framework/hook-requests.ts";
 import type { PlanContext, Requirement } from "../../resources/framework/kind.ts";
 import type { Operation, Refusal } from "../../resources/framework/operation.ts";
 import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
@@ -176,7 +177,10 @@ export const deferErrorsIfUsed = (
   object: PlainObject,
   found: ReadResult<unknown>,
 ): readonly DeferredError[] =>
-  (found.state === "present" ? (kind.checkIfUsed?.(found.facts, object) ?? []) : []).map((error) => ({
+  (found.state === "present"
+    ? (kind.plan?.checkIfUsed?.({ ...toPlanRequest(kind, object), facts: found.facts }) ?? [])
+    : []
+  ).map((error) => ({
     error,
     cause: { type: "unknown" },
     ifUsed: true,

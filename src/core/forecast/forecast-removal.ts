@@ -1,6 +1,7 @@
 /** @module Runs the removal logic of a step on the facts that the plan has read, without performing any operation. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import type { Value } from "../../values/value.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -28,11 +29,16 @@ export async function forecastRemoval(
   prior: Value,
   data: PrivateData,
 ): Promise<RemovalForecast | undefined> {
-  if (kind.forecastsRemoval !== true) return undefined;
+  if (kind.removal?.forecast !== true) return undefined;
   const found = await context.facts.read(session, kind, plainObject(prior), "plan_removal");
   if (found.state !== "present") return undefined;
   const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
-  const operations = kind.remove(applied, found, data.holderMade, undefined, data.parents);
+  const operations = buildDeleteOperations(kind, {
+    prior: applied,
+    found,
+    createdContainer: data.holderMade,
+    createdParents: data.parents,
+  });
   return {
     needsNoOperation: operations.length === 0,
     removalErrors: operations.filter((one) => one.do === "refuse").map(toError),

@@ -1,5 +1,6 @@
 /** @module Describes which packages a step changes or depends on. Snaps and Flatpak applications count as packages. */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 
@@ -28,12 +29,13 @@ export const packageDatabases = [
 
 /** Returns the packages, other than its own, that a planned change involves, or undefined if they are not known. */
 export function forecastInvolvedPackages(
-  { reach, involves }: AnyStepImplementation,
+  kind: AnyStepImplementation,
   object: PlainObject,
   found: ReadResult<unknown>,
 ): readonly string[] | undefined {
+  const { reach, involves } = kind.occupies;
   if (reach !== "software" || found.state !== "present") return undefined;
-  return involves === undefined ? [] : involves(object, found.facts);
+  return involves === undefined ? [] : involves(toReadRequest(kind, object, found.facts));
 }
 
 /**
@@ -42,7 +44,7 @@ export function forecastInvolvedPackages(
  * @param involved the result of {@link forecastInvolvedPackages}
  */
 export function getSoftwareFootprint(
-  { type, reach }: AnyStepImplementation,
+  { type, occupies: { reach } }: AnyStepImplementation,
   id: string,
   involved: readonly string[] | undefined,
 ): SoftwareFootprint | undefined {

@@ -3,10 +3,12 @@ import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Kind, SideEffects } from "../../resources/framework/kind.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { downgradePersistentErrors, markPersistent } from "../../resources/framework/setting-diagnostics.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import { needsSshdRestart } from "../../resources/index.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -73,7 +75,12 @@ export async function checkGuardedPlan(
   ) {
     const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
     const operate: Proposal["operate"] = (found) =>
-      kind.remove(applied, found, data.holderMade, undefined, data.parents);
+      buildDeleteOperations(kind, {
+        prior: applied,
+        found,
+        createdContainer: data.holderMade,
+        createdParents: data.parents,
+      });
     checks.push(check(request.login ?? getSshBlock(prior), { object: stored, operate }));
   }
   // A replacement is planned a second time as a create, so its new object is checked then.
@@ -87,7 +94,11 @@ export async function checkGuardedPlan(
     const operate: Proposal["operate"] = (found) => {
       if (!isWhollyKnown(config)) return undefined;
       const known = withoutUnknowns(object);
-      return kind.operate(stored ? known : getSettingsForCreate(kind, planned, known, found), found, before);
+      return buildApplyOperations(kind, {
+        object: stored ? known : getSettingsForCreate(kind, planned, known, found),
+        found,
+        prior: before,
+      });
     };
     if (!(object.id instanceof Unknown)) checks.push(check(getSshBlock(planned), { object, operate }));
   }
@@ -102,9 +113,7 @@ export async function checkGuardedPlan(
 interface Proposal {
   readonly object: PlainObject;
   /** Returns the operations that the apply would run now, or undefined if they depend on unknown values. */
-  readonly operate: (
-    found: Parameters<AnyStepImplementation["operate"]>[1],
-  ) => readonly Operation[] | undefined;
+  readonly operate: (found: ReadResult<unknown>) => readonly Operation[] | undefined;
 }
 
 type ProposalInRun = Proposal & { readonly isQuiet: boolean; readonly mayFollow: boolean };

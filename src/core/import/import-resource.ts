@@ -3,7 +3,10 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findCircuitLogin, sshBlock } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import { withoutUndefined } from "../../resources/framework/hook-requests.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { toAdoptedRevision } from "../../revision/adopted-revision.ts";
 import { generateRevision } from "../../revision/revision.ts";
 import { isEntries } from "../../values/compact-entries.ts";
@@ -58,7 +61,7 @@ async function importOne(
 ): Promise<ImportedInstance> {
   if (isCheckoutUntrusted()) throw untrustedFailure("An import could reveal any file or object on the host");
   const kind = context.kinds.get(type)!;
-  if (kind.role === "action" || kind.imported === undefined) {
+  if (kind.role === "action" || kind.import === undefined) {
     throw importFailure(
       "import-not-supported",
       "Resource type does not support import",
@@ -67,7 +70,7 @@ async function importOne(
   }
   const form = describeIdFormat(kind);
   const { identity, ssh } = resolveImportTarget(context, id, login, form);
-  const settings = kind.imported(identity);
+  const settings = withoutUndefined(kind.import.parse({ id: identity }));
   const { schema } = kind;
   checkSettings(schema, settings, id, form);
   const unset = Object.fromEntries(Object.keys(schema.attributes).map((name) => [name, null]));
@@ -79,23 +82,23 @@ async function importOne(
     throw importFailure(
       "host-read-failed",
       "Failed to read from the host",
-      `${kind.id.of(object)} ${found.why}. ${form}`,
+      `${formatId(kind, object)} ${found.why}. ${form}`,
     );
   const exists =
     found.state === "present" &&
     belongsToInstance(kind, found.facts, object) &&
-    (kind.isPresent?.(found.facts) ?? true);
+    (kind.read.isPresent?.({ facts: found.facts }) ?? true);
   if (!exists)
     throw importFailure(
       "import-object-not-found",
       "Cannot import non-existent object",
-      `The ${kind.name} ${kind.id.of(object)} does not exist on the host. ${form}`,
+      `The ${kind.name} ${formatId(kind, object)} does not exist on the host. ${form}`,
     );
-  const observed = kind.observe(found.facts, object);
+  const observed = observeObject(kind, object, found.facts);
   const secrets = await hashImportedSecrets(context.hashes, kind, observed, found.facts);
   // An import does not change the host, so `-adopt` may record the handlers of the step (rule C18).
   const revision = toAdoptedRevision(generateRevision());
-  const state = { ...observed, id: kind.id.of(observed), revision };
+  const state = { ...observed, id: formatId(kind, observed), revision };
   return {
     type,
     state: withSsh(withoutWriteOnly(schema, fromPlain(state, schemaType(schema))), ssh),
@@ -107,17 +110,14 @@ async function importOne(
  * Returns a sentence that describes the import ID format of a resource type. Error messages include it because the `id`
  * in the state is not always a valid import ID.
  */
-function describeIdFormat(kind: Pick<StepKind<unknown>, "name" | "id" | "importForm">): string {
+function describeIdFormat(kind: StepKind): string {
   return `For ${kind.name}, the part of the import ID after the host is ${describeImportIdentity(kind)}.`;
 }
 
 /** Describes the part of a resource type's import ID that follows the host, such as `NAME or USER/NAME`. */
-export const describeImportIdentity = ({
-  id,
-  importForm,
-}: Pick<StepKind<unknown>, "id" | "importForm">): string =>
-  importForm ??
-  id.from[0]?.toUpperCase() ??
+export const describeImportIdentity = (kind: StepKind): string =>
+  kind.import?.format ??
+  kind.occupies.id.from[0]?.toUpperCase() ??
   "an arbitrary name, because each host has only one object of this type";
 
 /**

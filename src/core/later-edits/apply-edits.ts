@@ -3,12 +3,14 @@
  * later steps then find their edits in place, whether or not the plan changes them and whichever engine runs it.
  */
 import { getHostIdentity } from "../../host/login/index.ts";
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import {
   findOutdatedFiles,
   isSameEdit,
   type LaterEdit,
   parseLaterEdits,
 } from "../../resources/framework/later-edits.ts";
+import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { type ConvergeResult, outdatedAdoptionError, type StepApplyContext } from "../apply/converge.ts";
 import { beginWriting } from "../apply/preflight-check.ts";
@@ -41,7 +43,7 @@ export async function applyLaterEdits(
     const delivered =
       name === undefined
         ? undefined
-        : kind.delivery.getDesiredHash({ settings: desired, facts: result.facts, name });
+        : kind.delivery.getDesiredHash({ settings: withDefaults(kind, desired), facts: result.facts, name });
     const proven = old?.get(path)?.edited === undefined ? [] : parseLaterEdits(before);
     if (delivered !== undefined)
       outcomes.push({ path, delivered, isComplete: await applyEdits(work, edits, proven) });
@@ -110,7 +112,7 @@ async function applyEdit(work: StepApplyContext, edit: LaterEdit): Promise<void>
   if (step === undefined) return;
   const { kind, object, amends } = step;
   const found = await context.facts.read(session, kind, object, "act");
-  const operations = kind.operate(object, found);
+  const operations = buildApplyOperations(kind, { object, found });
   if (operations.length === 0) return;
   if (work.request.decision?.adoption?.outcome === "required")
     throw new InstanceFailure(outdatedAdoptionError(kind, object));

@@ -6,8 +6,10 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { findOutdatedFiles, type LaterEdit, parseLaterEdits } from "../../resources/framework/later-edits.ts";
+import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -108,7 +110,7 @@ async function areInPlace(
     edits
       .flatMap((edit) => toEditStep(kinds, edit) ?? [])
       .map(async ({ kind, object }) =>
-        kind.operate(object, await facts.read(session, kind, object, purpose)),
+        buildApplyOperations(kind, { object, found: await facts.read(session, kind, object, purpose) }),
       ),
   );
   return operations.flat().length === 0;
@@ -133,7 +135,8 @@ export function concealInFacts<F>(
     ];
     if (name === undefined || actual === undefined) continue;
     const isEdited =
-      actual === record?.edited && actual !== getDesiredHash({ settings, facts: found.facts, name });
+      actual === record?.edited &&
+      actual !== getDesiredHash({ settings: withDefaults(kind, settings), facts: found.facts, name });
     const status = !isEdited ? undefined : outdated.includes(path) ? "outdated" : "current";
     facts = withHash({ facts, name, status, sha256: status === "current" ? record!.delivered : actual });
   }
@@ -154,7 +157,11 @@ async function withPredictedRecords(
   for (const [path, edits] of groupBy(parseLaterEdits(after), (edit) => edit.path)) {
     const [name, edited] = [getName(settings, path), getHostHash(kind, settings, found, path)];
     if (all.has(path) || name === undefined || edited === undefined) continue;
-    const delivered = kind.delivery!.getDesiredHash({ settings, facts: found.facts, name });
+    const delivered = kind.delivery!.getDesiredHash({
+      settings: withDefaults(kind, settings),
+      facts: found.facts,
+      name,
+    });
     if (delivered === undefined || delivered === edited) continue;
     const content = await loadDeliveredContent(kind, settings, found, { path, sha256: delivered });
     if (content && predictEditedHash(kinds, content, edits) === edited) all.set(path, { delivered, edited });
@@ -179,7 +186,8 @@ export function withholdSecretEdits<F>(
   const { getHash, getDesiredHash, withHash } = kind.delivery!;
   const file = { facts: found.facts, name: "" };
   const actual = getHash(file);
-  if (actual === undefined || actual === getDesiredHash({ ...file, settings })) return found;
+  if (actual === undefined || actual === getDesiredHash({ ...file, settings: withDefaults(kind, settings) }))
+    return found;
   // The cast is safe because the hook returns facts of the same kind.
   return { ...found, facts: withHash({ ...file, sha256: withheldHash, status: undefined }) as F };
 }

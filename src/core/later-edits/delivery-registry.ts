@@ -2,6 +2,7 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 
@@ -24,7 +25,7 @@ interface LaterStep {
   readonly desired: PlainObject;
 }
 
-const getStepKey = ({ kind, desired }: LaterStep): string => `${kind.type} ${kind.id.of(desired)}`;
+const getStepKey = ({ kind, desired }: LaterStep): string => `${kind.type} ${formatId(kind, desired)}`;
 
 /** The deliveries of one run. */
 export class DeliveryRegistry {

@@ -1,4 +1,6 @@
 /** @module Converts an element of `later_edits` back into the kind and the settings of the step that it stands for. */
+
+import { formatId } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { LaterEdit } from "../../resources/framework/later-edits.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
@@ -29,7 +31,7 @@ export function toEditStep(kinds: ReadonlyMap<string, Kind>, edit: LaterEdit): E
     if (value === undefined || (value === null && attribute.required)) return undefined;
     object[name] = value;
   }
-  return { kind, amends, object: { ...object, id: kind.id.of(object) } };
+  return { kind, amends, object: { ...object, id: formatId(kind, object) } };
 }
 
 /** Converts a value to the type of its setting, as the engine does. Returns undefined if that is not possible. */

@@ -8,6 +8,8 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { hasUnknown } from "../../resources/framework/known-setting-values.ts";
 import type { LaterEdit } from "../../resources/framework/later-edits.ts";
+import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
+import { applyEdit } from "../../resources/framework/text/file-edit.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -33,9 +35,9 @@ export async function loadDeliveredContent(
   const isOpen = (name: string) => hasUnknown(settings[name]!) && !kind.schema.attributes[name]?.computed;
   if (Object.keys(settings).some(isOpen)) return undefined;
   const known = Object.entries(settings).map(([name, value]) => [name, hasUnknown(value) ? null : value]);
-  const put = kind
-    .operate(Object.fromEntries(known), found)
-    .find((operation) => operation.do === "put" && removeExtraSlashes(operation.path) === path);
+  const put = buildApplyOperations(kind, { object: Object.fromEntries(known), found }).find(
+    (operation) => operation.do === "put" && removeExtraSlashes(operation.path) === path,
+  );
   if (put?.do !== "put") return undefined;
   // The step itself reports a file that cannot be read.
   const content = Buffer.isBuffer(put.content)
@@ -57,7 +59,7 @@ export function predictEditedHash(
     .map((edit) => toEditStep(kinds, edit))
     .filter((step) => (step?.amends ?? "content") === "content");
   const apply = (content: Buffer | undefined, step: (typeof steps)[number]) =>
-    content && step?.kind.fileEdit?.apply(step.object, content);
+    content && step?.kind.occupies.editedFile && applyEdit(step.kind, step.object, content);
   const edited = steps.reduce(apply, delivered);
   return edited && steps.every((step) => apply(edited, step)?.equals(edited)) ? hash(edited) : undefined;
 }

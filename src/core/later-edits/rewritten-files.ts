@@ -5,6 +5,7 @@
  */
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
+import { applyEdit } from "../../resources/framework/text/file-edit.ts";
 import type { TextFile } from "../../resources/framework/text/text-file.ts";
 import type { Value } from "../../values/value.ts";
 import { lockKey } from "../apply/apply-lock.ts";
@@ -18,13 +19,13 @@ export const rewritesText = (type: string): boolean => type === "conn3x_replace"
 
 /** Returns the key of the file that an enabled step edits, and a function that applies the edit. */
 function locateEdit(context: ProviderContext, kind: Kind, planned: Value, config = planned) {
-  if (kind.role !== "step" || kind.fileEdit === undefined) return undefined;
+  if (kind.role !== "step" || kind.occupies.editedFile === undefined) return undefined;
   const [session, object] = [
     findSession(context, getSshBlock(planned)),
     withWriteOnly(kind.schema, plainObject(planned), config),
   ];
   const file = session && typeof object.path === "string" && lockKey(context, session, kind, object);
-  return file ? { file, apply: (content: Buffer) => kind.fileEdit!.apply(object, content) } : undefined;
+  return file ? { file, apply: (content: Buffer) => applyEdit(kind, object, content) } : undefined;
 }
 
 /**

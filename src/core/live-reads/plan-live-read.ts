@@ -4,8 +4,10 @@ import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { toPlanRequest } from "../../resources/framework/hook-requests.ts";
 import type { LiveReadKind } from "../../resources/framework/kind.ts";
 import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
+import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { upToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -109,7 +111,7 @@ async function readHost(
     const found = await context.facts.read(session, kind, settings, "plan_check");
     if (found.state !== "present")
       return { diagnostics: await explainFailure(context, session, kind, settings, found) };
-    const observed = kind.observe(found.facts, settings);
+    const observed = observeObject(kind, settings, found.facts);
     const results = Object.fromEntries(kind.liveRead.results.map((name) => [name, observed[name]!]));
     const object = withPlain(kind.schema, planned, { ...plainObject(planned), ...results, outdated: false });
     return { object, diagnostics: [] };
@@ -130,7 +132,8 @@ async function explainFailure(
   settings: PlainObject,
   found: Exclude<ReadResult<unknown>, { readonly state: "present" }>,
 ): Promise<readonly Diagnostic[]> {
-  for (const need of kind.needs?.(settings, noLocalFiles) ?? []) {
+  for (const need of kind.plan?.needs?.({ ...toPlanRequest(kind, settings), localFiles: noLocalFiles }) ??
+    []) {
     const unmet = reportUnmetRequirement(
       need,
       await readNeed(context, session, need),

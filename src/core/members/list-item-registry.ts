@@ -1,6 +1,6 @@
 /**
  * @module Tracks the individual items of list resources, such as the keys of an `authorized_key` step. It records
- * which instances declare each item, and which items Conn3x added. See `StepKind.members`.
+ * which instances declare each item, and which items Conn3x added. See `occupies.members`.
  */
 
 /**

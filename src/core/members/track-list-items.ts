@@ -1,7 +1,7 @@
 /**
  * @module Tracks the individual items of list resources, such as the keys of an `authorized_key` step. This lets an
  * item move between steps without being deleted, and lets a removal keep the items that existed before Conn3x. See
- * `StepKind.members`.
+ * `occupies.members`.
  *
  * Two instances with identical lists are treated as one object, and follow the ordinary adoption and removal rules.
  */
@@ -9,6 +9,12 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { listSharedNames, type SharedParts } from "../../resources/framework/claim.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import {
+  mergeValues,
+  toObjectRequest,
+  toReadRequest,
+  withDefaults,
+} from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { isSameSet, subtractStrings } from "../../resources/framework/string-sets.ts";
 import { kinds } from "../../resources/index.ts";
@@ -40,11 +46,12 @@ const getRegistry = ({ context, session, kind }: ListItemTrackingScope) =>
  * Returns the list items, such as SSH keys, that a step declares. The result is empty while those settings are
  * unknown.
  */
-function declaredMembers({ members, id }: AnyStepImplementation, object: Value): readonly string[] {
+function declaredMembers(kind: AnyStepImplementation, object: Value): readonly string[] {
+  const { members, id } = kind.occupies;
   const fields = getFields(object);
   if (members === undefined || fields === undefined || wasSkipped(fields)) return [];
   return id.from.every((name) => isWhollyKnown(fields.get(name)!))
-    ? members.declared(plainObject(object))
+    ? members.declared(toObjectRequest(kind, plainObject(object)))
     : [];
 }
 
@@ -75,7 +82,7 @@ const addedMembers = (members: readonly string[], { added, existedBefore }: Priv
  * declared list items, such as SSH keys.
  */
 export function recordRefresh(scope: ListItemTrackingScope): void {
-  if (scope.kind.members !== undefined) getRegistry(scope).hasWholePlan = true;
+  if (scope.kind.occupies.members !== undefined) getRegistry(scope).hasWholePlan = true;
 }
 
 /**
@@ -89,7 +96,7 @@ export function recordPlannedMembers(
   planned: Value,
   data: PrivateData,
 ): void {
-  if (kind.role === "action" || kind.members === undefined) return;
+  if (kind.role === "action" || kind.occupies.members === undefined) return;
   const session = findSession(
     context,
     isNull(planned) ? (login ?? getSshBlock(prior)) : getSshBlock(planned),
@@ -116,11 +123,10 @@ export function withoutSharedMembers(
   shared: SharedParts | undefined,
 ): PlainObject {
   const kept = listSharedNames(shared, "item");
-  return (
-    scope.kind.members?.filter(
-      prior,
-      (member) => !kept.includes(member) && !isShared(scope, prior, member),
-    ) ?? prior
+  return filterMembers(
+    scope.kind,
+    prior,
+    (member) => !kept.includes(member) && !isShared(scope, prior, member),
   );
 }
 
@@ -133,10 +139,13 @@ export function withDeclaredMembers(
   prior: PlainObject,
   found: ReadResult<unknown>,
 ): ReadResult<unknown> {
-  const withDeclared = scope.kind.members?.withDeclared;
+  const withDeclared = scope.kind.occupies.members?.withDeclared;
   if (withDeclared === undefined || found.state !== "present") return found;
   const isDeclared = (member: string) => isShared(scope, prior, member);
-  return { ...found, facts: withDeclared(found.facts, isDeclared, prior) };
+  return {
+    ...found,
+    facts: withDeclared({ facts: found.facts, isDeclared, prior: withDefaults(scope.kind, prior) }),
+  };
 }
 
 /**
@@ -149,21 +158,21 @@ export function withRemovableMembers(
   data: PrivateData,
   shared?: SharedParts,
 ): PlainObject {
-  const { members } = scope.kind;
+  const { members } = scope.kind.occupies;
   if (members === undefined) return prior;
-  const declared = members.declared(prior);
+  const declared = members.declared(toObjectRequest(scope.kind, prior));
   const owned = prior.on_remove === "delete" ? declared : addedMembers(declared, data);
   const candidates = subtractStrings(owned, listSharedNames(shared, "item"));
   const isUnshared = (member: string) =>
     getRegistry(scope)
       .otherLists(String(prior.revision), member)
       .every((list) => isSameSet(list, declared));
-  return members.filter(prior, (member) => candidates.includes(member) && isUnshared(member));
+  return filterMembers(scope.kind, prior, (member) => candidates.includes(member) && isUnshared(member));
 }
 
 /** Stops tracking the list items, such as SSH keys, of a destroyed resource instance. */
 export function recordRemovedMembers(scope: ListItemTrackingScope, prior: PlainObject): void {
-  if (scope.kind.members !== undefined) getRegistry(scope).declare(String(prior.revision), []);
+  if (scope.kind.occupies.members !== undefined) getRegistry(scope).declare(String(prior.revision), []);
 }
 
 /**
@@ -180,14 +189,17 @@ export function recordAppliedMembers(
   data: PrivateData,
 ): PrivateData {
   const { kind } = scope;
-  if (kind.members === undefined) return data;
+  if (kind.occupies.members === undefined) return data;
   const [registry, object, members] = [getRegistry(scope), plainObject(state), declaredMembers(kind, state)];
   registry.declare(ownerName(prior, members), []);
   registry.declare(String(object.revision), members);
   const former = declaredMembers(kind, prior);
   const inherited = isNull(prior) ? inheritedPrivate && decodePrivate(kind.schema, inheritedPrivate) : data;
   const recorded = inherited === undefined ? [] : addedMembers(isNull(prior) ? members : former, inherited);
-  const existing = before.state === "present" ? kind.members.existing(before.facts, object) : [];
+  const existing =
+    before.state === "present"
+      ? kind.occupies.members.existing(toReadRequest(kind, object, before.facts))
+      : [];
   // An item that already exists may still have been added by Conn3x, either in an interrupted create or for an instance
   // that this process has not seen yet.
   const isOriginUnknown = (member: string) =>
@@ -220,27 +232,39 @@ export function recordAppliedMembers(
  * @param before the facts that were read before the update
  */
 export function recordAttemptedMembers(
-  { members, schema }: AnyStepImplementation,
+  kind: AnyStepImplementation,
   { prior, desired }: { readonly prior: Value; readonly desired: PlainObject },
   before: ReadResult<unknown>,
   data: PrivateData,
 ): PrivateData {
+  const { members } = kind.occupies;
   if (members?.append === undefined) return data;
   const applied = plainObject(lastApplied(prior, data));
-  const former = members.declared(applied);
-  const existing = before.state === "present" ? members.existing(before.facts, desired) : [];
-  const attempted = subtractStrings(members.declared(desired), [...former, ...existing]);
+  const former = members.declared(toObjectRequest(kind, applied));
+  const existing =
+    before.state === "present" ? members.existing(toReadRequest(kind, desired, before.facts)) : [];
+  const attempted = subtractStrings(members.declared(toObjectRequest(kind, desired)), [
+    ...former,
+    ...existing,
+  ]);
   if (attempted.length === 0) return data;
-  const extended = members.append(
+  const added = filterMembers(kind, desired, (member) => attempted.includes(member));
+  const extended = mergeValues(
+    kind,
     applied,
-    members.filter(desired, (member) => attempted.includes(member)),
+    members.append({ prior: withDefaults(kind, applied), added: withDefaults(kind, added) }),
   );
   const changed = Object.entries(extended)
     .filter(([name, value]) => value !== applied[name])
-    .map(([name, value]) => [name, fromPlain(value, schema.attributes[name]!.type)] as const);
+    .map(([name, value]) => [name, fromPlain(value, kind.schema.attributes[name]!.type)] as const);
   return {
     ...data,
     applied: new Map([...data.applied, ...changed]),
     added: [...addedMembers(former, data), ...attempted],
   };
+}
+
+function filterMembers(kind: AnyStepImplementation, object: PlainObject, keeps: (member: string) => boolean) {
+  const values = kind.occupies.members?.filter({ prior: withDefaults(kind, object), keeps });
+  return values === undefined ? object : mergeValues(kind, object, values);
 }

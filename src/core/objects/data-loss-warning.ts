@@ -2,6 +2,8 @@
  * @module Builds the warning text for planned changes that delete data, such as dropping a database. The text comes
  * from the resource type's `dataLoss` declaration.
  */
+
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { unmarkDeep } from "../../values/marks.ts";
@@ -12,7 +14,7 @@ import { type PlannedObjectChange, removesObject } from "./object-removal.ts";
 /** Returns the `dataLoss` declaration of a resource type, if it has one. */
 export function getDataLossDeclaration(type: string) {
   const kind = kinds.get(type);
-  return kind?.role === "step" ? kind.dataLoss : undefined;
+  return kind?.role === "step" ? kind.removal?.dataLoss : undefined;
 }
 
 /**
@@ -23,7 +25,10 @@ export function removalDeletesData(type: string, stored: Value): boolean {
   const declaration = getDataLossDeclaration(type);
   if (declaration === undefined) return false;
   const prior = plainObject(unmarkDeep(stored).value);
-  return prior.on_remove === "delete" && (declaration.onRemoval?.(prior) ?? true);
+  return (
+    prior.on_remove === "delete" &&
+    (declaration.onDelete?.({ prior: withDefaults(kinds.get(type)!, prior) }) ?? true)
+  );
 }
 
 /** Returns a clause such as "all data in the database is deleted", or undefined if the change deletes no data. */

@@ -51,7 +51,10 @@ const mayRunBetween = (step: PlannedInstance, first: PathRequirement, last: Path
 function mayWriteAnyFile({ type, planned, decision }: PlannedInstance): boolean {
   const kind = kinds.get(type.name);
   return (
-    kind?.role === "step" && kind.reach === undefined && decision?.action !== "none" && !isSkipped(planned)
+    kind?.role === "step" &&
+    kind.occupies.reach === undefined &&
+    decision?.action !== "none" &&
+    !isSkipped(planned)
   );
 }
 

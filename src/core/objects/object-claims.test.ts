@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { formatId, getIdHooks } from "../../resources/framework/instance-id.ts";
 import { kinds } from "../../resources/index.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
@@ -7,10 +8,10 @@ import { findRetentions, type ManagedObject } from "./object-claims.ts";
 
 /** Creates a managed object. `server` is the identity of the database server, if the host was read for this object. */
 function managed(kind: string, address: string, settings: PlainObject, server?: string): ManagedObject {
-  const { schema, type, id: identifier } = kinds.get(`conn3x_${kind}`)!;
+  const { schema, type } = kinds.get(`conn3x_${kind}`)!;
   const name = "name" in schema.attributes && { name: "shop" };
   const object = { ssh: { address: "10.0.0.1" }, ...name, on_remove: "delete", ...settings };
-  const id = identifier!.of(object);
+  const id = formatId(kinds.get(type)!, object);
   const planned = fromPlain({ ...object, id }, schemaType(schema));
   return { type: { name: type, schema }, address, planned, ...(server && { realNames: { [id]: server } }) };
 }
@@ -69,7 +70,7 @@ test.each([
   "decides whether to keep an ACL entry for the name of user 1001 if a step declares %s: %s",
   (other, isKept) => {
     const read = (address: string, entry: string, numeric: string): ManagedObject => {
-      const [path, identifier] = ["/srv/f", kinds.get("conn3x_acl")!.id];
+      const [path, identifier] = ["/srv/f", { settings: {}, id: getIdHooks(kinds.get("conn3x_acl")!) }];
       const found = withHostIds(
         identifier,
         { id: `${path}:${entry}`, path },

@@ -6,6 +6,8 @@
  */
 
 import { getHostIdentity } from "../../host/login/index.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import { formatId, getIdHooks } from "../../resources/framework/instance-id.ts";
 import { kinds } from "../../resources/index.ts";
 import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields, isEquivalentOnHost } from "../../revision/proposed-new-state.ts";
@@ -140,10 +142,11 @@ function findPresumedHolder(
   declared: readonly ManagedObject[],
 ): ManagedObject | undefined {
   const { name } = removed.type;
-  const presumed = kinds.get(name)?.id?.presumed;
+  const kind = kinds.get(name);
+  const presumed = kind && getIdHooks(kind).presumed;
   if (presumed === undefined || !removalDeletesData(name, removed.planned)) return undefined;
   const presumedKeys = (object: ManagedObject) =>
-    identityKeys(withId(object, presumed(plainObject(object.planned))));
+    identityKeys(withId(object, presumed(toObjectRequest(kind!, plainObject(object.planned)))));
   const keys = new Set(presumedKeys(removed));
   return declared.find(
     (one) =>
@@ -229,9 +232,10 @@ function identityKeys(object: ManagedObject): readonly string[] {
 }
 
 function equivalentIdentities(object: ManagedObject): readonly string[] {
-  const equivalent = kinds.get(object.type.name)?.id?.equivalent;
+  const kind = kinds.get(object.type.name);
+  const equivalent = kind && getIdHooks(kind).equivalent;
   if (equivalent === undefined || typeof getFields(object.planned)?.get("id")?.data !== "string") return [];
-  const id = equivalent(plainObject(object.planned));
+  const id = equivalent(toObjectRequest(kind!, plainObject(object.planned)));
   return id === undefined ? [] : possibleIdentities(withId(object, id));
 }
 
@@ -291,9 +295,9 @@ function writesOtherFiles(a: ManagedObject, b: ManagedObject): boolean {
  * Returns the configuration with its `id` filled in. Returns undefined if the ID is not known yet or `when` is false.
  */
 export function configuredWithId(type: string, config: Value): Value | undefined {
-  const id = kinds.get(type)?.id;
+  const kind = kinds.get(type);
   const fields = getFields(config)!;
-  if (id === undefined || isSkippedByCondition(fields) === true) return undefined;
-  if (!id.from.every((name) => isWhollyKnown(fields.get(name)!))) return undefined;
-  return setPath(config, at("id"), () => stringValue(id.of(plainObject(config))));
+  if (kind === undefined || isSkippedByCondition(fields) === true) return undefined;
+  if (!getIdHooks(kind).from.every((name) => isWhollyKnown(fields.get(name)!))) return undefined;
+  return setPath(config, at("id"), () => stringValue(formatId(kind, plainObject(config))));
 }

@@ -4,6 +4,7 @@
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { InstanceFailure } from "../provider-context.ts";
@@ -31,13 +32,13 @@ export function assertAdoptable(
   const exists =
     found.state === "present" &&
     belongsToInstance(kind, found.facts, desired) &&
-    (kind.isPresent?.(found.facts) ?? true);
+    (kind.read.isPresent?.({ facts: found.facts }) ?? true);
   if (exists) return;
   throw new InstanceFailure(
     errorDiagnostic(
       "adoption-object-not-found",
       "Missing object to adopt",
-      `Conn3x planned to adopt the existing ${kind.name} ${kind.id.of(desired)}, but it no longer exists on the host. It was removed after the plan was created, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, the new plan will create it.`,
+      `Conn3x planned to adopt the existing ${kind.name} ${formatId(kind, desired)}, but it no longer exists on the host. It was removed after the plan was created, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, the new plan will create it.`,
     ),
   );
 }

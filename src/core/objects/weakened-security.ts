@@ -1,5 +1,6 @@
 /** @module Describes how a planned removal makes its host less secure, from the kind's `removal.weakens` hook. */
 import { formatEndpoint, getEndpoint } from "../../host/login/index.ts";
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -16,9 +17,10 @@ export function describeWeakening(change: PlannedObjectChange): readonly string[
   const { type, decision } = change;
   if (decision.keeps !== undefined || decision.removesNothing || decision.action === "replace") return [];
   const kind = kinds.get(type);
-  if (kind?.role !== "step" || kind.weakens === undefined || removesObject(change) !== "yes") return [];
+  if (kind?.role !== "step" || kind.removal?.weakens === undefined || removesObject(change) !== "yes")
+    return [];
   const prior = plainObject(unmarkDeep(change.before).value);
-  return prior.state === "absent" ? [] : kind.weakens(prior);
+  return prior.state === "absent" ? [] : kind.removal.weakens({ prior: withDefaults(kind, prior) });
 }
 
 /** Returns the address of the host that a stored object is on, with its port if that is not 22, or "a host". */

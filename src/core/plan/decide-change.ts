@@ -1,12 +1,15 @@
 /** @module Collects the inputs from which `src/revision` decides on the action of one instance. */
 
 import { compareHostIds, hasEndpointChanged, hasUnknownIdentity } from "../../host/login/index.ts";
+import { listFlaggedSettings, withDefaults } from "../../resources/framework/hook-requests.ts";
+import { formatId, getIdHooks } from "../../resources/framework/instance-id.ts";
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import {
   decide,
   decideDelete,
   type InstancePlanInput,
+  type PlannableResourceType,
   type PlannedValuesAndAction,
 } from "../../revision/decide-instance-action.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
@@ -58,7 +61,11 @@ export function decideAtOnce(
 ): PlannedValuesAndAction | undefined {
   const fields = getFields(request.config)!;
   const isSet = (name: string): boolean => !isNull(fields.get(name)!);
-  if (kind.localTree !== undefined || kind.localFiles?.some(isSet)) return undefined;
+  if (
+    (kind.role === "step" && kind.plan?.localTree !== undefined) ||
+    listFlaggedSettings(kind, "localFile").some(isSet)
+  )
+    return undefined;
   if (data.secrets.size > 0 || writeOnlySettings(kind.schema).some(({ name }) => isSet(name)))
     return undefined;
   return decideWith(context, kind, toPlanInput(request, data, []), data, noLocalFiles, undefined);
@@ -73,9 +80,7 @@ function decideWith(
   tree: LocalTree | undefined,
 ): PlannedValuesAndAction {
   const schema = getPlanSchema(kind, input.prior, input.config, data);
-  const { type, role, changed } = kind;
-  const plan = (diff: ResourceDiff) => planWithId(kind, diff, local, tree);
-  const compute = () => decide({ type, role, schema, plan, ...(changed && { changed }) }, input);
+  const compute = () => decide({ ...toPlannable(kind, local, tree), schema }, input);
   return schema === kind.schema
     ? decideOnce(context.shared(kind).decisions, kind, { input, local, tree }, compute)
     : compute();
@@ -112,21 +117,40 @@ const mayBeElsewhere = (prior: Value, config: Value, { readAt }: PrivateData): b
   (hasEndpointChanged(getSshBlock(prior), getSshBlock(config), readAt) ||
     hasUnknownIdentity(getSshBlock(config)));
 
+/** Binds a kind's `plan.modify` and `plan.decide` to the local files of one instance. */
+export function toPlannable(
+  kind: Kind,
+  local: LocalFiles,
+  tree: LocalTree | undefined,
+): PlannableResourceType {
+  const { type, role, schema } = kind;
+  const decideAction = kind.plan?.decide;
+  return {
+    type,
+    role,
+    schema,
+    plan: (diff) => planWithId(kind, diff, local, tree),
+    ...(decideAction && {
+      changed: ({ old, new: planned, ...reasons }) =>
+        decideAction({
+          ...reasons,
+          lastApplied: withDefaults(kind, old),
+          planned: withDefaults(kind, planned),
+        }),
+    }),
+  };
+}
+
 /**
  * Plans the `id` attribute, then runs the resource type's own planning logic. The `id` is known as soon as the settings
  * that it is built from are known. If changes to one of those settings are ignored, the prior `id` is kept.
  */
-export function planWithId(
-  kind: Kind,
-  diff: ResourceDiff,
-  local: LocalFiles,
-  tree: LocalTree | undefined,
-): void {
-  const { from, of } = kind.id;
+function planWithId(kind: Kind, diff: ResourceDiff, local: LocalFiles, tree: LocalTree | undefined): void {
+  const { from } = getIdHooks(kind);
   const known = from.some((name) => diff.isIgnored(name)) ? diff.prior("id") : null;
   if (known !== null) diff.setNew("id", known);
   else if (!from.every((name) => diff.isKnown(name))) diff.setNewComputed("id");
-  else diff.setNew("id", of(Object.fromEntries(from.map((name) => [name, diff.get(name)]))));
+  else diff.setNew("id", formatId(kind, Object.fromEntries(from.map((name) => [name, diff.get(name)]))));
   planIntactFlags(kind.schema, diff);
-  kind.plan?.(diff, local, tree);
+  kind.plan?.modify?.({ diff, localFiles: local, localTree: tree });
 }

@@ -1,5 +1,6 @@
 /** @module States in the plan which content a removal keeps on the host or loses (G3 and G4). */
 import type { Session } from "../../host/ssh/index.ts";
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -24,16 +25,20 @@ export async function describeRemoval(
   { prior, priorPrivate }: Pick<PlanRequest, "prior" | "priorPrivate">,
   data: PrivateData,
 ): Promise<readonly string[]> {
-  if (kind.describeRemoval === undefined)
+  if (kind.removal?.describe === undefined)
     return losesModifiedText(kind, data) ? ["deletes a file that was modified on the host (data loss)"] : [];
   const { facts } = concealLaterEdits(context, kind, prior, prior, priorPrivate);
   const found = await facts.read(session, kind, plainObject(prior), "plan_removal");
   if (found.state !== "present") return [];
   const applied = plainObject(lastApplied(prior, data));
   const checked = await withIntactFlags(context.hashes, kind, applied, found.facts, data);
-  return kind.describeRemoval(checked, found.facts, data.holderMade === true);
+  return kind.removal.describe({
+    prior: withDefaults(kind, checked),
+    facts: found.facts,
+    createdContainer: data.holderMade === true,
+  });
 }
 
 /** Checks whether the refresh has found drift in the text of a file that the kind deletes without showing a diff. */
 const losesModifiedText = (kind: AnyStepImplementation, { applied }: PrivateData): boolean =>
-  kind.diffFiles === undefined && textAttributes.some((name) => applied.has(name));
+  kind.plan?.editedFiles === undefined && textAttributes.some((name) => applied.has(name));

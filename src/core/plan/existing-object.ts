@@ -2,6 +2,8 @@
 
 import { createHash } from "node:crypto";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
+import { buildApplyOperations, observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
@@ -34,19 +36,20 @@ export function describeExistingObject(
   if (found.state === "unreadable") return {};
   if (found.state === "absent" || !belongsToInstance(kind, found.facts, object))
     return { existedBefore: false };
-  if (!(kind.isPresent?.(found.facts) ?? true)) return { existedBefore: true };
+  if (!(kind.read.isPresent?.({ facts: found.facts }) ?? true)) return { existedBefore: true };
   // The object exists, but it cannot be compared with a configuration that contains unknown values.
   if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
   const known = withoutUnknowns(object);
   const ignored = isResumed ? new Set<string>() : findIgnoredOnAdoption(kind, planned, known, found);
   const desired = preserveIgnoredSettings(kind, known, found.facts, ignored);
-  const operations = kind.operate(desired, found);
+  const operations = buildApplyOperations(kind, { object: desired, found });
   if (operations.length === 0) return { existedBefore: true, found: "as_wanted" };
-  const removing = kind.removes && hashNames(kind.removes(object, found.facts));
+  const removing =
+    kind.occupies.displaces && hashNames(kind.occupies.displaces(toReadRequest(kind, object, found.facts)));
   return {
     existedBefore: true,
     found: "different",
-    existing: existingObject(kind, planned, kind.observe(found.facts, known), ignored),
+    existing: existingObject(kind, planned, observeObject(kind, known, found.facts), ignored),
     ...(removing === undefined ? {} : { removing }),
   };
 }

@@ -4,6 +4,7 @@
  * the earlier change is recorded before the later step is planned.
  */
 import { getHostIdentity } from "../../host/login/index.ts";
+import { toPlanRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
@@ -28,9 +29,10 @@ const changesHost = (planned: Value): boolean => isUnknown(getFields(planned)!.g
 export function mayInvalidate(earlierType: string, laterType: string): boolean {
   const [earlier, later] = [kinds.get(earlierType), kinds.get(laterType)];
   if (earlier?.role !== "step" || later?.role !== "step") return false;
-  if (rewritesText(earlierType) && later.fileEdit !== undefined) return true;
-  if (earlier.reach === "accounts") return later.reach === "paths" || later.otherPaths !== undefined;
-  if (earlierType === "conn3x_link") return later.reach === "paths";
+  if (rewritesText(earlierType) && later.occupies.editedFile !== undefined) return true;
+  if (earlier.occupies.reach === "accounts")
+    return later.occupies.reach === "paths" || later.occupies.otherPaths !== undefined;
+  if (earlierType === "conn3x_link") return later.occupies.reach === "paths";
   return laterType === "conn3x_link" && getPathOccupant(earlier.schema)?.fileType === "file";
 }
 
@@ -61,16 +63,22 @@ type Dependency = readonly [key: string, aspect: InvalidatedAspect];
 /** Returns the properties of a host on which the object of a step depends. */
 function listDependencies(kind: AnyStepImplementation, planned: Value): readonly Dependency[] {
   const object = plainObject(planned);
-  const accounts = (kind.needs?.(object, new Map()) ?? []).flatMap((need): readonly Dependency[] => {
+  const accounts = (
+    kind.plan?.needs?.({ ...toPlanRequest(kind, object), localFiles: new Map() }) ?? []
+  ).flatMap((need): readonly Dependency[] => {
     if (need.type === "space") return [];
-    if (kind.reach === "paths" && (need.attribute === "owner" || need.attribute === "group"))
+    if (kind.occupies.reach === "paths" && (need.attribute === "owner" || need.attribute === "group"))
       return [[`${need.type} ${need.name}`, need.attribute] as const];
-    const isInHome = kind.otherPaths !== undefined && need.attribute === "user" && object.path === null;
+    const isInHome =
+      kind.occupies.otherPaths !== undefined && need.attribute === "user" && object.path === null;
     return isInHome ? [[`home ${need.name}`, "home directory"] as const] : [];
   });
   // A step that manages a directory or an absent path could delete files in the new location that no plan has listed.
   const links = listOccupiedPaths(kind.schema, planned)
-    .filter(({ occupant }) => kind.reach === "paths" && ["file", "link"].includes(occupant?.fileType ?? ""))
+    .filter(
+      ({ occupant }) =>
+        kind.occupies.reach === "paths" && ["file", "link"].includes(occupant?.fileType ?? ""),
+    )
     .flatMap(({ path }) => withAncestors(removeExtraSlashes(path)).slice(0, -1))
     .map((path) => [`link ${path}`, "path"] as const);
   const isHardLink = kind.type === "conn3x_link" && object.kind === "hard";

@@ -7,6 +7,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
+import { toPlanRequest } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck, PlanContext, PlannedRemovals, SideEffects } from "../../resources/framework/kind.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -54,11 +55,14 @@ export function getSideEffects(
   found: ReadResult<unknown>,
   object: PlainObject,
   removals: PlannedRemovals,
-  changes?: PlanContext["changes"],
+  changes: PlanContext["changes"] = [],
 ): Pick<PlanCheckResult, "besides"> {
   const besides =
-    found.state === "present" ? kind.sideEffects?.(found.facts, object, removals, changes) : undefined;
-  return besides === undefined ? {} : { besides };
+    found.state === "present"
+      ? kind.plan?.sideEffects?.({ ...toPlanRequest(kind, object), facts: found.facts, removals, changes })
+      : undefined;
+  const isEmpty = besides === undefined || (besides.text.length === 0 && besides.removes === undefined);
+  return isEmpty ? {} : { besides: { removes: [], ...besides } };
 }
 
 /**

@@ -10,6 +10,13 @@ import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { getFacts } from "../../resources/framework/fact-query.ts";
+import {
+  toConfigRequest,
+  toObjectRequest,
+  toPlanRequest,
+  withoutUndefined,
+} from "../../resources/framework/hook-requests.ts";
 import type { HostCheck, Kind, LocalFiles, Requirement } from "../../resources/framework/kind.ts";
 import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
 import { type RequirementFacts, requirementsQuery } from "../../resources/framework/requirements/facts.ts";
@@ -17,6 +24,8 @@ import {
   ensureUnsafePathReported,
   selectPlanDiagnostics,
 } from "../../resources/framework/setting-diagnostics.ts";
+import { buildApplyOperations, checkStep, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
+import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { upToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -112,22 +121,30 @@ export async function checkPlan(
   if (context.machines.hasFailed(session)) return { diagnostics: [], unseen: true };
   if (kind.role === "action") {
     // A replacement is planned a second time as a create, so it is checked then.
-    const look = decision.action === "create" ? kind.planCheck?.(object) : undefined;
+    const look = decision.action === "create" ? kind.plan.check?.(toConfigRequest(kind, object)) : undefined;
     if (look === undefined) return checkPrivilegeEscalation(context, session);
     return checkAction(context, session, look, context.plannedChanges.hasOthers(host, instance));
   }
   if (object.id instanceof Unknown) return checkPrivilegeEscalation(context, session);
-  context.plannedChanges.recordRemovals(host, kind.type, kind.removedNames?.(object) ?? []);
-  context.plannedChanges.provide(host, kind.type, kind.provides?.(object) ?? []);
+  context.plannedChanges.recordRemovals(
+    host,
+    kind.type,
+    kind.occupies.removes?.(toObjectRequest(kind, object)) ?? [],
+  );
+  context.plannedChanges.provide(
+    host,
+    kind.type,
+    kind.occupies.provides?.(toObjectRequest(kind, object)) ?? [],
+  );
   const isEnabledNow = wasSkipped(getFields(prior)) && !(object.when instanceof Unknown);
   const creating = (decision.action === "create" || isEnabledNow) && readsHost(kind);
   const isNew = readsHost(kind) && isNewObject(decision.action, prior, object);
-  const needs = kind.needs?.(object, local) ?? [];
+  const needs = kind.plan?.needs?.({ ...toPlanRequest(kind, object), localFiles: local }) ?? [];
   try {
     const checksGuards = input.checksGuards === true && decision.action === "create";
     if (checksGuards && (await isSkippedByGuard(context, session, kind, object)))
       return { diagnostics: [], forecast: upToDate };
-    if (kind.planCheck === undefined && kind.diffFiles === undefined && needs.length === 0 && !isNew)
+    if (!hasPlanCheck(kind) && kind.plan?.editedFiles === undefined && needs.length === 0 && !isNew)
       return await checkPrivilegeEscalation(context, session);
     const [found, warning, ...needed] = await Promise.all([
       context.facts.read(session, kind, object, isNew ? "plan_create" : "plan_check"),
@@ -183,16 +200,20 @@ async function checkAgainstHost(
   const checkObject = (hasOtherChanges: boolean) =>
     withholdContents(
       kind,
-      kind.planCheck?.(object, found, {
-        ...(stored && {
-          prior: stored,
-          createdPriorContainer: decodePrivate(kind.schema, priorPrivate).holderMade === true,
-        }),
-        changes,
-        removals,
-        hasOtherChanges,
-        ...run,
-      }) ?? [],
+      checkStep(kind, {
+        object,
+        found,
+        context: {
+          ...(stored && {
+            prior: stored,
+            createdPriorContainer: decodePrivate(kind.schema, priorPrivate).holderMade === true,
+          }),
+          changes,
+          removals,
+          hasOtherChanges,
+          ...run,
+        },
+      }),
     );
   const own = checkObject(others);
   const checked = [
@@ -214,13 +235,13 @@ async function checkAgainstHost(
       : undefined;
   const unmet = needs.flatMap((need, i) => deferUnmetRequirement(need, needed[i]!, found, run.provided));
   // A kind that only manages paths reports the same problems whether or not other steps change the host.
-  const alone = others && kind.reach !== "paths" ? checkObject(false) : own;
+  const alone = others && kind.occupies.reach !== "paths" ? checkObject(false) : own;
   const expected = listExpectedErrors(alone, unmet.length > 0 ? [] : operations).map((error) =>
     deferError(
       withPermissionAdvice(session.login, error),
       found,
       session,
-      kind.claims?.(object, found.realNames) ?? [],
+      kind.occupies.claims?.({ ...toObjectRequest(kind, object), realNames: found.realNames }) ?? [],
     ),
   );
   const ignored =
@@ -267,23 +288,25 @@ async function checkAgainstHost(
     ...(found.state === "present" && { facts: found.facts }),
     contents:
       found.state === "present" && !ignored.has("sha256")
-        ? kind.contents?.(found.facts, object, local)
+        ? kind.plan?.contents?.({ ...toPlanRequest(kind, object), facts: found.facts, localFiles: local })
         : undefined,
     fileDiffs:
-      found.state === "present"
-        ? kind.diffFiles?.(found.facts, object, (known) =>
-            kind.operate(
-              preserveIgnoredSettings(kind, known, found.facts, ignored),
-              found,
-              isNew ? undefined : stored,
-              undefined,
-              removals,
-            ),
-          )
+      found.state === "present" && kind.plan?.editedFiles
+        ? diffStepFiles(kind, {
+            facts: found.facts,
+            object,
+            getOperations: (known) =>
+              buildApplyOperations(kind, {
+                object: preserveIgnoredSettings(kind, known, found.facts, ignored),
+                found,
+                prior: isNew ? undefined : stored,
+                removals,
+              }),
+          })
         : undefined,
     ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
     ...(isNew ? describeExistingObject(kind, config, object, found, planned, isResumed) : {}),
-    ...((creating || lacksPinnedValue(kind, object)) && kind.predict !== undefined
+    ...((creating || lacksPinnedValue(kind, object)) && kind.plan?.predict !== undefined
       ? {
           planned: withPredictedValues(
             kind,
@@ -291,7 +314,13 @@ async function checkAgainstHost(
             context.plannedChanges.predicted(
               host,
               creating ? instance : `${instance} ${JSON.stringify(stored?.revision)}`,
-              kind.predict(found, object, run.provided),
+              withoutUndefined(
+                kind.plan.predict({
+                  ...toPlanRequest(kind, object),
+                  facts: getFacts(found),
+                  provided: run.provided,
+                }),
+              ),
             ),
           ),
         }
@@ -384,7 +413,7 @@ export const readNeed = (
 ): Promise<ReadResult<RequirementFacts>> =>
   context.facts.read(
     session,
-    { type: "needs", facts: requirementsQuery },
+    { type: "needs", read: { query: requirementsQuery } },
     need.type === "space" ? { type: need.type, name: need.path } : { type: need.type, name: need.name },
     "plan_check",
   );

@@ -2,6 +2,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import { toConfigRequest, toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { TextFile } from "../../resources/framework/text/text-file.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
@@ -180,11 +181,13 @@ function getCurrentFiles(
   kind: Kind,
   ...reads: readonly (readonly [object: Value, facts: unknown])[]
 ): Pick<PlanResponse, "currentFiles"> {
-  if (kind.role === "action" || kind.fileEdit === undefined) return {};
-  const { getPath } = kind.fileEdit;
-  // The cast is safe because only a kind whose facts are a `TextFile` has `fileEdit`.
+  if (kind.role === "action" || kind.occupies.editedFile === undefined) return {};
+  const { editedFile } = kind.occupies;
+  // The cast is safe because only a kind whose facts are a `TextFile` has `editedFile`.
   const files = reads.flatMap(([object, facts]) =>
-    facts === undefined ? [] : [[getPath(plainObject(object)), facts as TextFile] as const],
+    facts === undefined
+      ? []
+      : [[editedFile(toObjectRequest(kind, plainObject(object))), facts as TextFile] as const],
   );
   return files.length === 0 ? {} : { currentFiles: Object.fromEntries(files) };
 }
@@ -196,9 +199,12 @@ function applyDeletesData(
   { decision, planned }: PlannedValuesAndAction,
   { facts }: PlanCheckResult,
 ): boolean {
-  if (kind.role === "action" || kind.dataLoss?.onApply === undefined) return false;
+  if (kind.role === "action" || kind.removal?.dataLoss?.onApply === undefined) return false;
   if (decision.action === "none" || isNull(planned) || wasSkipped(getFields(planned))) return false;
-  return kind.dataLoss.onApply(withAdvisorySettings(kind, plainObject(planned), config), facts);
+  return kind.removal.dataLoss.onApply({
+    ...toConfigRequest(kind, withAdvisorySettings(kind, plainObject(planned), config)),
+    facts,
+  });
 }
 
 /**
@@ -210,7 +216,7 @@ export function withShownRemovals(
   bytes: Uint8Array,
   shown: readonly string[] | undefined,
 ): Uint8Array {
-  if (kind.role === "action" || kind.sideEffects === undefined) return bytes;
+  if (kind.role === "action" || kind.plan?.sideEffects === undefined) return bytes;
   const { shown: before, ...planned } = decodePlanned(bytes);
   if (before === undefined && shown === undefined) return bytes;
   return encodePlanned(kind.schema, decodePrivate(kind.schema, bytes), {

@@ -5,8 +5,11 @@
 
 import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import { mergeValues, toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
+import { buildDeleteOperations, checkStep, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
+import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -61,7 +64,7 @@ export async function checkRemoval(
   try {
     const session = getSession(context, login ?? getSshBlock(prior));
     if (context.machines.hasFailed(session)) return unread;
-    const look = kind.leftover?.(stored);
+    const look = kind.removal?.checkLeftovers?.({ prior: withDefaults(kind, stored) });
     const [checkResult, left, edits, forecast, removalNotes] = await Promise.all([
       checkAbsentState(context, kind, session, {
         stored: withRemovableMembers({ context, session, kind }, stored, data),
@@ -102,17 +105,26 @@ async function diffRemoval(
   prior: Value,
   data: PrivateData,
 ): Promise<Pick<PlanCheckResult, "fileDiffs" | "needsNoOperation" | "facts">> {
-  if (kind.diffFiles === undefined) return {};
+  if (kind.plan?.editedFiles === undefined) return {};
   const found = await context.facts.read(session, kind, plainObject(prior), "plan_check");
   if (found.state !== "present") return {};
   const stored = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
   const applied = await withRecoveredSecrets(context.hashes, kind, stored, found.facts, data);
   const removed = withRemovableMembers({ context, session, kind }, applied, data);
   let needsNoOperation = false;
-  const fileDiffs = kind.diffFiles(found.facts, removed, (known) => {
-    const operations = kind.remove(known, found, data.holderMade, undefined, data.parents);
-    needsNoOperation = operations.length === 0;
-    return operations;
+  const fileDiffs = diffStepFiles(kind, {
+    facts: found.facts,
+    object: removed,
+    getOperations: (known) => {
+      const operations = buildDeleteOperations(kind, {
+        prior: known,
+        found,
+        createdContainer: data.holderMade,
+        createdParents: data.parents,
+      });
+      needsNoOperation = operations.length === 0;
+      return operations;
+    },
   });
   return {
     fileDiffs: fileDiffs.map((diff) => ({ ...diff, isRemoval: true })),
@@ -133,19 +145,27 @@ async function checkAbsentState(
   session: Session,
   { stored, data, mayFollow }: StoredObjectRemoval,
 ): Promise<PlanCheckResult> {
-  if (kind.removalSettings === undefined) return emptyCheckResult;
-  const gone = kind.removalSettings(stored);
+  if (kind.removal?.asSettings === undefined) return emptyCheckResult;
+  const gone = mergeValues(kind, stored, kind.removal.asSettings({ prior: withDefaults(kind, stored) }));
   const host = getHostIdentity(session);
-  context.plannedChanges.recordRemovals(host, kind.type, kind.removedNames?.(gone) ?? []);
-  if (kind.planCheck === undefined) return emptyCheckResult;
+  context.plannedChanges.recordRemovals(
+    host,
+    kind.type,
+    kind.occupies.removes?.(toObjectRequest(kind, gone)) ?? [],
+  );
+  if (!hasPlanCheck(kind)) return emptyCheckResult;
   const found = await context.facts.read(session, kind, gone, "plan_check");
   const removals = getPlannedRemovals(context, host, kind);
   const prior = withExplicitSettingsOnly(kind, stored, data);
-  const checked = kind.planCheck(gone, found, {
-    prior,
-    removals: removals,
-    hasOtherChanges: mayFollow,
-    ...getRunContext(context, session),
+  const checked = checkStep(kind, {
+    object: gone,
+    found,
+    context: {
+      prior,
+      removals: removals,
+      hasOtherChanges: mayFollow,
+      ...getRunContext(context, session),
+    },
   });
   return {
     diagnostics: downgradePersistentErrors(

@@ -13,7 +13,7 @@ import { valuesEqual } from "../../values/value-equality.ts";
 import { inspectLocalFiles } from "../read/local-files.ts";
 import { type LocalTreeScans, readLocalTree } from "../read/scan-local-directory.ts";
 import { validateResource } from "../validate/validate.ts";
-import { planWithId } from "./decide-change.ts";
+import { toPlannable } from "./decide-change.ts";
 
 /**
  * Returns the names of the drifted attributes that a plan would revert. Attributes whose drift only causes a warning
@@ -38,10 +38,7 @@ export async function findRevertedSettings(
   if (hasErrors(validateResource(kind, config))) return undefined;
   const local = await inspectLocalFiles(kind, config);
   const tree = await readLocalTree(kind, config, scans);
-  const { planned, decision, diagnostics } = decide(
-    { ...kind, plan: (diff) => planWithId(kind, diff, local, tree) },
-    { ...objects, config },
-  );
+  const { planned, decision, diagnostics } = decide(toPlannable(kind, local, tree), { ...objects, config });
   if (hasErrors(diagnostics)) return undefined;
   const found = getFields(objects.prior)!;
   const changed = [...getFields(planned)!].flatMap(([name, value]) =>

@@ -4,7 +4,8 @@
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { type ReadResult, withRealNames } from "../../resources/framework/fact-query.ts";
-import type { InstanceIdBuilder } from "../../resources/framework/kind.ts";
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 
 /** A per-host cache of canonical names, such as `/run/x` for `/var/run/x`. */
@@ -36,14 +37,14 @@ export const aliasKey = (id: string): string => `alias of ${id}`;
 
 /** Adds the object's canonical ID and its alias, such as a file system UUID, to the `realNames` of a read result. */
 export function withHostIds<F>(
-  identifier: InstanceIdBuilder | undefined,
+  kind: Pick<StepKind, "settings"> & { readonly id: StepKind["occupies"]["id"] | undefined },
   object: PlainObject,
   found: ReadResult<F>,
 ): ReadResult<F> {
   const { id } = object;
   if (found.state !== "present" || typeof id !== "string") return found;
-  const canonical = identifier?.canonical?.(object, found.facts);
-  const alias = identifier?.alias?.(found.facts, object);
+  const canonical = kind.id?.canonical?.(toReadRequest(kind, object, found.facts));
+  const alias = kind.id?.alias?.(toReadRequest(kind, object, found.facts));
   if (canonical === undefined && alias === undefined) return found;
   return withRealNames(found, {
     ...found.realNames,

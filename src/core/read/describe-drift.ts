@@ -12,15 +12,16 @@ import type { AnyStepImplementation } from "./step-facts.ts";
  * This is skipped with `-untrusted`, because the descriptions could quote text from the host.
  */
 export function describeDrift(
-  { differences: hooks }: AnyStepImplementation,
+  kind: AnyStepImplementation,
   expected: PlainObject,
   found: PlainObject,
   facts: unknown,
 ): Pick<ReadResponse, "differences"> {
+  const hooks = kind.read.differences;
   if (hooks === undefined || isCheckoutUntrusted()) return {};
   const described = Object.keys(hooks).flatMap((name) => {
     if (isDeepStrictEqual(expected[name], found[name])) return [];
-    const differences = describeDifferences(hooks, name, { expected, found }, { facts });
+    const differences = describeDifferences(kind, name, { expected, found }, { facts });
     return differences === undefined ? [] : [[name, differences] as const];
   });
   return described.length === 0 ? {} : { differences: Object.fromEntries(described) };

@@ -1,40 +1,39 @@
 import { describe, expect, test } from "vitest";
 import { raw, script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
-import { type FollowUpFactQuery, ResponseError } from "../../resources/framework/fact-query.ts";
-import type { StepKind } from "../../resources/framework/kind.ts";
-import { buildHostResourceSchema } from "../../resources/framework/settings.ts";
+import { type FactQuery, ResponseError } from "../../resources/framework/fact-query.ts";
+import type { ReadableResourceType } from "../../resources/framework/kind.ts";
+import type { FollowUpHooks } from "../../resources/framework/step-definition.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";
 import { createPreflightFacts } from "./preflight-facts.ts";
 
 /** Creates a test kind whose facts are the words of the response, one word for each subject. */
-function createWordKind(closer?: FollowUpFactQuery<string>): StepKind<string> {
+function createWordKind(
+  closer?: FollowUpHooks<unknown, string>,
+  overrides: Partial<FactQuery<string>> = {},
+): ReadableResourceType<string, string> {
   return {
-    role: "step",
-    name: "word",
     type: "conn3x_word",
-    schema: buildHostResourceSchema("A word", {}),
-    id: { from: ["name"], of: ({ name }) => String(name) },
-    facts: {
-      subject: ({ name }) => String(name),
-      buildScript: (names) => script`words ${names}`,
-      parse(stdout, names) {
-        const words = stdout.toString().trim().split(" ");
-        if (words.length !== names.length) throw new ResponseError("another number of words");
-        return words.map((facts) => ({ state: "present", facts }));
+    read: {
+      query: {
+        subject: ({ name }) => String(name),
+        buildScript: (names) => script`words ${names}`,
+        parse(stdout, names) {
+          const words = stdout.toString().trim().split(" ");
+          if (words.length !== names.length) throw new ResponseError("another number of words");
+          return words.map((facts) => ({ state: "present", facts }));
+        },
+        ...overrides,
       },
+      ...(closer === undefined ? {} : { followUp: closer }),
     },
-    ...(closer === undefined ? {} : { followUp: closer }),
-    observe: (_, object) => object,
-    operate: () => [],
-    remove: () => [],
   };
 }
 
 const read = (
   session: ReturnType<typeof scriptedSession>,
-  kind: StepKind<string>,
+  kind: ReadableResourceType<string, string>,
   ...names: readonly string[]
 ) => {
   const reader = createFactReader();
@@ -78,20 +77,19 @@ describe("createFactReader", () => {
 
   test("does not send an empty query", async () => {
     const session = scriptedSession();
-    const kind = createWordKind();
-    const silent = {
-      ...kind,
-      facts: { ...kind.facts, buildScript: () => raw(""), parse: () => [{ state: "absent" } as const] },
-    };
+    const silent = createWordKind(undefined, {
+      buildScript: () => raw(""),
+      parse: () => [{ state: "absent" }],
+    });
     expect(await read(session, silent, "a")).toEqual([{ state: "absent" }]);
     expect(session.log).toEqual([]);
   });
 
   test("runs a follow-up query if the facts require one", async () => {
     const session = scriptedSession([{ stdout: "A B" }, { stdout: "closer" }]);
-    const closer: FollowUpFactQuery<string> = {
-      buildProbe: (facts) => (facts === "B" ? { type: "command", script: "look" } : undefined),
-      parse: ({ stdout }) => stdout.toString(),
+    const closer: FollowUpHooks<unknown, string> = {
+      buildProbe: ({ facts }) => (facts === "B" ? { type: "command", script: "look" } : undefined),
+      parse: ({ response }) => response.stdout.toString(),
     };
     const found = await read(session, createWordKind(closer), "a", "b");
     expect(found).toMatchObject([{ facts: "A" }, { facts: "closer" }]);
@@ -99,7 +97,7 @@ describe("createFactReader", () => {
   });
 
   test("reports an object as unreadable if its follow-up query times out", async () => {
-    const closer: FollowUpFactQuery<string> = {
+    const closer: FollowUpHooks<unknown, string> = {
       buildProbe: () => ({ type: "command", script: "look" }),
       parse: () => "closer",
     };
@@ -109,7 +107,7 @@ describe("createFactReader", () => {
   });
 
   test("reports an object as unreadable if its follow-up response cannot be parsed", async () => {
-    const closer: FollowUpFactQuery<string> = {
+    const closer: FollowUpHooks<unknown, string> = {
       buildProbe: () => ({ type: "script", script: script`look` }),
       parse: () => {
         throw new ResponseError("did not tell");
@@ -122,7 +120,7 @@ describe("createFactReader", () => {
 
 describe("the read before a change", () => {
   const plain = createWordKind();
-  const reusing = { ...plain, facts: { ...plain.facts, reusesPreflight: true as const } };
+  const reusing = createWordKind(undefined, { reusesPreflight: true });
 
   test.each([
     ["reuses the preflight check once", reusing, { time: 999, hasWritten: false }, ["1", "2"]],
@@ -148,8 +146,7 @@ describe("the read before a change", () => {
 });
 
 describe("a query that reuses a refresh", () => {
-  const plain = createWordKind();
-  const kind = { ...plain, facts: { ...plain.facts, reusesRefresh: true as const } };
+  const kind = createWordKind(undefined, { reusesRefresh: true });
 
   test.each([
     [["refresh", "plan_check", "refresh", "act", "verify"], "1 1 2 2 3"],

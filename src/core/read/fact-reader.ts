@@ -22,7 +22,8 @@ import {
   unreadable,
   withRealNames,
 } from "../../resources/framework/fact-query.ts";
-import type { StepKind } from "../../resources/framework/kind.ts";
+import { toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
+import type { ReadableResourceType } from "../../resources/framework/kind.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { hiddenFileContents, logOptions, queryHost } from "../hosts/query-host.ts";
@@ -49,9 +50,7 @@ export interface FactReader {
   ): Promise<ReadResult<F>>;
 }
 
-/** The subset of `StepKind` that is needed to read an object from a host. */
-export type ReadableResourceType<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "followUp"> &
-  Partial<Pick<StepKind<F, S>, "id">>;
+const noSettings = {};
 
 type AnyFactQuery = SharedFactQuery<unknown, Plain>;
 
@@ -85,7 +84,7 @@ export function createFactReader(
   /** Queries the host. Thousands of reads can wait at the same time, so a waiting read holds as little as possible. */
   function query<F, S extends Plain>(
     session: Session,
-    { type, facts }: ReadableResourceType<F, S>,
+    { type, read: { query: facts } }: ReadableResourceType<F, S>,
     subject: S,
     acts: boolean,
   ): Promise<ReadResult<F>> {
@@ -118,8 +117,9 @@ export function createFactReader(
     look: ReadPurpose,
     writes: FileWrites<F> | undefined,
   ): Promise<ReadResult<F>> {
-    const { type, facts } = kind;
-    const subject = facts.subject(object);
+    const { type, settings = noSettings } = kind;
+    const { query: facts, followUp } = kind.read;
+    const subject = facts.subject(withDefaults({ settings }, object));
     const acts = look === "act";
     const store = (facts.reusesPreflight ?? facts.reusesRefresh) ? preflight : undefined;
     // Every read discards an earlier refresh, so that only the read which directly follows it can use it.
@@ -129,9 +129,13 @@ export function createFactReader(
         store?.record(session, getReadKey(type, subject), found);
       names.record(getHostIdentity(session), found.realNames);
       // Canonical IDs are not recorded for the whole host, because a database and a user may have the same ID.
-      const named = withHostIds(kind.id, object, found);
+      const named = withHostIds({ settings, id: kind.occupies?.id }, object, found);
       if (named.state !== "present") return named;
-      const probe = kind.followUp?.buildProbe(named.facts, object, look);
+      const probe = followUp?.buildProbe({
+        ...toObjectRequest({ settings }, object),
+        facts: named.facts,
+        purpose: look,
+      });
       return probe === undefined ? named : runFollowUpQuery(session, kind, probe, named);
     };
     const part = writes && facts.narrow?.(subject, writes);
@@ -311,7 +315,7 @@ const emptyResponse: CommandResponse = { status: 0, stdout: Buffer.alloc(0), std
 
 async function runFollowUpQuery<F, S extends Plain>(
   session: Session,
-  { type, followUp }: ReadableResourceType<F, S>,
+  { type, read }: ReadableResourceType<F, S>,
   probe: Parameters<typeof queryHost>[1],
   found: Extract<ReadResult<F>, { readonly state: "present" }>,
 ): Promise<ReadResult<F>> {
@@ -321,7 +325,7 @@ async function runFollowUpQuery<F, S extends Plain>(
       written: { purpose: `read details of ${type}` },
       reads: true,
     });
-    const facts = followUp!.parse(answer, found.facts);
+    const facts = read.followUp!.parse({ response: answer, facts: found.facts });
     return withRealNames({ state: "present", facts }, found.realNames);
   } catch (thrown) {
     const error = timeoutAsResponseError(thrown);

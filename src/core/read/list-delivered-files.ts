@@ -1,6 +1,7 @@
 /** @module Lists the files of an `archive` or `git` step on its host, so that the plan can compare them with other steps. */
 import { HostError } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { splitNonEmptyLines } from "../../resources/framework/tool-output.ts";
 import { Unknown, type Value } from "../../values/value.ts";
@@ -26,7 +27,8 @@ export async function listDeliveredFiles(
   try {
     // This purpose skips the follow-up query, which may contact a remote repository.
     const found = await context.facts.read(session, kind, settings, "verify");
-    const listing = found.state === "present" && kind.delivery.listFiles?.({ settings, facts: found.facts });
+    const listing =
+      found.state === "present" && kind.delivery.listFiles?.(toReadRequest(kind, settings, found.facts));
     if (!listing) return undefined;
     const { status, stdout } = await queryHost(
       session,

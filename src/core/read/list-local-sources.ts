@@ -1,4 +1,6 @@
 /** @module Lists the files and directories on the controller that the plan of an instance reads. */
+
+import { listFlaggedSettings, toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -14,11 +16,12 @@ export interface LocalSource {
 export function listLocalSources(resourceType: string, config: Value): readonly LocalSource[] {
   const kind = kinds.get(resourceType)!;
   const settings = plainObject(config);
-  const files = (kind.localFiles ?? []).flatMap((setting): LocalSource[] => {
+  const files = listFlaggedSettings(kind, "localFile").flatMap((setting): LocalSource[] => {
     const path = settings[setting];
     return typeof path === "string" ? [{ type: "file", path, setting }] : [];
   });
-  const path = kind.localTree?.(settings)?.path;
+  if (kind.role === "action") return files;
+  const path = kind.plan?.localTree?.(toConfigRequest(kind, settings))?.path;
   if (path === undefined) return files;
   const setting = Object.keys(settings).find((name) => settings[name] === path);
   return [...files, { type: "directory", path, setting }];

@@ -8,6 +8,7 @@ import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { largeFileBytes } from "../../host/shell/large-file-hashes.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import { getRegularFileSize, readRegular } from "../../platform/files/read-regular.ts";
+import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
 import type { Kind, LocalFile, LocalFiles } from "../../resources/framework/kind.ts";
 import { maxDiffBytes } from "../../resources/framework/plan-display.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -27,7 +28,7 @@ export async function inspectLocalFiles(
   onLargeFile?: () => void,
 ): Promise<LocalFiles> {
   const fields = getFields(object)!;
-  const paths = (kind.localFiles ?? [])
+  const paths = listFlaggedSettings(kind, "localFile")
     .map((name) => fields.get(name)?.data)
     .filter((path) => typeof path === "string");
   if (paths.length === 0) return noLocalFiles;

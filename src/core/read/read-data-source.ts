@@ -2,6 +2,7 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { DataSource } from "../../resources/framework/data-source.ts";
+import { toReadRequest, withoutUndefined } from "../../resources/framework/hook-requests.ts";
 import { factsData } from "../../resources/index.ts";
 import { nullValue } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
@@ -28,7 +29,11 @@ export async function readData(
     const settings = plainObject(config);
     // Reads are batched by type name. The prefix keeps a data source separate from the resource type of the same name,
     // which uses a different query.
-    const readable = { type: `data.${source.type}`, facts: source.facts };
+    const readable = {
+      type: `data.${source.type}`,
+      settings: source.settings,
+      read: { query: source.query },
+    };
     const found = await context.facts.read(session, readable, settings, "refresh");
     if (found.state !== "present") {
       const why = found.state === "absent" ? "does not exist" : found.why;
@@ -41,8 +46,9 @@ export async function readData(
       );
     }
     const progress = { done: 0, stopping: context.stopping, isQuiet: sensitive };
-    const responses = await performOperations(session, source.run?.(settings, found.facts) ?? [], progress);
-    const result = { ...settings, ...source.result(settings, found.facts, responses) };
+    const request = toReadRequest(source, settings, found.facts);
+    const responses = await performOperations(session, source.run?.(request) ?? [], progress);
+    const result = { ...settings, ...withoutUndefined(source.result({ ...request, responses })) };
     return { state: withPlain(source.schema, config, result), diagnostics: [] };
   } catch (error) {
     return { state: nullValue(config.type), diagnostics: [toDiagnostic(error)] };

@@ -9,7 +9,10 @@ import { compareHostIds, getEndpoint, getHostIdentity, mayBeClone } from "../../
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
+import { createsContainer, observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -304,7 +307,7 @@ const isPartlyCreated = (
   planned.creating !== undefined &&
   data.holderMade === true &&
   found.state === "present" &&
-  kind.createsContainer?.(found) === false;
+  createsContainer(kind, found) === false;
 
 /**
  * Builds the refresh response, unless the host has an unconfirmed change. The state must not record such a change,
@@ -374,12 +377,12 @@ async function buildReadResponse(
     const warning = warningDiagnostic(
       "host-read-failed",
       "Failed to read from the host",
-      `${kind.id.of(object)} ${found.why}. Its stored state was not updated.`,
+      `${formatId(kind, object)} ${found.why}. Its stored state was not updated.`,
     );
     const advised = withPermissionAdvice(session.login, withFailureCause(warning, found.cause));
     return unreadResponse(request, withoutFailureCause(advised));
   }
-  if (found.state === "present" && kind.isUnconfirmed?.(found.facts))
+  if (found.state === "present" && kind.read.isUnconfirmed?.({ facts: found.facts }))
     return withWarning(unchangedResponse(request), unconfirmedChangeWarning);
   // Plan-time private data is only present during a refresh if an earlier run was interrupted while creating the
   // object.
@@ -388,13 +391,20 @@ async function buildReadResponse(
     found.state === "absent" ||
     !belongsToInstance(kind, found.facts, object, data.existedBefore === false)
   ) {
-    const needsCleanup = request.isEnding && found.state === "present" && kind.hasRemains?.(found.facts);
+    const needsCleanup =
+      request.isEnding && found.state === "present" && kind.read.hasRemains?.({ facts: found.facts });
     if (needsCleanup || isPartlyCreated(kind, data, planned, found)) return unchangedResponse(request);
     return { state: nullValue(request.current.type), private: new Uint8Array(), diagnostics: [] };
   }
   // If the host's value is equivalent to the last applied one, keep the applied form. The state then returns to its
   // original value once drift is undone.
-  const seen = await withIntactFlags(hashes, kind, kind.observe(found.facts, object), found.facts, data);
+  const seen = await withIntactFlags(
+    hashes,
+    kind,
+    observeObject(kind, object, found.facts),
+    found.facts,
+    data,
+  );
   if (isLiveRead(kind)) {
     const { unsettled: _, ...settled } = data;
     const current = withPlain(kind.schema, applied, { ...seen, outdated: false });
@@ -410,6 +420,6 @@ async function buildReadResponse(
       { ...rememberApplied(kind.schema, applied, state, data), exact: exactNames(kind, found.facts, seen) },
       planned,
     ),
-    diagnostics: kind.refreshWarnings?.(found.facts, object) ?? [],
+    diagnostics: kind.read.warnings?.(toReadRequest(kind, object, found.facts)) ?? [],
   };
 }

@@ -9,6 +9,7 @@ import { setImmediate } from "node:timers/promises";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import { readSmallFileSync } from "../../platform/files/read-regular.ts";
+import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import {
   createExcludeMatcher,
@@ -34,8 +35,13 @@ export function readLocalTree(
   config: Value,
   scans: LocalTreeScans,
 ): Promise<LocalTree> | undefined {
-  if (kind.localTree === undefined || isSkippedByCondition(getFields(config)!)) return undefined;
-  const request = kind.localTree(plainObject(config));
+  if (
+    kind.role === "action" ||
+    kind.plan?.localTree === undefined ||
+    isSkippedByCondition(getFields(config)!)
+  )
+    return undefined;
+  const request = kind.plan.localTree(toConfigRequest(kind, plainObject(config)));
   // An imported object has an empty source.
   if (request === undefined || request.path === "") return undefined;
   const key = JSON.stringify(request);

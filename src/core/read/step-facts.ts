@@ -1,9 +1,11 @@
 /** @module Helpers that interpret the data read from a host, for any resource type. */
+
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import type { Plain, PlainObject } from "../../values/plain-data.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 
 /** The implementation of any step type, such as `file` or `package`. */
-export type AnyStepImplementation = StepKind<unknown, Plain>;
+export type AnyStepImplementation = StepKind;
 
 /**
  * Checks whether the object found on the host is the one that this resource instance manages.
@@ -14,7 +16,8 @@ export const belongsToInstance = (
   facts: unknown,
   object: PlainObject,
   isCreatedByConn3x = false,
-): boolean => kind.exists?.(facts, object, isCreatedByConn3x) ?? true;
+): boolean =>
+  kind.read.exists?.({ ...toReadRequest(kind, object, facts), wasCreated: isCreatedByConn3x }) ?? true;
 
 /** Returns the exact values that settings resolve to on the host, such as the full version of a package. */
 export const exactNames = (
@@ -23,7 +26,7 @@ export const exactNames = (
   observed: PlainObject,
 ): ReadonlyMap<string, string> =>
   new Map(
-    Object.entries(kind.exact?.(facts, observed) ?? {}).filter(
+    Object.entries(kind.read.exactNames?.(toReadRequest(kind, observed, facts)) ?? {}).filter(
       (entry): entry is [string, string] => entry[1] !== null,
     ),
   );

@@ -7,10 +7,10 @@
 import { type Diagnostic, errorDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import type { SideEffects } from "../../resources/framework/kind.ts";
+import type { ReadableResourceType, SideEffects } from "../../resources/framework/kind.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import type { FactReader, ReadableResourceType } from "./fact-reader.ts";
+import type { FactReader } from "./fact-reader.ts";
 
 /**
  * The resource types whose plan-time validation is unsafe for an untrusted configuration. `git ls-remote` would use the
@@ -49,8 +49,10 @@ export const restrictReads = (reader: FactReader): FactReader => ({
       throw untrustedFailure(
         "login_host would send the host's database credentials to a server specified by the untrusted configuration",
       );
-    const { type, facts } = kind;
-    return reader.read(session, interpretingKinds.includes(type) ? { type, facts } : kind, object, look);
+    const allowed = interpretingKinds.includes(kind.type)
+      ? { ...kind, read: { query: kind.read.query } }
+      : kind;
+    return reader.read(session, allowed, object, look);
   },
 });
 
@@ -59,10 +61,10 @@ export const restrictReads = (reader: FactReader): FactReader => ({
  * details could quote those files.
  */
 export function withholdContents<F, S extends Plain>(
-  { facts }: ReadableResourceType<F, S>,
+  { read }: ReadableResourceType<F, S>,
   diagnostics: readonly Diagnostic[],
 ): readonly Diagnostic[] {
-  if (!isCheckoutUntrusted() || facts.hidesResponse !== true) return diagnostics;
+  if (!isCheckoutUntrusted() || read.query.hidesResponse !== true) return diagnostics;
   const detail = "Details are hidden with -untrusted, because they may quote a file on the host.";
   return diagnostics.map(({ withoutValues: _, ...diagnostic }) => ({
     ...withoutFailureCause(diagnostic),
@@ -86,8 +88,8 @@ const forbiddenRead: ReadResult<never> = {
  * Checks whether reading a resource type runs a user-supplied script or request. Only those reads use a dedicated SSH
  * channel.
  */
-const runsScript = <F, S extends Plain>({ facts }: ReadableResourceType<F, S>): boolean =>
-  facts.ownChannel !== undefined;
+const runsScript = <F, S extends Plain>({ read }: ReadableResourceType<F, S>): boolean =>
+  read.query.ownChannel !== undefined;
 
 /**
  * Checks whether a command has an `unless` or `only_if` script. These scripts run during refresh and apply, but not

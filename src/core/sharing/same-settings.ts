@@ -5,6 +5,7 @@
  * or to the stored `revision`, so two objects that are equal in everything else have the same results.
  */
 
+import { getIdHooks } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { isFromPlugin } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -43,9 +44,9 @@ function isSameSetting(name: string, a: Value, b: Value): boolean {
 }
 
 /** Returns a string that objects with the same settings have in common, and that differs between most steps. */
-export function getSettingsGroup({ id }: Pick<Kind, "id">, object: Value): string {
+export function getSettingsGroup(kind: Kind, object: Value): string {
   let group = "";
-  for (const name of id.from) {
+  for (const name of getIdHooks(kind).from) {
     const data = getFields(object)?.get(name)?.data;
     if (typeof data === "string") group += data;
   }

@@ -1,5 +1,7 @@
 /** @module Compares a stored object with its host once for each distinct combination of settings and facts. */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
+import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { RecentResults } from "../../values/sharing/recent-results.ts";
 import { isSameData } from "../../values/sharing/same-data.ts";
@@ -37,11 +39,11 @@ export class SharedRead {
     const { facts } = found;
     if (this.#match?.wasCreated === wasCreated && isSameData(this.#match.facts, facts))
       return this.#match.exact;
-    if (kind.isUnconfirmed?.(facts) || !belongsToInstance(kind, facts, this.object, wasCreated))
+    if (kind.read.isUnconfirmed?.({ facts }) || !belongsToInstance(kind, facts, this.object, wasCreated))
       return undefined;
-    const seen = kind.observe(facts, this.object);
+    const seen = observeObject(kind, this.object, facts);
     if (withPlain(kind.schema, this.#applied, seen) !== this.#applied) return undefined;
-    if (kind.refreshWarnings?.(facts, this.object).length) return undefined;
+    if (kind.read.warnings?.(toReadRequest(kind, this.object, facts))?.length) return undefined;
     this.#match = { facts, wasCreated, exact: exactNames(kind, facts, seen) };
     return this.#match.exact;
   }

@@ -49,7 +49,7 @@ async function applyLocked(steps: readonly StepApplyContext[], listener: StepBat
     read.value.map(({ found }) => found),
   );
   const changing = members.filter(({ operations }) => operations.length > 0).length;
-  const merges = kind.batch!.merge !== undefined && changing > 0;
+  const merges = kind.execution!.batch!.merge !== undefined && changing > 0;
   if (members.length === 0 || (merges && changing === 1)) return;
   const reportBegins = (): void => {
     for (const [i, { work, found }] of members.entries())

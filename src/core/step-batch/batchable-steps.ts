@@ -1,7 +1,9 @@
 /** @module Selects the steps that can be applied in one step batch, and determines their operations. */
 
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
+import { predictInBatch } from "../../resources/framework/step-batch.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { createStepApply } from "../apply/apply-step.ts";
@@ -45,10 +47,11 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): StepApply
   if (hasLaterEdits(request.prior, request.planned)) return undefined;
   // Do not batch steps that are read over a separate SSH channel. The read that verifies a change could run before the
   // change itself.
-  if (kind.facts.ownChannel !== undefined) return undefined;
+  if (kind.read.query.ownChannel !== undefined) return undefined;
   // Do not merge a sensitive step into a shared transaction, because the other steps' error messages could leak its
   // values.
-  if (hasUndeclaredSecrets(kind.schema, request) && kind.batch!.merge !== undefined) return undefined;
+  if (hasUndeclaredSecrets(kind.schema, request) && kind.execution!.batch!.merge !== undefined)
+    return undefined;
   try {
     return createStepApply(context, kind, request);
   } catch (error) {
@@ -82,16 +85,18 @@ async function decideMember(
   read: ReadResult<unknown>,
   earlier: readonly BatchedStep[],
 ): Promise<BatchedStep | undefined> {
-  const { type, batch: batching, exclusive } = work.kind;
-  const key = exclusive?.(work.desired) ?? "";
-  const found = batching!.predict({ type, key, desired: work.desired, found: read }, earlier);
+  const { type, occupies } = work.kind;
+  const key = occupies.lock?.(toObjectRequest(work.kind, work.desired)) ?? "";
+  const found = predictInBatch(work.kind, { type, key, desired: work.desired, found: read }, earlier);
   if (found === undefined) return undefined;
   const decided = await decideOperations(work, found);
   // A change to a guarded object must be tested before the next step starts.
   if (mayBeUnconfirmed(work, decided.desired, await findDeclaredChange(work, decided.desired)))
     return undefined;
   if (await findChangeToProtect(work, decided.desired, decided.operations)) return undefined;
-  const operations = batching!.merge ? decided.operations : await prepareForPipeline(decided.operations);
+  const operations = work.kind.execution!.batch!.merge
+    ? decided.operations
+    : await prepareForPipeline(decided.operations);
   if (operations === undefined || (operations.length === 0 && found.state !== "present")) return undefined;
   return { ...decided, work, type, key, operations };
 }

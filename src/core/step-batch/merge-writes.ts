@@ -1,5 +1,6 @@
 /** @module Merges adjacent edits of the same file in a step batch, so that the file is written only once. */
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
+import { predictInBatch } from "../../resources/framework/step-batch.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { decideOperations } from "../apply/converge.ts";
 import type { BatchedStep } from "./batchable-steps.ts";
@@ -52,7 +53,7 @@ async function mergeWrites(members: MergedFileWrite["members"]): Promise<MergedF
   if (members.length === 1) return undefined;
   const [first, last] = [members[0], members.at(-1)!];
   const isPreserved = async (member: BatchedStep): Promise<boolean> => {
-    const found = member.work.kind.batch!.predict(member, [last]);
+    const found = predictInBatch(member.work.kind, member, [last]);
     return found !== undefined && (await decideOperations(member.work, found)).operations.length === 0;
   };
   // If an edit cannot be checked against the final content, the steps are written separately.

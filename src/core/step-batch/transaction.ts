@@ -4,6 +4,7 @@
  */
 
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { withStepDefaults } from "../../resources/framework/step-batch.ts";
 import {
   type ConvergeResult,
   converge,
@@ -56,7 +57,9 @@ export async function* applyAsTransaction(
 /** Runs the merged operations of several steps. Returns the failure if an operation fails on the host. */
 async function performMerged(members: readonly BatchedStep[]): Promise<InstanceFailure | undefined> {
   const { session, kind, progress } = members[0]!.work;
-  const operations = kind.batch!.merge!(members);
+  const operations = kind.execution!.batch!.merge!({
+    steps: members.map((member) => withStepDefaults(kind, member)),
+  });
   await waitForEarlierCommands(session, operations, progress);
   for (const member of members) if (member.operations.length > 0) member.work.progress.logChange?.(session);
   try {

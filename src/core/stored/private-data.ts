@@ -30,13 +30,13 @@ export interface PrivateData {
   /** Whether the object was on the host before the instance was created; undefined when that is not known. */
   readonly existedBefore: boolean | undefined;
   /**
-   * The list items, such as SSH keys, that Conn3x added (see `StepKind.members`). If unset, {@link existedBefore}
+   * The list items, such as SSH keys, that Conn3x added (see `occupies.members`). If unset, {@link existedBefore}
    * applies to the whole list.
    */
   readonly added?: readonly string[];
   /** Whether Conn3x also created the object's container, such as the file that holds a line. */
   readonly holderMade?: boolean;
-  /** The serialized keys of the parents that Conn3x created implicitly, such as an INI section. See `StepKind.parents`. */
+  /** The serialized keys of the parents that Conn3x created implicitly, such as an INI section. See `occupies.parents`. */
   readonly parents?: readonly string[];
   /** The origins of the directories on the way to the object. See `src/core/claims/created-directories.ts`. */
   readonly directories?: DirectoryRecords;
@@ -68,7 +68,7 @@ export interface PrivateData {
   readonly unsettled?: boolean;
   /**
    * The names of the settings that the user has explicitly configured, among those that are only managed when set. See
-   * `StepKind.explicitOnly`.
+   * `explicitOnly`.
    */
   readonly claimed?: readonly string[];
   /**

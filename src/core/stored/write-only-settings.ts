@@ -4,6 +4,7 @@
  * refresh can detect drift without transferring the secret.
  */
 
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -252,7 +253,10 @@ export async function withRecoveredSecrets(
   for (const { name, intact } of listSecretForms(kind.schema.attributes)) {
     const stored = data.secrets.get(name);
     if (stored === undefined || checked[intact] !== false) continue;
-    for (const value of kind.secretCandidates!(facts, object).slice(1, maxCandidates))
+    for (const value of kind.read.secretCandidates!(toReadRequest(kind, object, facts)).slice(
+      1,
+      maxCandidates,
+    ))
       if (await hashes.matches(stored, computeFingerprint(kind.schema.attributes[name]!, value)))
         return { ...checked, [name]: value, [intact]: true };
   }

@@ -3,6 +3,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.ts";
+import { validateConfig } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { validateIgnoreList } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
@@ -33,7 +34,7 @@ const loginEntry = at("ssh", "login");
  * validation.
  */
 export function validateResource(
-  kind: Pick<Kind, "schema" | "check"> & Partial<Pick<Kind, "role">>,
+  kind: Pick<Kind, "schema" | "settings" | "validate"> & Partial<Pick<Kind, "role">>,
   config: Value,
 ): readonly Diagnostic[] {
   const problems = validateSettings(kind, config);
@@ -47,14 +48,17 @@ const concernsSkippedStep = ({ attribute = [] }: Diagnostic): boolean =>
   ["ssh", "on_remove"].includes(getRootName(attribute));
 
 /** Validates a configuration as if its step were not skipped. */
-export function validateSettings(kind: Pick<Kind, "schema" | "check">, config: Value): readonly Diagnostic[] {
+export function validateSettings(
+  kind: Pick<Kind, "schema" | "settings" | "validate">,
+  config: Value,
+): readonly Diagnostic[] {
   const diagnostics = validateBlock(kind.schema, config, []);
   if (diagnostics.length > 0) return diagnostics;
   if (getPath(config, loginEntry)?.data === moduleSecretMarker)
     return [secretInModuleError({ attribute: at("ssh") })];
   const ignored = validateIgnoreList(kind.schema, getFields(config)?.get("drift"));
   try {
-    return [...ignored, ...(kind.check?.(plainObject(config)) ?? [])];
+    return [...ignored, ...validateConfig(kind, plainObject(config))];
   } catch (error) {
     return [...ignored, internalErrorDiagnostic(error)];
   }

@@ -9,10 +9,10 @@ import { expect, test } from "vitest";
 import { createProvider } from "../../core/create-provider.ts";
 import { scriptedSession } from "../../core/testing/session.ts";
 import { getStackTrace } from "../../diagnostics/internal-error.ts";
+import { defineStep } from "../../resources/framework/define-step.ts";
 import { emptyQuery } from "../../resources/framework/fact-query.ts";
-import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import { buildHostResourceSchema, onRemove } from "../../resources/framework/settings.ts";
-import type { PlainObject } from "../../values/plain-data.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import { onRemove } from "../../resources/framework/settings.ts";
 import { string } from "../../values/schema/schema.ts";
 import type { Event } from "../event.ts";
 import { startRun } from "../run.ts";
@@ -26,46 +26,48 @@ type Phase = (typeof phases)[number];
 
 /** Creates a kind that throws in the selected phase, with its input in the error message. */
 function createThrowingKind(phase: () => Phase | undefined): Kind {
-  const breakIn = (one: Phase, { content }: PlainObject): void => {
-    if (phase() === one) throw new TypeError(`no such thing as ${content}`);
+  const breakIn = (one: Phase, { content }: { readonly content: unknown }): void => {
+    if (phase() === one) throw new TypeError(`no such thing as ${String(content)}`);
   };
-  const kind: StepKind<null, null> = {
-    role: "step",
+  const kind = defineStep({
     name: "breaking",
-    type: "test_breaking",
-    schema: buildHostResourceSchema("For tests.", {
-      content: string({ ...text, required: true, observed: true }),
-      on_remove: onRemove,
-    }),
-    id: { from: [], of: () => "it" },
-    facts: emptyQuery,
-    check: (object) => {
-      breakIn("check", object);
+    description: "For tests.",
+    settings: { content: string({ ...text, required: true, observed: true }), on_remove: onRemove },
+    occupies: { id: { from: [], format: () => "it" } },
+    validate: ({ config }) => {
+      breakIn("check", config);
       return [];
     },
-    plan: (diff) => breakIn("plan", { content: diff.get("content") }),
-    changed: (context) => {
-      breakIn("changed", context.new);
-      return context.changes.length > 0 ? "update" : "none";
+    read: {
+      query: emptyQuery,
+      values: ({ settings }) => {
+        breakIn("observe", settings);
+        return {};
+      },
     },
-    observe: (_, object) => {
-      breakIn("observe", object);
-      return object;
+    plan: {
+      modify: ({ diff }) => breakIn("plan", { content: diff.get("content") }),
+      decide: ({ planned, changes }) => {
+        breakIn("changed", planned);
+        return changes.length > 0 ? "update" : "none";
+      },
     },
-    operate: (want) => {
-      breakIn("operate", want);
+    apply: ({ desired }) => {
+      breakIn("operate", desired);
       return [];
     },
-    outcome: (want) => {
-      breakIn("outcome", want);
-      return { attributes: {}, changed: true };
+    execution: {
+      result: ({ settings }) => {
+        breakIn("outcome", settings);
+        return { attributes: {}, changed: true };
+      },
     },
-    remove: (prior) => {
+    delete: ({ prior }) => {
       breakIn("remove", prior);
       return [];
     },
-  };
-  return kind as unknown as Kind;
+  });
+  return { ...kind, type: "test_breaking" };
 }
 
 const configured = `

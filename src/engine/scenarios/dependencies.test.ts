@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createProvider } from "../../core/create-provider.ts";
 import { scriptedSession } from "../../core/testing/session.ts";
+import { defineStep } from "../../resources/framework/define-step.ts";
 import { emptyQuery } from "../../resources/framework/fact-query.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import { buildHostResourceSchema } from "../../resources/framework/settings.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { ChangeAction } from "../../revision/plan-decision.ts";
 import { formatPath } from "../../values/path.ts";
@@ -39,40 +39,44 @@ const formatChangeContext = ({ changes, dependencies }: ChangeContext): string =
   ].join("; ");
 
 /** Creates a test kind that plans the given action when one of its dependencies is replaced. */
-const createKind = (name: string, onReplaced: ChangeAction): StepKind<null, null> => ({
-  role: "step",
-  name,
-  type: `test_${name}`,
-  schema: buildHostResourceSchema("For tests.", {
-    name: string({ ...describe, required: true, identity: true }),
-    of: string({ ...describe, optional: true }),
-    out: string({ ...describe, computed: true }),
+const createKind = (name: string, onReplaced: ChangeAction): StepKind => ({
+  ...defineStep({
+    name,
+    description: "For tests.",
+    settings: {
+      name: string({ ...describe, required: true, identity: true }),
+      of: string({ ...describe, optional: true }),
+      out: string({ ...describe, computed: true }),
+    },
+    occupies: { id: { from: ["name"], format: ({ settings }) => settings.name } },
+    read: { query: emptyQuery, values: () => ({}) },
+    plan: {
+      modify: ({ diff }) => {
+        if (diff.hasChange("of")) diff.setNewComputed("out");
+      },
+      decide: ({ lastApplied: old, planned: now, changes, dependencies }) => {
+        reported.push(`decide ${name} ${now.name}: ${formatChangeContext({ changes, dependencies })}`);
+        if (dependencies.some(({ action }) => action === "replace")) return onReplaced;
+        return changes.length > 0 || old.name !== now.name ? "update" : "none";
+      },
+    },
+    apply: ({ desired: want, prior, changing }) => {
+      if (prior !== undefined && changing !== undefined)
+        reported.push(`update ${name} ${want.name}: ${formatChangeContext(changing)}`);
+      return [];
+    },
+    execution: {
+      result: ({ settings: want }) => ({
+        attributes: { out: `out of ${want.of ?? "nothing"}` },
+        changed: true,
+      }),
+    },
   }),
-  id: { from: ["name"], of: ({ name: id }) => String(id) },
-  facts: emptyQuery,
-  observe: (_, object) => object,
-  plan: (diff) => {
-    if (diff.hasChange("of")) diff.setNewComputed("out");
-  },
-  changed: ({ old, new: now, changes, dependencies }) => {
-    reported.push(`decide ${name} ${now.name}: ${formatChangeContext({ changes, dependencies })}`);
-    if (dependencies.some(({ action }) => action === "replace")) return onReplaced;
-    return changes.length > 0 || old.name !== now.name ? "update" : "none";
-  },
-  operate: (want, _, prior, changing) => {
-    if (prior !== undefined && changing !== undefined)
-      reported.push(`update ${name} ${want.name}: ${formatChangeContext(changing)}`);
-    return [];
-  },
-  outcome: (want) => ({ attributes: { out: `out of ${want.of ?? "nothing"}` }, changed: true }),
-  remove: () => [],
+  type: `test_${name}`,
 });
 
 const kinds = new Map<string, Kind>(
-  [createKind("follows", "update"), createKind("rebuilds", "replace")].map((kind) => [
-    kind.type,
-    kind as unknown as Kind,
-  ]),
+  [createKind("follows", "update"), createKind("rebuilds", "replace")].map((kind) => [kind.type, kind]),
 );
 
 async function run(text: string, modules: Readonly<Record<string, string>> = {}, applies = true) {

@@ -13,9 +13,10 @@ import type { CommandResult, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
 import { maintenanceActionKind } from "../../resources/control/maintenance_action/maintenance-action.ts";
 import { factsKind, factsScript } from "../../resources/data/facts/facts.ts";
-import { emptyQuery } from "../../resources/framework/fact-query.ts";
-import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import { buildHostResourceSchema, onRemove } from "../../resources/framework/settings.ts";
+import { defineStep } from "../../resources/framework/define-step.ts";
+import { emptyQuery, type ReadResult } from "../../resources/framework/fact-query.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import { onRemove } from "../../resources/framework/settings.ts";
 import { stepTriggers } from "../../resources/framework/triggers.ts";
 import { serviceActionKind } from "../../resources/services/service_action/service-action.ts";
 import { string } from "../../values/schema/schema.ts";
@@ -23,30 +24,32 @@ import { string } from "../../values/schema/schema.ts";
 const text = { description: "" };
 
 /** A test kind that manages a named string on a host. */
-const thingKind: StepKind<string> = {
-  role: "step",
+const thingKind = defineStep({
   name: "thing",
-  type: "conn3x_thing",
-  schema: buildHostResourceSchema("For tests.", {
+  description: "For tests.",
+  settings: {
     name: string({ ...text, required: true, identity: true }),
     content: string({ ...text, required: true, observed: true }),
     on_remove: onRemove,
-  }),
-  id: { from: ["name"], of: ({ name }) => String(name) },
-  facts: {
-    subject: ({ name }) => String(name),
-    buildScript: (names) => script`look ${names}`,
-    parse: (stdout, names) => {
-      const found = new Map(Object.entries(JSON.parse(stdout.toString("utf8")) as Record<string, string>));
-      return names.map((name) => {
-        const facts = found.get(name);
-        return facts === undefined ? { state: "absent" } : { state: "present", facts };
-      });
-    },
   },
-  observe: (content, object) => ({ ...object, content }),
-  operate: ({ name, content }, found) =>
-    found.state === "present" && found.facts === content
+  occupies: { id: { from: ["name"], format: ({ settings }) => String(settings.name) } },
+  read: {
+    query: {
+      subject: ({ name }) => String(name),
+      buildScript: (names) => script`look ${names}`,
+      parse: (stdout: Buffer, names: readonly string[]): ReadResult<string>[] => {
+        const found = new Map(Object.entries(JSON.parse(stdout.toString("utf8")) as Record<string, string>));
+        return names.map((name) => {
+          const facts = found.get(name);
+          return facts === undefined ? { state: "absent" } : { state: "present", facts };
+        });
+      },
+    },
+    absent: null,
+    values: ({ facts }) => ({ content: facts }),
+  },
+  apply: ({ desired: { name, content }, facts }) =>
+    facts === content
       ? []
       : [
           {
@@ -56,29 +59,26 @@ const thingKind: StepKind<string> = {
             dedicatedChannel: false,
           },
         ],
-  remove: ({ name }) => [
+  delete: ({ prior: { name } }) => [
     { do: "script", script: script`drop ${String(name)}`, purpose: "drop", dedicatedChannel: false },
   ],
-};
+});
 
 /** A test kind that runs when it is created and whenever a trigger changes. */
-const runnerKind: StepKind<null, null> = {
-  role: "step",
+const runnerKind = defineStep({
   name: "runner",
-  type: "conn3x_runner",
-  schema: buildHostResourceSchema("For tests.", {
+  description: "For tests.",
+  settings: {
     name: string({ ...text, required: true }),
     triggers: stepTriggers,
-  }),
-  id: { from: ["name"], of: ({ name }) => String(name) },
-  facts: emptyQuery,
-  observe: (_, object) => object,
-  operate: ({ name, triggers }, _, prior) =>
+  },
+  occupies: { id: { from: ["name"], format: ({ settings }) => String(settings.name) } },
+  read: { query: emptyQuery, values: () => ({}) },
+  apply: ({ desired: { name, triggers }, prior }) =>
     prior !== undefined && isDeepStrictEqual(triggers, prior.triggers)
       ? []
       : [{ do: "script", script: script`run ${String(name)}`, purpose: "run", dedicatedChannel: false }],
-  remove: () => [],
-};
+});
 
 /**
  * The kinds available on in-memory hosts, keyed by resource type: `thing`, `runner`, the built-in `service` handler,
@@ -87,7 +87,7 @@ const runnerKind: StepKind<null, null> = {
 export const memoryKinds: ReadonlyMap<string, Kind> = new Map(
   [thingKind, runnerKind, serviceActionKind, maintenanceActionKind, factsKind].map((kind) => [
     kind.type,
-    kind as unknown as Kind,
+    kind,
   ]),
 );
 

@@ -3,39 +3,32 @@
  * update or delete a resource on the host.
  */
 
-import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
-import type { Operation, PutOperation, Refusal } from "../../resources/framework/operation.ts";
-import type { PlainObject } from "../../values/plain-data.ts";
+import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
 import { InvalidPluginResponseError, type PluginMethodCaller, PluginReportedError } from "./client.ts";
 import { service } from "./grpc-service.ts";
-import type { PluginResourceType } from "./read-hooks.ts";
-import { encodeChanges, encodeObject, encodeReadResult } from "./requests.ts";
+import { isForeign } from "./read-hooks.ts";
+import { encodeChanges, encodeObject, encodeReadResult, toReadResult } from "./requests.ts";
 import type {
   Operation as WireOperation,
   Put as WirePut,
   Script as WireScript,
 } from "./resource.generated.ts";
 import { requireShellSafe } from "./responses.ts";
-import type { PluginResourceDeclaration } from "./validate-schema-response.ts";
+import type { PluginDefinition, PluginResourceDeclaration } from "./validate-schema-response.ts";
 
 export function createOperationHooks(
   call: PluginMethodCaller,
-  { schema, id }: PluginResourceDeclaration,
-  isOurs: (facts: string, object: PlainObject) => boolean,
-): Pick<PluginResourceType, "operate" | "remove"> {
-  const unreadable = (object: PlainObject, why: string, cause: FailureCause | undefined): Refusal => ({
-    do: "refuse",
-    code: "host-read-failed",
-    summary: "Failed to read from the host",
-    detail: `${id.of(object)} ${why}. The object was not changed.`,
-    ...(cause && { failureCause: cause }),
-  });
+  { schema }: PluginResourceDeclaration,
+): Pick<PluginDefinition, "apply" | "delete"> {
   return {
-    operate(want, found, prior, changing) {
-      if (found.state === "unreadable") return [unreadable(want, found.why, found.cause)];
-      const objects = { want: encodeObject(schema, want), prior: prior && encodeObject(schema, prior) };
-      const request = { ...objects, found: encodeReadResult(found), ...encodeChanges(changing) };
+    apply({ desired, facts, prior, changing }) {
+      const objects = { want: encodeObject(schema, desired), prior: prior && encodeObject(schema, prior) };
+      const request = {
+        ...objects,
+        found: encodeReadResult(toReadResult(facts)),
+        ...encodeChanges(changing),
+      };
       try {
         return call(service.operate, request, decodeOperations);
       } catch (error) {
@@ -48,14 +41,9 @@ export function createOperationHooks(
         ];
       }
     },
-    remove(prior, found) {
-      if (found.state === "unreadable") return [unreadable(prior, found.why, found.cause)];
-      if (found.state === "absent" || !isOurs(found.facts, prior)) return [];
-      return call(
-        service.remove,
-        { prior: encodeObject(schema, prior), factsJson: found.facts },
-        decodeOperations,
-      );
+    delete({ prior, facts }) {
+      if (facts === null || isForeign(call, encodeObject(schema, prior), facts)) return [];
+      return call(service.remove, { prior: encodeObject(schema, prior), factsJson: facts }, decodeOperations);
     },
   };
 }

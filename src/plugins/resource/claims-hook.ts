@@ -3,21 +3,20 @@ import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import type { Claim } from "../../resources/framework/claim.ts";
 import { InvalidPluginResponseError, type PluginMethodCaller } from "./client.ts";
 import { service } from "./grpc-service.ts";
-import type { PluginResourceType } from "./read-hooks.ts";
 import { encodeObject } from "./requests.ts";
 import type { Claim as WireClaim } from "./resource.generated.ts";
 import { type PluginDeclaredAttributes, requireAttribute } from "./responses.ts";
-import type { PluginResourceDeclaration } from "./validate-schema-response.ts";
+import type { PluginDefinition, PluginResourceDeclaration } from "./validate-schema-response.ts";
 
 /** Returns the `claims` hook, or no hook if the plug-in does not implement the method. */
 export function createClaimsHook(
   call: PluginMethodCaller,
   { schema, ownAttributes, has }: PluginResourceDeclaration,
-): Pick<PluginResourceType, "claims"> {
+): Pick<PluginDefinition["occupies"], "claims"> {
   if (!has("Claims")) return {};
   return {
-    claims: (object) =>
-      call(service.claims, { object: encodeObject(schema, object) }, ({ claims }) =>
+    claims: ({ settings }) =>
+      call(service.claims, { object: encodeObject(schema, settings) }, ({ claims }) =>
         claims.map((claim) => decodeClaim(ownAttributes, claim)),
       ),
   };

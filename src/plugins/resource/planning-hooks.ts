@@ -5,51 +5,81 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { ChangeHookInput } from "../../revision/decide-instance-action.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { PlanContext } from "../../resources/framework/plan-context.ts";
+import type { DecideRequest } from "../../resources/framework/step-definition.ts";
 import type { ChangeAction } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { at } from "../../values/path.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { InvalidPluginResponseError, type PluginMethodCaller } from "./client.ts";
 import { actions, service } from "./grpc-service.ts";
-import type { PluginResourceType } from "./read-hooks.ts";
-import { encodeChanges, encodeObject, encodePlanContext, encodeReadResult } from "./requests.ts";
+import {
+  encodeChanges,
+  encodeObject,
+  encodePlanContext,
+  encodeReadResult,
+  toReadResult,
+} from "./requests.ts";
 import type {
   DiagnosticsResponse,
   PlanResponse,
   Diagnostic as WireDiagnostic,
 } from "./resource.generated.ts";
 import { type PluginDeclaredAttributes, parseAttributes, requireAttribute } from "./responses.ts";
-import type { PluginResourceDeclaration } from "./validate-schema-response.ts";
+import type { PluginDefinition, PluginResourceDeclaration } from "./validate-schema-response.ts";
 
 export function createPlanningHooks(
   call: PluginMethodCaller,
-  { schema, ownAttributes, has }: PluginResourceDeclaration,
-): Pick<PluginResourceType, "check" | "plan" | "changed" | "planCheck"> {
-  const decodeDiagnostics = ({ diagnostics }: DiagnosticsResponse) =>
-    diagnostics.map((one) => decodeDiagnostic(ownAttributes, one));
-  const planCheck: PluginResourceType["planCheck"] = (object, found, context) => {
-    const request = {
-      planned: encodeObject(schema, object),
-      found: encodeReadResult(found),
-      ...encodePlanContext(schema, context),
-    };
-    return call(service.planCheck, request, decodeDiagnostics);
-  };
+  declaration: PluginResourceDeclaration,
+): Pick<PluginDefinition, "validate" | "plan"> {
+  const { schema, ownAttributes, has } = declaration;
   return {
     ...(has("Check") && {
-      check: (config) => call(service.check, { config: encodeObject(schema, config) }, decodeDiagnostics),
-    }),
-    ...(has("Plan") && {
-      plan: (diff) =>
-        call(service.plan, buildPlanRequest(schema, diff), (response) =>
-          amendPlan(ownAttributes, diff, response),
+      validate: ({ config }) =>
+        call(service.check, { config: encodeObject(schema, config) }, (response) =>
+          decodeDiagnostics(ownAttributes, response),
         ),
     }),
-    ...(has("Changed") && { changed: (input) => callChanged(call, schema, input) }),
-    ...(has("PlanCheck") && { planCheck }),
+    plan: {
+      ...(has("Plan") && {
+        modify: ({ diff }) =>
+          call(service.plan, buildPlanRequest(schema, diff), (response) =>
+            amendPlan(ownAttributes, diff, response),
+          ),
+      }),
+      ...(has("Changed") && { decide: (request) => callChanged(call, schema, request) }),
+      ...(has("PlanCheck")
+        ? {
+            check: ({ planned, facts, context }) =>
+              callPlanCheck(call, declaration, { planned, found: toReadResult(facts), context }),
+          }
+        : { checksHost: false }),
+    },
   };
 }
+
+/** Calls the plug-in's PlanCheck method, which also receives failed reads. */
+export function callPlanCheck(
+  call: PluginMethodCaller,
+  { schema, ownAttributes }: PluginResourceDeclaration,
+  {
+    planned,
+    found,
+    context,
+  }: { planned: PlainObject; found: ReadResult<string>; context: PlanContext | undefined },
+): readonly Diagnostic[] {
+  const request = {
+    planned: encodeObject(schema, planned),
+    found: encodeReadResult(found),
+    ...encodePlanContext(schema, context),
+  };
+  return call(service.planCheck, request, (response) => decodeDiagnostics(ownAttributes, response));
+}
+
+const decodeDiagnostics = (ownAttributes: PluginDeclaredAttributes, { diagnostics }: DiagnosticsResponse) =>
+  diagnostics.map((one) => decodeDiagnostic(ownAttributes, one));
 
 function decodeDiagnostic(
   ownAttributes: PluginDeclaredAttributes,
@@ -111,10 +141,14 @@ function amendPlan(
   }
 }
 
-function callChanged(call: PluginMethodCaller, schema: BlockSchema, input: ChangeHookInput): ChangeAction {
+function callChanged(
+  call: PluginMethodCaller,
+  schema: BlockSchema,
+  input: DecideRequest<PluginDefinition["settings"]>,
+): ChangeAction {
   const request = {
-    old: encodeObject(schema, input.old),
-    new: encodeObject(schema, input.new),
+    old: encodeObject(schema, input.lastApplied),
+    new: encodeObject(schema, input.planned),
     proposed: actions.indexOf(input.proposed),
     ...encodeChanges(input),
   };

@@ -3,22 +3,19 @@
  * Import methods. The facts gathered from the host are an opaque JSON string that only the plug-in interprets.
  */
 
-import { isDeepStrictEqual } from "node:util";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import { script } from "../../host/shell/script.ts";
 import { type FactQuery, type ReadResult, ResponseError } from "../../resources/framework/fact-query.ts";
-import type { StepKind } from "../../resources/framework/kind.ts";
-import type { PlainObject } from "../../values/plain-data.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { InvalidPluginResponseError, type PluginMethodCaller } from "./client.ts";
 import { type PluginJsonValue, service } from "./grpc-service.ts";
+import { callPlanCheck } from "./planning-hooks.ts";
 import { encodeObject } from "./requests.ts";
 import type { Found as WireFound } from "./resource.generated.ts";
 import { type PluginDeclaredAttributes, parseAttributes, requireShellSafe } from "./responses.ts";
-import type { PluginResourceDeclaration } from "./validate-schema-response.ts";
+import type { PluginDefinition, PluginResourceDeclaration } from "./validate-schema-response.ts";
 import { findMissingSecrets, fingerprint } from "./write-only-attributes.ts";
-
-export type PluginResourceType = StepKind<string, PluginJsonValue>;
 
 /**
  * The marker that is printed after a query script succeeds. Without it, the empty output of a failed script could be
@@ -26,33 +23,54 @@ export type PluginResourceType = StepKind<string, PluginJsonValue>;
  */
 const completionMarker = "conn3x-query-complete";
 
-export function createReadHooks(call: PluginMethodCaller, declaration: PluginResourceDeclaration) {
-  const { schema, ownAttributes, has } = declaration;
-  const observed = (factsJson: string, object: PlainObject) =>
-    call(service.observe, { factsJson, object: encodeObject(schema, object) }, ({ foreign, observedJson }) =>
-      foreign
-        ? undefined
-        : mergeObservedValues(
-            ownAttributes,
-            object,
-            parseAttributes(observedJson, ownAttributes, "observed"),
-          ),
-    );
-  const imported = (id: string) =>
-    call(service.import, { id }, ({ settingsJson }) =>
-      parseAttributes(settingsJson, ownAttributes, "identity"),
-    );
+export function createReadHooks(
+  call: PluginMethodCaller,
+  declaration: PluginResourceDeclaration,
+): Pick<PluginDefinition, "read" | "import"> {
+  const { schema, ownAttributes, occupies, has } = declaration;
   return {
-    facts: createFactQuery(call, declaration),
-    observe: (facts, object) => ({
-      ...(observed(facts, object) ?? object),
-      ...findMissingSecrets(schema, facts, object),
+    read: {
+      query: createFactQuery(call, declaration),
+      absent: null,
+      exists: ({ settings, facts }) => !isForeign(call, encodeObject(schema, settings), facts),
+      values: ({ settings, facts }) => ({
+        ...call(
+          service.observe,
+          { factsJson: facts, object: encodeObject(schema, settings) },
+          ({ foreign, observedJson }) =>
+            foreign
+              ? {}
+              : selectManagedValues(
+                  ownAttributes,
+                  settings,
+                  parseAttributes(observedJson, ownAttributes, "observed"),
+                ),
+        ),
+        ...findMissingSecrets(schema, facts, settings),
+      }),
+      fingerprint: ({ facts, setting }) => fingerprint(facts, setting),
+      onFailure({ settings, isSet, failure, phase, context }) {
+        if (phase === "plan")
+          return callPlanCheck(call, declaration, { planned: settings, found: failure, context });
+        const why = failure.state === "unreadable" ? failure.why : "does not exist";
+        const detail = `${occupies.id.format({ settings, isSet })} ${why}. The object was not changed.`;
+        return [{ do: "refuse", code: "host-read-failed", summary: "Failed to read from the host", detail }];
+      },
+    },
+    ...(has("Import") && {
+      import: {
+        parse: ({ id }) =>
+          call(service.import, { id }, ({ settingsJson }) =>
+            parseAttributes(settingsJson, ownAttributes, "identity"),
+          ),
+      },
     }),
-    fingerprint,
-    exists: (facts, object) => observed(facts, object) !== undefined,
-    ...(has("Import") && { imported }),
-  } satisfies Partial<PluginResourceType>;
+  };
 }
+
+/** Checks whether the facts describe another object in the place of the managed one. */
+export const isForeign = (call: PluginMethodCaller, object: PluginJsonValue, factsJson: string): boolean =>
+  call(service.observe, { factsJson, object }, ({ foreign }) => foreign);
 
 const createFactQuery = (
   call: PluginMethodCaller,
@@ -95,22 +113,19 @@ function decodeReadResult({ state }: WireFound): ReadResult<string> {
   throw new InvalidPluginResponseError("contains a result that does not set facts, absent or unreadable");
 }
 
-function mergeObservedValues(
+function selectManagedValues(
   ownAttributes: PluginDeclaredAttributes,
   object: PlainObject,
   observedValues: PlainObject,
 ): PlainObject {
-  const result = { ...object };
-  for (const [name, { observed, optional, computed, default: defaultValue }] of ownAttributes) {
+  const result: Record<string, Plain> = {};
+  for (const [name, { observed, optional, computed }] of ownAttributes) {
     if (!observed) continue;
     const value = observedValues[name];
     if (value === undefined)
       throw new InvalidPluginResponseError(`is missing the observed attribute ${quoted(name)}`);
-    // Leave an unset optional attribute as null to avoid a spurious diff. However, if the value on the host differs
-    // from the attribute's default, report it as drift.
-    const isUnset = optional && !computed && (object[name] ?? null) === null;
-    if (!isUnset || (defaultValue !== undefined && !isDeepStrictEqual(value, defaultValue)))
-      result[name] = value;
+    // An optional attribute that has neither a value nor a default is not managed, so it stays null.
+    if (!optional || computed || (object[name] ?? null) !== null) result[name] = value;
   }
   return result;
 }

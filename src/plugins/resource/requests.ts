@@ -55,6 +55,10 @@ export function encodeObject({ attributes }: BlockSchema, object: PlainObject): 
   return encodeValue(Object.fromEntries(settings));
 }
 
+/** Returns the result of a successful read, given the facts that a hook receives. */
+export const toReadResult = (facts: string | null): ReadResult<string> =>
+  facts === null ? { state: "absent" } : { state: "present", facts };
+
 export function encodeReadResult(found: ReadResult<string>): Pick<WireFound, "state"> {
   if (found.state === "present") return { state: { case: "factsJson", value: found.facts } };
   if (found.state === "unreadable") return { state: { case: "unreadable", value: found.why } };
@@ -77,7 +81,7 @@ function encodeChange({ path, before, after, sensitive }: ChangeContext["changes
 
 /**
  * Encodes the context for a plug-in's PlanCheck call, such as the prior state and the SSH user. The context's
- * `removals` field is left out, because executable plug-ins do not implement the hooks that populate it (`removedNames`
+ * `removals` field is left out, because executable plug-ins do not implement the hooks that populate it (`removes`
  * and `sideEffects`).
  */
 export function encodePlanContext(

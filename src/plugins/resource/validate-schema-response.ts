@@ -4,12 +4,13 @@
  */
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { InstanceIdBuilder } from "../../resources/framework/kind.ts";
 import {
   buildHostResourceSchema,
   onRemove,
   reservedSettingNames,
 } from "../../resources/framework/settings.ts";
+import type { StepDefinition } from "../../resources/framework/step-definition.ts";
+import type { SettingDeclarations } from "../../resources/framework/typed-settings.ts";
 import { typeFromJson } from "../../values/json/json.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -18,21 +19,23 @@ import type { AttributeSchema, Occupies, ResourceSchema } from "../../values/sch
 import { hasDynamic, type Type } from "../../values/type.ts";
 import { isKindName } from "../validate-resource-types.ts";
 import { InvalidPluginResponseError } from "./client.ts";
+import type { PluginJsonValue } from "./grpc-service.ts";
 import { type OptionalPluginMethod, optionalMethods } from "./grpc-service.ts";
 import type { GetSchemaResponse, Attribute as WireAttribute } from "./resource.generated.ts";
 import { decodeAttributeValue, type PluginDeclaredAttributes, requireAttribute } from "./responses.ts";
 import { intactAttributes, intactName } from "./write-only-attributes.ts";
 
-export interface PluginResourceDeclaration {
+/** The definition of a plug-in's kind. Its facts are a JSON string, or null if the object is absent. */
+export type PluginDefinition = StepDefinition<SettingDeclarations, string, PluginJsonValue, null>;
+
+export interface PluginResourceDeclaration extends Pick<PluginDefinition, "settings" | "occupies"> {
   readonly schema: ResourceSchema;
   readonly ownAttributes: PluginDeclaredAttributes;
-  readonly id: InstanceIdBuilder;
   /**
    * The names of the attributes that the plug-in needs to read a resource from the host. They are passed to its Query
    * and Parse methods.
    */
   readonly queried: readonly string[];
-  readonly exclusive?: (object: PlainObject) => string;
   readonly has: (method: OptionalPluginMethod) => boolean;
 }
 
@@ -51,22 +54,24 @@ export function parseDeclaration(response: GetSchemaResponse): PluginResourceDec
     response.attributes.filter(has).map(({ name }) => name);
   const identities = namesOf(({ identity }) => identity);
   checkNames(response, ownAttributes, identities);
-  const schema: ResourceSchema = {
-    ...buildHostResourceSchema(sanitizeText(response.description), {
-      ...Object.fromEntries(ownAttributes),
-      ...intactAttributes(response.attributes),
-      on_remove: onRemove,
-    }),
-    paths: response.paths.map((pattern) => ({ pattern, occupies: occupiesAnyFileType })),
+  const settings = {
+    ...Object.fromEntries(ownAttributes),
+    ...intactAttributes(response.attributes),
+    on_remove: onRemove,
   };
-  const createPatternFiller = (pattern: string) => (object: PlainObject) =>
-    fillPath(schema, { pattern }, (name) => object[name])?.join("") ?? pattern;
+  const schema = buildHostResourceSchema(sanitizeText(response.description), settings);
+  const createPatternFiller = (pattern: string) => (request: { readonly settings: PlainObject }) =>
+    fillPath(schema, { pattern }, (name) => request.settings[name])?.join("") ?? pattern;
   return {
     schema,
     ownAttributes,
-    id: { from: identities, of: createPatternFiller(response.id) },
+    settings,
+    occupies: {
+      id: { from: identities, format: createPatternFiller(response.id) },
+      paths: response.paths.map((pattern) => ({ pattern, occupies: occupiesAnyFileType })),
+      ...(response.lock !== "" && { lock: createPatternFiller(response.lock) }),
+    },
     queried: namesOf(({ identity, queried }) => identity || queried),
-    ...(response.lock !== "" && { exclusive: createPatternFiller(response.lock) }),
     has: (method) => response.optionalMethods.includes(method),
   };
 }
@@ -118,7 +123,9 @@ function parseAttribute(attribute: WireAttribute): AttributeSchema {
     observed,
     type,
     description: sanitizeText(description),
-    ...(writeOnly && { writeOnly: intactName(name), sensitive: true, observed: false }),
+    ...(writeOnly
+      ? { writeOnly: intactName(name), sensitive: true, observed: false }
+      : { inheritsHostValue: true }),
     ...(follows.length > 0 && { follows }),
     ...(defaultJson !== "" && { default: decodeAttributeValue(name, tryParseJson(defaultJson), type) }),
   };

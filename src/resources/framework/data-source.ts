@@ -3,42 +3,17 @@
  * them on the host.
  */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { sshBlock } from "../../host/login/index.ts";
-import type { Plain, PlainObject } from "../../values/plain-data.ts";
-import type { ResourceSchema } from "../../values/schema/schema.ts";
-import { definedMembers, HookArgumentsBuilder, withoutUndefined } from "./common-resource-type-fields.ts";
+import type { Plain } from "../../values/plain-data.ts";
 import type { FactQuery } from "./fact-query.ts";
+import type { ResourceType } from "./kind.ts";
 import type { IsSetAccessor } from "./object-request.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
 import type { CommonDefinition, ReturnedValues } from "./step-definition.ts";
 import type { SettingDeclarations, Settings } from "./typed-settings.ts";
 
-/**
- * The untyped interface through which the provider calls a data source. `F` is the type of the data that is read from
- * the host, and `S` is the type of the lookup key, such as a path.
- */
-export interface DataSource<F = unknown, S extends Plain = Plain> {
-  /** The first label of the `data` block, such as `conn3x_file`. */
-  readonly type: string;
-  /** An HCL example for the reference documentation. */
-  readonly example: string;
-  readonly schema: ResourceSchema;
-  /** Performs validation that the schema cannot express. The configuration may still contain unknown values. */
-  readonly check?: (config: PlainObject) => readonly Diagnostic[];
-  readonly facts: FactQuery<F, S>;
-  /**
-   * Returns the operations to run after the host has been read, such as running the user's command or failing with an
-   * error.
-   */
-  readonly run?: (config: PlainObject, facts: F) => readonly Operation[];
-  /**
-   * Returns the computed attributes. Omitted attributes are null.
-   *
-   * @param responses the responses to the operations from {@link run}, in order
-   */
-  readonly result: (config: PlainObject, facts: F, responses: readonly CommandResponse[]) => PlainObject;
-}
+/** A data source as the provider sees it: its definition without the type parameters. */
+export type DataSource = DataSourceDefinition<SettingDeclarations, unknown, Plain, never> & ResourceType;
 
 /** The argument that is passed to a data source's `run` and `result` functions. */
 export interface DataSourceHookRequest<S, F> extends IsSetAccessor<S> {
@@ -72,24 +47,8 @@ export interface DataSourceDefinition<S, F, Q extends Plain, N extends string> e
 export function defineDataSource<S extends SettingDeclarations, F, Q extends Plain, N extends string = never>(
   definition: DataSourceDefinition<S, F, Q, N>,
 ): DataSource {
-  const { name, description, example, settings, validate, query, run, result } = definition;
-  const requests = new HookArgumentsBuilder<S>(settings);
-  const request = (config: PlainObject, facts: F): DataSourceHookRequest<S, F> => ({
-    settings: requests.settings.typed(config),
-    isSet: requests.isSet(config),
-    facts,
-  });
-  const source = definedMembers<DataSource<F, Q>>({
-    type: `conn3x_${name}`,
-    example,
-    schema: { version: 0, description, attributes: settings, blocks: { ssh: sshBlock } },
-    check: validate && ((config) => validate(requests.config(config)) ?? []),
-    facts: { ...query, subject: (config) => query.subject(requests.settings.typed(config)) },
-    run: run && ((config, facts) => run(request(config, facts))),
-    result: (config, facts, responses) =>
-      withoutUndefined<S>(result({ ...request(config, facts), responses })),
-  });
-  // The cast is safe because the provider never inspects the data that was read from the host. It only passes that data
-  // from one hook to the next.
-  return source as unknown as DataSource;
+  const { name, description, settings } = definition;
+  const schema = { version: 0, description, attributes: settings, blocks: { ssh: sshBlock } };
+  // The cast is safe because the provider validates objects against the schema, and only passes facts between hooks.
+  return { ...definition, type: `conn3x_${name}`, schema } as unknown as DataSource;
 }

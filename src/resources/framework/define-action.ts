@@ -1,8 +1,7 @@
 /** @module Provides `defineAction`, which defines the resource types for handlers, such as a service restart. */
 
-import type { PlainObject } from "../../values/plain-data.ts";
 import { stringMap } from "../../values/schema/schema.ts";
-import { commonMembers, definedMembers, HookArgumentsBuilder } from "./common-resource-type-fields.ts";
+import { checkDeclarations } from "./check-declarations.ts";
 import type { ActionKind, HostCheck, ServiceRestart, ServiceStart } from "./kind.ts";
 import type { IsSetAccessor } from "./object-request.ts";
 import type { Operation } from "./operation.ts";
@@ -87,11 +86,11 @@ const maintenanceSetting = stringMap({
 
 /** Defines a handler type, such as a service restart. Its resource type is named `conn3x_NAME_action`. */
 export function defineAction<S extends SettingDeclarations>(definition: ActionDefinition<S>): ActionKind {
-  const { name, description, settings, id, plan, run, runInParts, restarts } = definition;
-  const requests = new HookArgumentsBuilder<S>(settings);
-  const typed = (object: PlainObject): Settings<S> => requests.settings.typed(object);
-  const { check } = plan;
-  return definedMembers<ActionKind>({
+  const { name, description, settings } = definition;
+  checkDeclarations(name, settings);
+  // The cast is safe because the provider validates objects against the schema.
+  return {
+    ...definition,
     role: "action",
     type: `conn3x_${name}_action`,
     schema: buildHostResourceSchema(description, {
@@ -99,13 +98,5 @@ export function defineAction<S extends SettingDeclarations>(definition: ActionDe
       suppressed: suppressedSetting,
       maintenance: maintenanceSetting,
     }),
-    ...commonMembers(definition, requests),
-    id: { from: id.from, of: (object) => id.format({ settings: typed(object) }) },
-    planCheck: check && ((object) => check(requests.config(object))),
-    run: (object, started) => run({ settings: typed(object), isSet: requests.isSet(object), started }),
-    runInParts:
-      runInParts &&
-      ((object, started) => runInParts({ settings: typed(object), isSet: requests.isSet(object), started })),
-    renewal: restarts && ((object) => restarts({ settings: typed(object) })),
-  });
+  } as unknown as ActionKind;
 }

@@ -1,4 +1,5 @@
 import { describe, expect, expectTypeOf, test } from "vitest";
+import { toPlannable } from "../../core/plan/decide-change.ts";
 import { raw } from "../../host/shell/script.ts";
 import { bool, number, oneOf, type SettingReader, string, stringList } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
@@ -8,6 +9,7 @@ import type { Operation } from "./operation.ts";
 import { absolutePath } from "./paths/settings.ts";
 import { errorAt, notKnownYet, warningAt } from "./setting-diagnostics.ts";
 import type { StepDefinition } from "./step-definition.ts";
+import { buildApplyOperations, buildDeleteOperations, checkStep, observeObject } from "./step-lifecycle.ts";
 import { present, testObject } from "./testing/test-object.ts";
 import {
   type Config,
@@ -195,13 +197,13 @@ describe("settings", () => {
     expect(() => defineStep({ ...base, settings: { ...settings, [name]: declaration } })).toThrow(problem);
   });
 
-  function captureDesired(...[planned, found, prior]: Parameters<ReturnType<typeof defineStep>["operate"]>) {
+  function captureDesired(planned: typeof object, found: typeof on, prior?: typeof object) {
     let seen: Desired<S> | undefined;
     const apply: typeof base.apply = ({ desired }) => {
       seen = desired;
       return [];
     };
-    defineStep({ ...base, apply }).operate(planned, found, prior);
+    buildApplyOperations(defineStep({ ...base, apply }), { object: planned, found, prior });
     return seen;
   }
 
@@ -227,15 +229,15 @@ describe("settings", () => {
 
   test("stay unset in the state while the host has the default", () => {
     const kind = defineStep(base);
-    expect(kind.observe({ state: "on" }, object)).toEqual(object);
-    expect(kind.observe({ state: "off" }, object)).toEqual({ ...object, state: "off" });
+    expect(observeObject(kind, object, { state: "on" })).toEqual(object);
+    expect(observeObject(kind, object, { state: "off" })).toEqual({ ...object, state: "off" });
   });
 
   test("are not passed as `known` while a configured value is unknown", () => {
     const seen: unknown[] = [];
     const kind = defineStep({ ...base, plan: { check: ({ known }) => void seen.push(known?.size) } });
-    kind.planCheck!({ ...object, size: new Unknown() }, on);
-    kind.planCheck!({ ...object, size: 1, tags: [new Unknown()] }, on);
+    checkStep(kind, { object: { ...object, size: new Unknown() }, found: on });
+    checkStep(kind, { object: { ...object, size: 1, tags: [new Unknown()] }, found: on });
     expect(seen).toEqual([null, undefined]);
   });
 
@@ -258,13 +260,25 @@ describe("plan.decide", () => {
       },
     });
     const reasons = { changes: [], dependencies: [], proposed: "update" } as const;
-    expect(kind.changed!({ ...reasons, old: object, new: { ...object, live: false } })).toBe("replace");
-    expect(kind.changed!({ ...reasons, old: object, new: { ...object, live: true } })).toBe("update");
+    expect(
+      toPlannable(kind, new Map(), undefined).changed!({
+        ...reasons,
+        old: object,
+        new: { ...object, live: false },
+      }),
+    ).toBe("replace");
+    expect(
+      toPlannable(kind, new Map(), undefined).changed!({
+        ...reasons,
+        old: object,
+        new: { ...object, live: true },
+      }),
+    ).toBe("update");
     expect(requests[0]).toMatchObject({ ...reasons, lastApplied: { live: true }, planned: { live: false } });
   });
 
   test("leaves the decision to the core if it is not defined", () => {
-    expect(defineStep(base)).not.toHaveProperty("changed");
+    expect(toPlannable(defineStep(base), new Map(), undefined)).not.toHaveProperty("changed");
   });
 });
 
@@ -276,11 +290,16 @@ describe("an unmet precondition", () => {
   });
 
   test("is reported by the plan as an error, together with any warnings", () => {
-    expect(kind.planCheck!(object, on).map(({ code }) => code)).toEqual(["test-error", "test-warning"]);
+    expect(checkStep(kind, { object, found: on }).map(({ code }) => code)).toEqual([
+      "test-error",
+      "test-warning",
+    ]);
   });
 
   test("stops the apply before any operation", () => {
-    expect(kind.operate(object, on)).toMatchObject([{ do: "refuse", code: "test-error" }]);
+    expect(buildApplyOperations(kind, { object, found: on })).toMatchObject([
+      { do: "refuse", code: "test-error" },
+    ]);
   });
 });
 
@@ -290,17 +309,23 @@ describe("a failed read", () => {
 
   test("fails the plan, the apply and the deletion with its cause", () => {
     const detail = "The test switch is locked.";
-    expect(kind.planCheck!(object, unreadable)).toMatchObject([{ severity: "error", detail }]);
-    expect(kind.operate(object, unreadable)).toMatchObject([{ do: "refuse", detail }]);
-    expect(kind.remove(object, unreadable)).toMatchObject([{ do: "refuse", detail }]);
+    expect(checkStep(kind, { object, found: unreadable })).toMatchObject([{ severity: "error", detail }]);
+    expect(buildApplyOperations(kind, { object, found: unreadable })).toMatchObject([
+      { do: "refuse", detail },
+    ]);
+    expect(buildDeleteOperations(kind, { prior: object, found: unreadable })).toMatchObject([
+      { do: "refuse", detail },
+    ]);
   });
 
   test("is not reported by a plan if the subject is not known yet", () => {
-    expect(kind.planCheck!(object, notKnownYet)).toEqual([]);
+    expect(checkStep(kind, { object, found: notKnownYet })).toEqual([]);
   });
 
   test("is reported for an absent object unless the kind defines read.absent", () => {
-    expect(kind.operate(object, { state: "absent" })).toMatchObject([{ do: "refuse" }]);
+    expect(buildApplyOperations(kind, { object, found: { state: "absent" } })).toMatchObject([
+      { do: "refuse" },
+    ]);
     const accepting = defineStep({
       name: "test_switch",
       description: "",
@@ -309,6 +334,6 @@ describe("a failed read", () => {
       read: { query, absent: null, values: () => ({}) },
       apply: ({ facts }) => (facts === null ? [operation] : []),
     });
-    expect(accepting.operate(object, { state: "absent" })).toEqual([operation]);
+    expect(buildApplyOperations(accepting, { object, found: { state: "absent" } })).toEqual([operation]);
   });
 });

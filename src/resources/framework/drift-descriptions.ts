@@ -5,6 +5,8 @@
 import { quoted } from "../../diagnostics/quote-names.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
+import { withDefaults } from "./hook-requests.ts";
+import type { StepKind } from "./kind.ts";
 
 /** One way in which a host differs from the desired state. */
 export interface Difference {
@@ -24,21 +26,6 @@ export interface Difference {
 
 /** Drift descriptions, keyed by the attribute that they explain, such as `in_sync`. */
 export type DriftDescriptionsByAttribute = Readonly<Record<string, readonly Difference[]>>;
-
-/**
- * Functions that describe drift in plain sentences, keyed by attribute name. This is the untyped form of
- * `read.differences`.
- */
-export type DriftDescriptionHooks<F = unknown> = Readonly<
-  Record<
-    string,
-    (
-      expected: PlainObject,
-      found: PlainObject,
-      host?: { readonly facts: F },
-    ) => readonly Difference[] | undefined
-  >
->;
 
 const maxDifferences = 200;
 const maxSentenceLength = 600;
@@ -60,13 +47,19 @@ export function excerpt(text: string): string {
  * @returns undefined if the attribute's own values should be shown instead
  */
 export function describeDifferences(
-  hooks: DriftDescriptionHooks | undefined,
+  kind: StepKind,
   name: string,
   { expected, found }: { readonly expected: PlainObject; readonly found: PlainObject },
   host?: { readonly facts: unknown },
 ): readonly Difference[] | undefined {
-  const all =
-    hooks !== undefined && Object.hasOwn(hooks, name) ? hooks[name]!(expected, found, host) : undefined;
+  const hooks = kind.read.differences;
+  if (hooks === undefined || !Object.hasOwn(hooks, name)) return undefined;
+  const settings = withDefaults(kind, expected);
+  const all = hooks[name]?.({
+    expected: settings,
+    found: withDefaults(kind, found),
+    host: host && { facts: host.facts, settings },
+  });
   if (all === undefined) return undefined;
   const listed = all
     .slice(0, maxDifferences)

@@ -8,6 +8,7 @@ import { fromPlain, type Plain } from "../../values/plain-data.ts";
 import { absentBlock } from "../../values/schema/schema.ts";
 import { isUnknown, nullValue, objectValue, stringValue, type Value } from "../../values/value.ts";
 import { kinds } from "../index.ts";
+import { formatId } from "./instance-id.ts";
 
 type Settings = Readonly<Record<string, Plain>>;
 
@@ -39,7 +40,7 @@ interface Case {
 function keepsRevision({ kind: name, before, after, seen = {}, exact = {} }: Case): boolean {
   const kind = kinds.get(`conn3x_${name}`)!;
   const type = kind.type;
-  const id = kind.id.of({
+  const id = formatId(kind, {
     ...Object.fromEntries(Object.keys(kind.schema.attributes).map((one) => [one, null])),
     ...before,
   });
@@ -54,7 +55,7 @@ function keepsRevision({ kind: name, before, after, seen = {}, exact = {} }: Cas
       ...kind,
       plan: (diff) => {
         diff.setNew("id", id);
-        kind.plan?.(diff, local);
+        kind.plan?.modify?.({ diff, localFiles: local, localTree: undefined });
       },
     },
     {

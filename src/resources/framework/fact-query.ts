@@ -4,7 +4,6 @@ import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Script } from "../../host/shell/script.ts";
 import { raw } from "../../host/shell/script.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
-import type { CommandResponse, Probe } from "./operation.ts";
 
 /**
  * Maps queried names to their canonical names on the host, such as `/var/run/x` to `/run/x`, or `messagebus` to `dbus`.
@@ -32,6 +31,10 @@ export const unreadable = (why: string, cause?: FailureCause): ReadResult<never>
   why,
   ...(cause && { cause }),
 });
+
+/** Returns the facts of a read result, or undefined if the object is absent or unreadable. */
+export const getFacts = <F>(found: ReadResult<F>): F | undefined =>
+  found.state === "present" ? found.facts : undefined;
 
 /** Attaches canonical names to a read result, such as `/run/x` for the queried path `/var/run/x`. */
 export const withRealNames = <F>(found: ReadResult<F>, realNames: RealNames | undefined): ReadResult<F> =>
@@ -168,21 +171,6 @@ export type ReadPurpose =
 /** Returns whether the host is being read to validate a plan, as opposed to a refresh or an apply. */
 export const isPlanRead = (purpose: ReadPurpose): boolean =>
   purpose === "plan_check" || purpose === "plan_create";
-
-/**
- * An optional second query for one object, such as fetching a file's content after its hash has been read. Unlike the
- * first query, it may be expensive or run user-supplied code.
- */
-export interface FollowUpFactQuery<F> {
-  /** Returns the follow-up script or command to run, or undefined if the first query already returned enough data. */
-  readonly buildProbe: (facts: F, object: PlainObject, purpose: ReadPurpose) => Probe | undefined;
-  /**
-   * Returns the facts with the information from the response added.
-   *
-   * @throws ResponseError if the response does not have the expected format
-   */
-  readonly parse: (getResult: CommandResponse, facts: F) => F;
-}
 
 /**
  * Thrown by a parser if the host's output has an unexpected format. The object is then reported as unreadable with this

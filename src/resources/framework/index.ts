@@ -18,7 +18,8 @@ export {
 } from "./claim.ts";
 export { defineDataSource } from "./data-source.ts";
 export { type ActionDefinition, defineAction, type RunRequest } from "./define-action.ts";
-export { defineStep, reportReadFailure } from "./define-step.ts";
+export { defineStep } from "./define-step.ts";
+export { reportReadFailure } from "./step-lifecycle.ts";
 export {
   type ActionKind,
   defineHostCheck,

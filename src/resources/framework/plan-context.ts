@@ -22,31 +22,6 @@ export interface SideEffects {
   readonly pendingPaths?: readonly string[];
 }
 
-/**
- * Declares when a change to a resource permanently deletes data, such as dropping a database. Every plan format reports
- * such a change.
- *
- * @template F the data that is read from the host for the resource
- */
-export interface DataLossDeclaration<F> {
-  /**
-   * The location of the data, which completes the phrase "all data in", such as `the database`. It must not contain a
-   * setting's value.
-   */
-  readonly location: string;
-  /** See `DataLossHooks.directory`. */
-  readonly getDirectory?: (object: PlainObject) => string | undefined;
-  /** Returns whether removing the stored object with `on_remove = "delete"` deletes data. Defaults to true. */
-  readonly onRemoval?: (prior: PlainObject) => boolean;
-  /**
-   * Returns whether creating or updating the object deletes data, as `state = "absent"` does. Defaults to false.
-   *
-   * @param desired the planned object, which may contain unknown values
-   * @param facts undefined if the object could not be read during the plan
-   */
-  readonly onApply?: (desired: PlainObject, facts: F | undefined) => boolean;
-}
-
 /** The objects, such as packages, that the current run plans to remove from the host. */
 export interface PlannedRemovals {
   /** The names of the objects that other steps remove explicitly, such as packages with `state = "absent"`. */
@@ -66,7 +41,7 @@ export interface PlannedRemovals {
  */
 export interface PlanContext {
   /**
-   * The resource's prior state. Settings listed in `StepKind.explicitOnly` are null unless the user set them
+   * The resource's prior state. Settings listed in `explicitOnly` are null unless the user set them
    * explicitly.
    */
   readonly prior?: PlainObject;
@@ -82,7 +57,7 @@ export interface PlanContext {
   readonly hasOtherChanges: boolean;
   /**
    * Returns the names, such as user names, that already planned steps of the given resource type will create on the
-   * host. See `StepKind.provides`.
+   * host. See `occupies.provides`.
    */
   readonly provided?: (type: string) => ReadonlySet<string>;
   /** The SSH user, port and credentials that this run uses for the host, or undefined if it does not use SSH. */

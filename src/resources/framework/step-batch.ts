@@ -5,29 +5,9 @@
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ReadResult } from "./fact-query.ts";
+import { withDefaults } from "./hook-requests.ts";
+import type { StepKind } from "./kind.ts";
 import type { Operation } from "./operation.ts";
-
-/**
- * The hooks that a resource type provides so that consecutive steps can be applied as one batch. This is the untyped
- * form of `BatchHooks`.
- */
-export interface UntypedStepBatchHooks<F> {
-  /**
-   * Returns the step's batch group, such as `files` or `packages`. Adjacent steps in the same group are applied
-   * together. Returns undefined if the step cannot be batched.
-   *
-   * @param object the planned object, whose computed attributes may be unknown
-   */
-  readonly family: (object: PlainObject) => string | undefined;
-  /**
-   * Predicts the read result after the earlier steps have run. Returns undefined if the host must be read again.
-   *
-   * @param earlier the preceding steps of the batch that change the host, in order
-   */
-  readonly predict: (step: BatchStep<F>, earlier: readonly PreparedBatchStep[]) => ReadResult<F> | undefined;
-  /** Returns combined operations for all of the steps. If unset, each step's operations are sent in order. */
-  readonly merge?: (steps: readonly PreparedBatchStep<F>[]) => readonly Operation[];
-}
 
 /** A step in a batch whose object has been read from the host. */
 export interface BatchStep<F = unknown, O = PlainObject> {
@@ -47,3 +27,24 @@ export interface PreparedBatchStep<F = unknown, O = PlainObject> extends BatchSt
 /** Returns the canonical form of a step's lock key on the host, such as a path with its symbolic links resolved. */
 export const resolveLockKey = ({ key, found }: BatchStep<unknown, unknown>): string =>
   removeExtraSlashes(found.realNames?.[key] ?? key);
+
+/** Predicts what a step would read after the earlier steps of its batch. Returns undefined if the host must be read again. */
+export const predictInBatch = (
+  kind: StepKind,
+  step: BatchStep,
+  earlier: readonly PreparedBatchStep[],
+): ReadResult<unknown> | undefined =>
+  kind.execution!.batch!.predict({
+    step: withStepDefaults(kind, step),
+    earlier,
+    // Computed lazily, because a batch can have hundreds of steps and most resource types never use this list.
+    get earlierOfKind() {
+      return earlier.filter(({ type }) => type === kind.type).map((other) => withStepDefaults(kind, other));
+    },
+  });
+
+/** Returns a step of a batch as the hooks of its kind receive it. */
+export const withStepDefaults = <T extends BatchStep>(kind: StepKind, step: T): T => ({
+  ...step,
+  desired: withDefaults(kind, step.desired),
+});

@@ -88,7 +88,7 @@ const toUnitPattern = (path: string): string => getUnitName(path)!.replace(/@(?=
 export function checkUnitsLeftRunning(path: string): HostCheck | undefined {
   if (getUnitName(path) === undefined) return undefined;
   return defineHostCheck(
-    { type: "unit_files", facts: runningUnitsQuery },
+    { type: "unit_files", read: { query: runningUnitsQuery } },
     {
       object: { path },
       about: "conn3x_service",

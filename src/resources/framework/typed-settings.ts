@@ -115,10 +115,11 @@ export function definiteValue<T extends Plain | Ignored | undefined>(value: T): 
   return value as WhollyKnown<T> | undefined;
 }
 
-/** Converts between the provider's untyped values and the typed settings that hooks receive. */
-export class TypedSettingsConverter<S> {
+/** Converts between the provider's objects and the settings that hooks receive. */
+export class SettingsConverter {
   readonly #attributes: Readonly<Record<string, AttributeSchema>>;
   readonly #defaults = new Map<string, Plain>();
+  readonly #flagged: Record<string, readonly string[]> = {};
   #latest: { readonly object: PlainObject; readonly filled: PlainObject } | undefined;
 
   constructor(attributes: Readonly<Record<string, AttributeSchema>>) {
@@ -129,27 +130,19 @@ export class TypedSettingsConverter<S> {
     }
   }
 
-  /**
-   * Returns the names of the settings whose schema has the given boolean option set, or undefined if there are none.
-   */
-  flagged(flag: keyof AttributeSchema): readonly string[] | undefined {
-    const names = Object.keys(this.#attributes).filter((name) => this.#attributes[name]![flag] === true);
-    return names.length === 0 ? undefined : names;
-  }
-
-  /**
-   * Applies defaults to an object and casts it to the requested settings type. The cast is safe because the provider
-   * has already validated the object against the schema.
-   */
-  typed<T extends Config<S> | Settings<S> | Stored<S> | Planned<S> | Displayed<S>>(object: PlainObject): T {
-    return this.#withDefaults(object) as T;
+  /** Returns the names of the settings whose schema has the given boolean option set. */
+  flagged(flag: keyof AttributeSchema): readonly string[] {
+    this.#flagged[flag] ??= Object.keys(this.#attributes).filter(
+      (name) => this.#attributes[name]![flag] === true,
+    );
+    return this.#flagged[flag];
   }
 
   /**
    * Returns the planned settings, or undefined if any configured value is still unknown. Unknown computed attributes
    * are returned as null.
    */
-  known(object: PlainObject): Settings<S> | undefined {
+  known(object: PlainObject): PlainObject | undefined {
     if (object.when instanceof Unknown) return undefined;
     let known: Record<string, Plain> | undefined;
     for (const name in object) {
@@ -159,7 +152,7 @@ export class TypedSettingsConverter<S> {
       known ??= { ...object };
       known[name] = null;
     }
-    return this.typed(known ?? object);
+    return this.withDefaults(known ?? object);
   }
 
   /**
@@ -168,21 +161,21 @@ export class TypedSettingsConverter<S> {
    * @param isUpdate whether a stored object is updated. Otherwise, settings are externally managed only if the provider has
    *   preserved them because it adopts an existing object.
    */
-  desired(object: PlainObject, isUpdate: boolean): Desired<S> {
+  desired(object: PlainObject, isUpdate: boolean): PlainObject {
     const exists = isUpdate || (isPlainObject(object.drift) && object.drift.isPreserved === true);
     const names = exists ? ignoredSettings(object).filter((name) => this.#isMarkedWhenIgnored(name)) : [];
-    if (names.length === 0) return this.#withDefaults(object) as Desired<S>;
+    if (names.length === 0) return this.withDefaults(object);
     const marks = Object.fromEntries(names.map((name) => [name, ignored]));
-    return { ...this.#withDefaults(object), ...marks } as Desired<S>;
+    return { ...this.withDefaults(object), ...marks } as PlainObject;
   }
 
   /**
    * Merges the values returned by a hook into a resource's attributes. An unset setting stays null if the returned
    * value equals its default.
    */
-  merge(object: PlainObject, values: PartialValues<S>): PlainObject {
+  merge(object: PlainObject, values: PartialValues<SettingDeclarations>): PlainObject {
     const merged: Record<string, Plain> = { ...object };
-    for (const [name, value] of Object.entries(values as Record<string, Plain | undefined>)) {
+    for (const [name, value] of Object.entries(values)) {
       const isDefault = object[name] === null && isSameValue(value, this.#defaults.get(name));
       if (value !== undefined && !isDefault) merged[name] = value;
     }
@@ -190,7 +183,7 @@ export class TypedSettingsConverter<S> {
   }
 
   /** Fills in the defaults, and passes the value of each secret form as that of its regular setting. */
-  #withDefaults(object: PlainObject): PlainObject {
+  withDefaults(object: PlainObject): PlainObject {
     // Several hooks in a row receive the same object.
     if (this.#latest?.object !== object) this.#latest = { object, filled: this.#fillDefaults(object) };
     return this.#latest.filled;

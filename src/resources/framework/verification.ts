@@ -6,6 +6,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { at, type Path } from "../../values/path.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
+import { toObjectRequest, validateConfig } from "./hook-requests.ts";
 import type { ActionKind } from "./kind.ts";
 import { reservedSettingNames } from "./settings.ts";
 
@@ -29,8 +30,14 @@ export function withVerification(kind: ActionKind, checks: readonly ActionKind[]
   return {
     ...kind,
     schema: { ...kind.schema, blocks: { ...kind.schema.blocks, verify } },
-    check: (config) => [...(kind.check?.(config) ?? []), ...validateVerification(config, checks)],
-    verify: (desired) => listChecks(desired, checks).flatMap(({ action, settings }) => action.run(settings)),
+    validate: (request) => [
+      ...(kind.validate?.(request) ?? []),
+      ...validateVerification(request.config, checks),
+    ],
+    verify: (desired) =>
+      listChecks(desired, checks).flatMap(({ action, settings }) =>
+        action.run({ ...toObjectRequest(action, settings), started: undefined }),
+      ),
   };
 }
 
@@ -64,7 +71,7 @@ const listChecks = (object: PlainObject, checks: readonly ActionKind[]) =>
 
 const validateVerification = (config: PlainObject, checks: readonly ActionKind[]): readonly Diagnostic[] =>
   listChecks(config, checks).flatMap(({ action, settings, path }) =>
-    (action.check?.(settings) ?? []).map((problem) => ({
+    validateConfig(action, settings).map((problem) => ({
       ...problem,
       attribute: [...path, ...(problem.attribute ?? [])],
     })),

@@ -14,6 +14,12 @@ import { toContractProvider } from "./engine-simulator.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";
 import { defineContractTests as suite } from "./lifecycle.ts";
 
+export {
+  buildApplyOperations,
+  buildDeleteOperations,
+  checkStep,
+  observeObject,
+} from "../../resources/framework/step-lifecycle.ts";
 export { type DemoTestHostOptions, useDemoHost } from "./demo-test-host.ts";
 export type { ContractHost } from "./fixture.ts";
 export type { LifecycleCase } from "./lifecycle-case.ts";

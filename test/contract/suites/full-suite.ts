@@ -26,7 +26,7 @@ export function fullSuite(
     const kind = kinds.get(row.type)!;
     const subject = () => createCaseFixture(stage(), sessions, row, root());
     const isImported =
-      kind.role === "step" && kind.imported && row === cases.find(({ type }) => type === row.type);
+      kind.role === "step" && kind.import && row === cases.find(({ type }) => type === row.type);
     if (isImported) defineImportTests?.(subject);
     if (options.isRepeated?.(row)) return;
     if (isImported)

@@ -242,12 +242,20 @@ test("a failure does not stop the other instances of its step", async () => {
 test("records all steps of a transaction if the connection is lost before the result is verified", async () => {
   const merging: typeof linkKind = {
     ...linkKind,
-    batch: { ...linkKind.batch!, merge: (steps) => steps.flatMap(({ operations }) => operations) },
-    facts: {
-      ...linkKind.facts,
-      buildScript(links, acts) {
-        if (existsSync(join(directory, "a/m"))) throw new HostError("lost", "a", "the connection was lost");
-        return linkKind.facts.buildScript(links, acts);
+    execution: {
+      batch: {
+        ...linkKind.execution!.batch!,
+        merge: ({ steps }) => steps.flatMap(({ operations }) => operations),
+      },
+    },
+    read: {
+      ...linkKind.read,
+      query: {
+        ...linkKind.read.query,
+        buildScript(links, acts) {
+          if (existsSync(join(directory, "a/m"))) throw new HostError("lost", "a", "the connection was lost");
+          return linkKind.read.query.buildScript(links, acts);
+        },
       },
     },
   };

@@ -23,7 +23,9 @@ import {
   setMetadataRecursively,
 } from "../../../src/resources/files/directory/recurse.ts";
 import type { DirectorySettings } from "../../../src/resources/files/directory/schema.ts";
+import { toReadRequest, validateConfig } from "../../../src/resources/framework/hook-requests.ts";
 import type { PathFacts } from "../../../src/resources/framework/paths/path-facts.ts";
+import { buildApplyOperations, observeObject } from "../../../src/resources/framework/step-lifecycle.ts";
 import type { Planned } from "../../../src/resources/framework/typed-settings.ts";
 
 let root: string;
@@ -153,39 +155,67 @@ describe("directory step with recurse", () => {
   const object = { ...directoryObject({ mode: "0755" }), path: "/srv/tree" };
 
   test("searches the directory only if recurse is set", () => {
-    expect(directoryKind.followUp?.buildProbe(facts, object, "refresh")).toMatchObject({ type: "slow" });
-    expect(directoryKind.followUp?.buildProbe(facts, object, "plan_check")).toMatchObject({ type: "slow" });
-    expect(directoryKind.followUp?.buildProbe(facts, { ...object, recurse: null }, "refresh")).toBe(
-      undefined,
-    );
-    expect(directoryKind.followUp?.buildProbe({ ...facts, kind: "file" }, object, "refresh")).toBe(undefined);
+    expect(
+      directoryKind.read.followUp?.buildProbe({
+        ...toReadRequest(directoryKind, object, facts),
+        purpose: "refresh",
+      }),
+    ).toMatchObject({ type: "slow" });
+    expect(
+      directoryKind.read.followUp?.buildProbe({
+        ...toReadRequest(directoryKind, object, facts),
+        purpose: "plan_check",
+      }),
+    ).toMatchObject({ type: "slow" });
+    expect(
+      directoryKind.read.followUp?.buildProbe({
+        ...toReadRequest(directoryKind, { ...object, recurse: null }, facts),
+        purpose: "refresh",
+      }),
+    ).toBe(undefined);
+    expect(
+      directoryKind.read.followUp?.buildProbe({
+        ...toReadRequest(directoryKind, object, { ...facts, kind: "file" }),
+        purpose: "refresh",
+      }),
+    ).toBe(undefined);
   });
 
   test("detects and reverts drift in the contents", () => {
     const runFollowUp = () => {
-      const probe = directoryKind.followUp!.buildProbe(facts, directoryObject({ mode: "0755" }), "refresh");
+      const probe = directoryKind.read.followUp!.buildProbe({
+        ...toReadRequest(directoryKind, directoryObject({ mode: "0755" }), facts),
+        purpose: "refresh",
+      });
       if (probe?.type !== "slow") throw new Error("expected a slow probe");
       const stdout = spawnSync("/bin/sh", { input: probe.script.text }).stdout;
-      return directoryKind.followUp!.parse({ status: 0, stdout, stderr: Buffer.alloc(0) }, facts);
+      return directoryKind.read.followUp!.parse({
+        response: { status: 0, stdout, stderr: Buffer.alloc(0) },
+        facts,
+      });
     };
     const other = runFollowUp();
     spawnSync("/bin/sh", { input: setMetadataRecursively(directoryObject({ mode: "0755" })).text });
     const uniform = runFollowUp();
-    expect(directoryKind.observe(uniform, object)).toMatchObject({ differing: [] });
-    expect(directoryKind.observe(other, object)).toMatchObject({
+    expect(observeObject(directoryKind, object, uniform)).toMatchObject({ differing: [] });
+    expect(observeObject(directoryKind, object, other)).toMatchObject({
       differing: ["sub", "sub/-run", "sub/deep", "text"],
       mode: "0755",
     });
-    expect(directoryKind.operate(object, { state: "present", facts: uniform })).toEqual([]);
-    expect(directoryKind.operate(object, { state: "present", facts: other })).toMatchObject([
+    expect(
+      buildApplyOperations(directoryKind, { object, found: { state: "present", facts: uniform } }),
+    ).toEqual([]);
+    expect(
+      buildApplyOperations(directoryKind, { object, found: { state: "present", facts: other } }),
+    ).toMatchObject([
       { dedicatedChannel: true, purpose: `set the owner and mode of the contents of /srv/tree` },
     ]);
   });
 
   test("requires an owner, group or mode", () => {
-    expect(directoryKind.check?.(directoryObject({}))).toHaveLength(1);
-    expect(directoryKind.check?.(directoryObject({ owner: "root" }))).toEqual([]);
-    expect(directoryKind.check?.({ ...directoryObject({}), recurse: null })).toEqual([]);
+    expect(validateConfig(directoryKind, directoryObject({}))).toHaveLength(1);
+    expect(validateConfig(directoryKind, directoryObject({ owner: "root" }))).toEqual([]);
+    expect(validateConfig(directoryKind, { ...directoryObject({}), recurse: null })).toEqual([]);
   });
 });
 

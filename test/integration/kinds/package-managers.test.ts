@@ -18,6 +18,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Script } from "../../../src/host/shell/script.ts";
 import { type ReadResult, ResponseError } from "../../../src/resources/framework/fact-query.ts";
+import { buildApplyOperations } from "../../../src/resources/framework/step-lifecycle.ts";
 import { managers, type PackageFacts, packageFacts } from "../../../src/resources/software/package/facts.ts";
 import { packageKind } from "../../../src/resources/software/package/package.ts";
 import {
@@ -293,7 +294,7 @@ describe("operations", () => {
       state: "present",
       facts: { manager, interrupted: false, packages: new Map([["p", there]]) },
     } as const;
-    for (const operation of packageKind.operate(settings(object), found)) {
+    for (const operation of buildApplyOperations(packageKind, { object: settings(object), found })) {
       if (operation.do !== "script") throw new Error(operation.do);
       run(operation.script);
     }

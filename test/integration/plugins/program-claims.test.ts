@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createProgramKind } from "../../../src/plugins/resource/plugin-resource-type.ts";
 import { fakeSchema, fakeSend } from "../../../src/plugins/resource/testing/fake-kind.ts";
+import { toObjectRequest } from "../../../src/resources/framework/hook-requests.ts";
 import { addKind, removeKind } from "../../../src/resources/index.ts";
 import { createEmbeddedFixture, type EmbeddedFixture } from "../../contract/embedded-fixture.ts";
 
@@ -60,5 +61,9 @@ test.each([
   [{ key: ["a:b"], attribute: "other" }, "not in the schema"],
 ])("rejects the invalid claim %j", (claim, message) => {
   const kind = createKind(() => claim);
-  expect(() => kind.role === "step" && kind.claims!({ path: "/a" }, undefined)).toThrow(message);
+  expect(
+    () =>
+      kind.role === "step" &&
+      kind.occupies.claims!({ ...toObjectRequest(kind, { path: "/a" }), realNames: undefined }),
+  ).toThrow(message);
 });

@@ -40,6 +40,7 @@ import {
   ensureUnsafePathReported,
   selectPlanDiagnostics,
 } from "../../../src/resources/framework/setting-diagnostics.ts";
+import { buildApplyOperations, checkStep } from "../../../src/resources/framework/step-lifecycle.ts";
 import { testObject } from "../../../src/resources/framework/testing/test-object.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
@@ -139,7 +140,7 @@ describe.each([
   async function plan(name: string, settings: PlainObject) {
     const { kind, object, found } = await read(name, settings);
     return selectPlanDiagnostics(
-      ensureUnsafePathReported(kind.planCheck?.(object, found) ?? [], "It", found),
+      ensureUnsafePathReported(checkStep(kind, { object, found }) ?? [], "It", found),
       true,
     );
   }
@@ -156,7 +157,7 @@ describe.each([
 
   async function apply(name: string, settings: PlainObject): Promise<string> {
     const { kind, object, found } = await read(name, settings);
-    return detailOfFailure(kind.operate(object, found));
+    return detailOfFailure(buildApplyOperations(kind, { object, found }));
   }
 
   /** For each query: the kind, its settings for a path, and the code of the plan's warning about an unsafe path. */
@@ -237,19 +238,21 @@ describe.each([
       object,
       "act",
     );
-    expect(await detailOfFailure(kind.operate(object, found))).toContain("The path was not changed.");
+    expect(await detailOfFailure(buildApplyOperations(kind, { object, found }))).toContain(
+      "The path was not changed.",
+    );
   });
 
   test("a follow-up query passes on the cause of its script", async () => {
     const kind = kinds.get("conn3x_git") as AnyStepImplementation;
     const object = testObject(kind, { path: `${root}/real/a`, url: "https://example.com/a.git" });
     const closer = {
-      ...kind.followUp!,
+      ...kind.read.followUp!,
       buildProbe: () => ({ type: "slow", script: enterDirectory(unsafe, true) }) as const,
     };
     const found = await createFactReader().read(
       session,
-      { ...kind, followUp: closer },
+      { ...kind, read: { ...kind.read, followUp: closer } },
       object,
       "plan_create",
     );
@@ -263,7 +266,7 @@ describe.each([
 
   test("a plan only warns about a host with both container engines", async () => {
     const { kind, object, found } = await read("container_network", { name: "backend" });
-    expect(kind.planCheck!(object, found)).toMatchObject([{ severity: "warning" }]);
+    expect(checkStep(kind, { object, found })).toMatchObject([{ severity: "warning" }]);
   });
 
   const run = (script: Script): Operation => ({

@@ -28,7 +28,16 @@ import { createRequestWriter } from "../../../src/host/ssh/shell/request-writer.
 import * as shellLines from "../../../src/host/ssh/shell/shell-command-lines.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 import { isResponseError } from "../../../src/resources/framework/fact-query.ts";
+import {
+  toObjectRequest,
+  toReadRequest,
+  withDefaults,
+} from "../../../src/resources/framework/hook-requests.ts";
 import type { Kind } from "../../../src/resources/framework/kind.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+} from "../../../src/resources/framework/step-lifecycle.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { useDemoHost } from "../../../src/sdk/testing/demo-test-host.ts";
 import { createDriver, normalizeSettings } from "../../../src/sdk/testing/engine-simulator.ts";
@@ -138,16 +147,28 @@ async function planObject(kind: Kind, settings: PlainObject, texts: Set<string>)
 
 /** Returns the queries and the operations of a kind for an object. Only the query that changes nothing is run. */
 async function renderHooks(kind: Kind, object: PlainObject): Promise<unknown> {
-  if (kind.role === "action") return kind.run(object);
-  const subjects = [kind.facts.subject(object)];
-  const query = kind.facts.buildScript(subjects, false);
-  const rendered = [query, kind.facts.buildScript(subjects, true), kind.operate(object, { state: "absent" })];
+  if (kind.role === "action") return kind.run({ ...toObjectRequest(kind, object), started: undefined });
+  const subjects = [kind.read.query.subject(withDefaults(kind, object))];
+  const query = kind.read.query.buildScript(subjects, false);
+  const rendered = [
+    query,
+    kind.read.query.buildScript(subjects, true),
+    buildApplyOperations(kind, { object, found: { state: "absent" } }),
+  ];
   const { stdout } = await queryHost.session.query(query);
   try {
-    const [found] = kind.facts.parse(stdout, subjects);
+    const [found] = kind.read.query.parse(stdout, subjects);
     if (found?.state !== "present") return rendered;
-    const followUp = kind.followUp?.buildProbe(found.facts, object, "act");
-    return [rendered, followUp, kind.operate(object, found), kind.remove(object, found)];
+    const followUp = kind.read.followUp?.buildProbe({
+      ...toReadRequest(kind, object, found.facts),
+      purpose: "act",
+    });
+    return [
+      rendered,
+      followUp,
+      buildApplyOperations(kind, { object, found }),
+      buildDeleteOperations(kind, { prior: object, found }),
+    ];
   } catch (error) {
     // This machine may lack the service that the kind manages, such as a database server.
     if (isResponseError(error)) return rendered;

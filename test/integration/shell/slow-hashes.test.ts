@@ -4,10 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { slowReadFunction } from "../../../src/host/shell/slow-command-signal.ts";
+import { withDefaults } from "../../../src/resources/framework/hook-requests.ts";
 import type { StepKind } from "../../../src/resources/framework/kind.ts";
 import { buildPathsScript, parsePaths } from "../../../src/resources/framework/paths/path-facts.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import type { Plain, PlainObject } from "../../../src/values/plain-data.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-slow-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -23,12 +24,13 @@ describe.each(shells)("with %s", (program, ...args) => {
   /** Runs the query of a kind in both places, for a sparse file of `size` bytes. */
   const readSparse = (type: string, settings: PlainObject, size: number) =>
     places.map((place, i) => {
-      const { facts } = kinds.get(`conn3x_${type}`) as StepKind<unknown, Plain>;
+      const kind = kinds.get(`conn3x_${type}`) as StepKind;
+      const facts = kind.read.query;
       spawnSync("chmod", [i === 0 ? "0755" : "1777", place]);
       const path = join(place, "sparse");
       writeFileSync(path, "");
       truncateSync(path, size);
-      const subjects = [facts.subject({ path, ...settings })];
+      const subjects = [facts.subject(withDefaults(kind, { path, ...settings }))];
       const input = `ulimit -t 5\n${facts.buildScript(subjects).text}\n`;
       return facts.parse(spawnSync(program!, args, { input }).stdout, subjects)[0];
     });

@@ -8,6 +8,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { largeFileBytes } from "../../../src/host/shell/large-file-hashes.ts";
 import { putScript } from "../../../src/host/shell/put-file-script.ts";
 import { raw, type Script } from "../../../src/host/shell/script.ts";
+import { buildApplyOperations } from "../../../src/resources/framework/step-lifecycle.ts";
 import { present, testObject } from "../../../src/resources/framework/testing/test-object.ts";
 import { archiveKind } from "../../../src/resources/software/archive/archive.ts";
 import { uploadPath } from "../../../src/resources/software/archive/install.ts";
@@ -30,15 +31,15 @@ const extract: Writer = (root) => {
   const manifest = `${root}/manifest`;
   const pack = `mkdir source && printf new >source/file && tar -cf ${uploadPath(manifest)} -C source file`;
   execFileSync("sh", ["-c", pack], { cwd: root });
-  const operations = archiveKind.operate(
-    testObject(archiveKind, {
+  const operations = buildApplyOperations(archiveKind, {
+    object: testObject(archiveKind, {
       path: `${root}/target`,
       source: "app.tar",
       source_sha256: sha256,
       differing: [],
     }),
-    present({ manifest, differing: [] }),
-  );
+    found: present({ manifest, differing: [] }),
+  });
   return operations.findLast((operation) => operation.do === "script")!.script;
 };
 

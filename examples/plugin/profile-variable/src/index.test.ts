@@ -1,4 +1,4 @@
-import { defineLifecycleTests, useDemoHost } from "conn3x/kind/testing";
+import { buildApplyOperations, defineLifecycleTests, useDemoHost } from "conn3x/kind/testing";
 import { expect, test } from "vitest";
 import { kinds } from "./index.ts";
 
@@ -7,30 +7,33 @@ const editor = { name: "EDITOR", value: "it's vim" };
 
 test("parses the host's response regardless of the file contents", () => {
   const paths = ["/a", "/b", "/c"];
-  expect(kind.facts.parse(Buffer.from("8\nA=1\nB=2\n-\n0\n"), paths)).toEqual([
+  expect(kind.read.query.parse(Buffer.from("8\nA=1\nB=2\n-\n0\n"), paths)).toEqual([
     { state: "present", facts: { text: "A=1\nB=2\n" } },
     { state: "absent" },
     { state: "present", facts: { text: "" } },
   ]);
-  expect(() => kind.facts.parse(Buffer.from("what?\n"), ["/a"])).toThrow("has no file length");
+  expect(() => kind.read.query.parse(Buffer.from("what?\n"), ["/a"])).toThrow("has no file length");
 });
 
 test("quotes the value for the shell and skips a file that is up to date", () => {
-  const [put] = kind.operate(editor, { state: "absent" });
+  const [put] = buildApplyOperations(kind, { object: editor, found: { state: "absent" } });
   expect(put).toMatchObject({
     do: "put",
     path: "/etc/profile.d/conn3x-EDITOR.sh",
     content: Buffer.from("export EDITOR='it'\\''s vim'\n"),
   });
   expect(
-    kind.operate(editor, { state: "present", facts: { text: "export EDITOR='it'\\''s vim'\n" } }),
+    buildApplyOperations(kind, {
+      object: editor,
+      found: { state: "present", facts: { text: "export EDITOR='it'\\''s vim'\n" } },
+    }),
   ).toEqual([]);
 });
 
 test("does not change an externally managed value", () => {
   const found = { state: "present", facts: { text: "export EDITOR=ed\n" } } as const;
   const ignoring = { ...editor, value: null, drift: { ignore: ["value"] } };
-  expect(kind.operate(ignoring, found, editor)).toEqual([]);
+  expect(buildApplyOperations(kind, { object: ignoring, found, prior: editor })).toEqual([]);
 });
 
 // The suite creates, changes, repairs, replaces and removes the object on a host inside the test process, and checks

@@ -73,7 +73,7 @@ const renderTypeSections = (
 ];
 
 function renderImportSection(kind: Kind): readonly string[] {
-  if (kind.role !== "step" || kind.imported === undefined) return [];
+  if (kind.role !== "step" || kind.import === undefined) return [];
   return [
     "## Import",
     `The import ID has the form ${code("ssh://USER@ADDRESS:PORT/IDENTITY")}. The user and the port are optional, and the provider's ${code("ssh")} block supplies the other login settings. ${code("IDENTITY")} is ${describeImportIdentity(kind)}. An absolute path shares its leading slash with the URL.`,

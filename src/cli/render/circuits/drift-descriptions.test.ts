@@ -129,22 +129,22 @@ describe.each(internalAttributes)("%s.%s", (kindName, name, attribute, kind) => 
   });
 
   test("is not printed if it still differs after an apply", () => {
-    const hook = kind.differences?.[name];
-    const unchanged = {
+    const hook = kind.read.differences?.[name];
+    const unchanged: AnyStepImplementation = {
+      ...kind,
+      settings: {},
       schema: { ...kind.schema, attributes: { [name]: attribute, ...writeOnlySettings(kind) } },
-      id: { from: [], of: () => "object" },
-      observe: () => ({ [name]: found }),
-      differences: hook && { [name]: (a, b) => hook(a, b) },
-    } satisfies Partial<Record<keyof AnyStepImplementation, unknown>> &
-      Pick<AnyStepImplementation, "id"> & { differences: AnyStepImplementation["differences"] };
+      occupies: { id: { from: [], format: () => "object" } },
+      execution: {},
+      read: {
+        query: kind.read.query,
+        values: () => ({ [name]: found }),
+        ...(hook && { differences: { [name]: (request) => hook({ ...request, host: undefined }) } }),
+      },
+    };
     let detail = "";
     try {
-      verifyObject(
-        unchanged as unknown as AnyStepImplementation,
-        { [name]: expected },
-        { state: "present", facts: null },
-        hideValues,
-      );
+      verifyObject(unchanged, { [name]: expected }, { state: "present", facts: null }, hideValues);
     } catch (error) {
       detail = (error as { diagnostic: { detail: string } }).diagnostic.detail;
     }
@@ -207,7 +207,11 @@ test("escapes and truncates text that comes from a host", () => {
   expect(excerpt("a\n\u001b[2Jb")).toBe('"a\\n\\u001b[2Jb"');
   expect(excerpt("x".repeat(10_000))).toHaveLength(203);
   const hooks = { list: () => Array.from({ length: 1000 }, () => ({ text: "x\n".repeat(1000) })) };
-  const limited = describeDifferences(hooks, "list", { expected: {}, found: {} })!;
+  const file = kinds.get("conn3x_file") as AnyStepImplementation;
+  const limited = describeDifferences({ ...file, read: { ...file.read, differences: hooks } }, "list", {
+    expected: {},
+    found: {},
+  })!;
   expect(limited).toHaveLength(201);
   expect(limited[0]!.text).toMatch(/^[^\n]{603}$/);
 });

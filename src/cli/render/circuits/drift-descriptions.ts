@@ -27,7 +27,7 @@ export function describeHostDifferences(
   found: Value,
 ): readonly Difference[] | undefined {
   const kind = kinds.get(type);
-  if (kind?.role !== "step" || kind.differences?.[name] === undefined) return undefined;
+  if (kind?.role !== "step" || kind.read.differences?.[name] === undefined) return undefined;
   // Hide a setting if either its expected or its actual value is sensitive, because secrets that are read back from the
   // host are not marked as sensitive.
   const sensitive = [expected, found].flatMap((object) =>
@@ -38,7 +38,7 @@ export function describeHostDifferences(
   if (sensitive.length === 0 && differences?.[name] !== undefined) return differences[name];
   const placeholders = Object.fromEntries(sensitive.map((key) => [key, "(sensitive)"]));
   const shown = (object: Value) => ({ ...toRedactedObject(object), ...placeholders });
-  return describeDifferences(kind.differences, name, { expected: shown(expected), found: shown(found) });
+  return describeDifferences(kind, name, { expected: shown(expected), found: shown(found) });
 }
 
 /**

@@ -6,6 +6,7 @@ import { describeDataLoss } from "../../../core/index.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { ChangeEffect } from "../../../engine/json/index.ts";
+import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
@@ -158,17 +159,17 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
 }
 
 const describeGuards = ({ role, type, after }: PlannedChange): string =>
-  role === "handler" ? "" : (kinds.get(type)?.shown?.condition?.(toRedactedObject(after)) ?? "");
+  role === "handler" ? "" : (getKindPhrase(type, "condition", after) ?? "");
 
 const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
-  kinds.get(type)?.shown?.drift?.(toRedactedObject(before)) ?? `changed outside Conn3x and ${be} reverted`;
+  getKindPhrase(type, "drift", before) ?? `changed outside Conn3x and ${be} reverted`;
 
 /**
  * Describes a planned deletion. A resource type can override the default wording, for example with
  * `is removed if it is empty`.
  */
 function describeRemoval({ type, before }: PlannedChange, be: string, why: string): string {
-  const phrase = kinds.get(type)?.shown?.removal?.(toRedactedObject(before));
+  const phrase = getKindPhrase(type, "removal", before);
   if (phrase === undefined) return withReason(`${be} removed`, why);
   // The phrase is in the present tense, but a plan describes its other rows with "will be".
   const action = be.endsWith(" be") ? phrase.replace(/^is /, `${be} `) : phrase;
@@ -197,7 +198,7 @@ function selectUserFacingReasons(change: PlannedChange): readonly Reason[] {
     return attribute === undefined || attribute.required === true || attribute.optional === true;
   };
   const isHidden = ([first]: Path): boolean =>
-    first !== undefined && "attribute" in first && kind.shown?.hidden?.includes(first.attribute) === true;
+    first !== undefined && "attribute" in first && kind.display?.hidden?.includes(first.attribute) === true;
   return reasons.flatMap((reason) => {
     const { paths = [] } = reason;
     // Hide a change reason that refers only to internal settings. If it is the only reason, show it without the setting
@@ -227,4 +228,13 @@ function describeRowReason(reason: Reason, { name, removed, tense }: PlanRowCont
       return removed.length === 0 ? "its triggers changed" : describeRemovedSteps(removed);
     return `${formatNameList(names)} ${tense === "past" ? "changed" : "will change"}`;
   });
+}
+
+function getKindPhrase(
+  type: string,
+  hook: "condition" | "drift" | "removal",
+  object: PlannedChange["after"],
+) {
+  const kind = kinds.get(type);
+  return kind?.display?.[hook]?.({ settings: toDisplayed(kind, toRedactedObject(object)) });
 }

@@ -1,9 +1,8 @@
 /** Plans the deletion of settings with the real kinds, and checks the planned revision and the plan's wording. */
 import { expect, test } from "vitest";
-import { planWithId } from "../../../core/plan/decide-change.ts";
+import { toPlannable } from "../../../core/plan/decide-change.ts";
 import { kinds } from "../../../resources/index.ts";
 import { decide } from "../../../revision/decide-instance-action.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import { withMark } from "../../../values/marks.ts";
 import { setPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
@@ -18,8 +17,7 @@ import { change, plan } from "../testing/plan-builders.ts";
 function planEdit(name: string, before: PlainObject, after: PlainObject, drift: PlainObject = {}) {
   const kind = kinds.get(`conn3x_${name}`)!;
   const type = schemaType(kind.schema);
-  const hook = (diff: ResourceDiff) => planWithId(kind, diff, new Map(), undefined);
-  const plannable = { ...kind, plan: hook };
+  const plannable = toPlannable(kind, new Map(), undefined);
   const none = nullValue(type);
   const created = decide(plannable, { config: fromPlain(before, type), prior: none, lastApplied: none });
   const known = Object.entries(toPlain(created.planned) as PlainObject).filter(

@@ -6,6 +6,7 @@
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { ChangeEffect } from "../../../engine/json/index.ts";
 import { displayName } from "../../../resources/framework/drift-descriptions.ts";
+import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
@@ -107,7 +108,12 @@ function detailLines(
   before: Value,
   expand: boolean,
 ): readonly PlanOutputLine[] {
-  const details = kinds.get(type)?.shown?.details?.(toRedactedObject(before), toRedactedObject(after)) ?? [];
+  const kind = kinds.get(type);
+  const details =
+    kind?.display?.details?.({
+      before: toDisplayed(kind, toRedactedObject(before)),
+      after: toDisplayed(kind, toRedactedObject(after)),
+    }) ?? [];
   const shown = details
     .slice(0, expand ? undefined : maxDetailLines)
     .map(([sign, text]) => line(0, sign, text));
@@ -141,7 +147,7 @@ function listConfigurableSettings({ type, after, before, decision }: PlannedChan
   return [
     ...Object.entries(attributes).flatMap(([name, attribute]) => (isUserSetting(attribute) ? [name] : [])),
     ...Object.keys(blocks),
-  ].filter((name) => !metaSettings.has(name) && !kind.shown?.hidden?.includes(name) && !isInDiff(name));
+  ].filter((name) => !metaSettings.has(name) && !kind.display?.hidden?.includes(name) && !isInDiff(name));
 }
 
 const isUserSetting = ({ required, optional, writeOnly }: AttributeSchema): boolean =>
@@ -194,9 +200,9 @@ function renderChangedSettings(
     ...differing.flatMap((name) => {
       if (reverted.has(name)) return [];
       if (name === "content" && copied !== undefined) return [];
-      const names = listElementNames(old.get(kind?.shown?.names?.[name] ?? ""));
+      const names = listElementNames(old.get(kind?.display?.names?.[name] ?? ""));
       const layOut = (value: Value | undefined) =>
-        kind?.shown?.json?.includes(name) ? prettyPrintJson(value) : value;
+        kind?.display?.json?.includes(name) ? prettyPrintJson(value) : value;
       const next = withDefaultValue(kind?.schema.attributes[name], old.get(name), now.get(name));
       return names.length > 0
         ? [line(0, "~", `${name}:`), ...names.map((each) => line(1, "~", each))]

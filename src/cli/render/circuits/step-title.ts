@@ -4,6 +4,8 @@
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
+import { toObjectRequest } from "../../../resources/framework/hook-requests.ts";
+import { getIdHooks } from "../../../resources/framework/instance-id.ts";
 import type { Kind } from "../../../resources/framework/kind.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
@@ -35,7 +37,7 @@ export function objectTitle({ type, before, after, deposed, decision }: PlannedC
 
 /** Returns the title that a kind derives from settings. Those of a skipped step may be null or invalid (rule L4). */
 function formatSettings(kind: Kind, object: PlainObject): string {
-  const format = () => (kind.title ?? kind.id.of)(object);
+  const format = () => (kind.display?.title ?? getIdHooks(kind).format)(toObjectRequest(kind, object));
   if (object.skipped !== true) return format();
   try {
     return object.id === "" ? "" : (format() ?? "");

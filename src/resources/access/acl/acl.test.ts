@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  checkStep,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { aclKind } from "./acl.ts";
 
@@ -9,7 +15,7 @@ const aclStep = (values: PlainObject = {}) =>
 
 /** Parses the facts of a path with the given named ACL entries, in the format of `getfacl -cpn`. */
 const parse = (entries: readonly string[], type = "file") =>
-  aclKind.facts.parse(
+  aclKind.read.query.parse(
     encodeResponse({
       type,
       passwd: "root:x:0:0:root:/root:/bin/sh",
@@ -28,14 +34,16 @@ test.each([
   ["user:1000:r-x", { id: null, permissions: null }, { permissions: "r-x" }],
 ])("reads the entry %j for a step with the settings %j", (entry, values, expected) => {
   const result = parse([entry]);
-  expect(result.state === "present" && aclKind.observe(result.facts, aclStep(values))).toMatchObject(
+  expect(result.state === "present" && observeObject(aclKind, aclStep(values), result.facts)).toMatchObject(
     expected,
   );
 });
 
 test("sets the entry only if it differs", () => {
-  expect(aclKind.operate(aclStep(), granted)).toEqual([]);
-  expect(aclKind.operate(aclStep(), parse([]))).toMatchObject(matchScript("c3x_edit_acl user:1000 rw- 0"));
+  expect(buildApplyOperations(aclKind, { object: aclStep(), found: granted })).toEqual([]);
+  expect(buildApplyOperations(aclKind, { object: aclStep(), found: parse([]) })).toMatchObject(
+    matchScript("c3x_edit_acl user:1000 rw- 0"),
+  );
 });
 
 test("does not recurse if recurse is externally managed", () => {
@@ -44,16 +52,29 @@ test("does not recurse if recurse is externally managed", () => {
     facts: { ...(granted.facts as object), differsBelow: true },
   };
   const prior = aclStep({ recurse: true });
-  expect(result && aclKind.operate(prior, result, prior)).toHaveLength(2);
-  expect(result && aclKind.operate(aclStep({ drift: { ignore: ["recurse"] } }), result, prior)).toEqual([]);
+  expect(result && buildApplyOperations(aclKind, { object: prior, found: result, prior })).toHaveLength(2);
+  expect(
+    result &&
+      buildApplyOperations(aclKind, {
+        object: aclStep({ drift: { ignore: ["recurse"] } }),
+        found: result,
+        prior,
+      }),
+  ).toEqual([]);
 });
 
 test("refuses a missing path", () => {
-  expect(aclKind.planCheck?.(aclStep(), parse([], "none"))).toMatchObject([{ code: "file-not-found" }]);
-  expect(aclKind.operate(aclStep(), parse([], "none"))).toMatchObject([{ code: "file-not-found" }]);
+  expect(checkStep(aclKind, { object: aclStep(), found: parse([], "none") })).toMatchObject([
+    { code: "file-not-found" },
+  ]);
+  expect(buildApplyOperations(aclKind, { object: aclStep(), found: parse([], "none") })).toMatchObject([
+    { code: "file-not-found" },
+  ]);
 });
 
 test("removes the entry when the step is removed, unless the step declared it absent", () => {
-  expect(aclKind.remove(aclStep(), granted)).toMatchObject(matchScript("c3x_edit_acl user:1000 '' 0"));
-  expect(aclKind.remove(aclStep({ state: "absent" }), granted)).toEqual([]);
+  expect(buildDeleteOperations(aclKind, { prior: aclStep(), found: granted })).toMatchObject(
+    matchScript("c3x_edit_acl user:1000 '' 0"),
+  );
+  expect(buildDeleteOperations(aclKind, { prior: aclStep({ state: "absent" }), found: granted })).toEqual([]);
 });

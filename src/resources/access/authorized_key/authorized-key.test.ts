@@ -1,7 +1,13 @@
 import { expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { toPlanRequest } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { sshFile, summarize, testKey } from "../shared/openssh/ssh-file.test-helper.ts";
 import { authorizedKeyKind as kind } from "./authorized-key.ts";
@@ -20,7 +26,7 @@ test.each<[string, string, PlainObject, PlainObject]>([
   ["missing options as drift", `${a}\n`, { options: "restrict" }, { key: a, options: "" }],
   ["a key that should be absent", `${a}\n`, { state: "absent" }, { state: "present" }],
 ])("reports %s", (_, text, values, observed) => {
-  expect(kind.observe(keyFile(text), keyStep(values))).toMatchObject(observed);
+  expect(observeObject(kind, keyStep(values), keyFile(text))).toMatchObject(observed);
 });
 
 test.each<[string, string, PlainObject, string[]]>([
@@ -39,22 +45,31 @@ test.each<[string, string, PlainObject, string[]]>([
     ["key-authorized-with-other-options"],
   ],
 ])("%s", (_, text, values, operations) => {
-  expect(summarize(kind.operate(keyStep(values), present(keyFile(text)), keyStep()))).toEqual(operations);
+  expect(
+    summarize(
+      buildApplyOperations(kind, {
+        object: keyStep(values),
+        found: present(keyFile(text)),
+        prior: keyStep(),
+      }),
+    ),
+  ).toEqual(operations);
 });
 
 test.each([
   ["/home/bob", ["key-revocation-failed"]],
   ["/nonexistent", []],
 ])("handles a revocation in the missing home directory %s with the errors %j", (home, operations) => {
-  const [found] = kind.facts.parse(encodeResponse({ missing: home }), ["~bob/.ssh/authorized_keys"]);
-  expect(summarize(kind.operate(keyStep({ state: "absent" }), found!))).toEqual(operations);
+  const [found] = kind.read.query.parse(encodeResponse({ missing: home }), ["~bob/.ssh/authorized_keys"]);
+  expect(
+    summarize(buildApplyOperations(kind, { object: keyStep({ state: "absent" }), found: found! })),
+  ).toEqual(operations);
 });
 
 test("deletes only the declared key", () => {
-  expect(summarize(kind.remove(keyStep(), present(keyFile(`${a}\n${b}\n`))))).toEqual([
-    `${b}\n`,
-    "renew_logins",
-  ]);
+  expect(
+    summarize(buildDeleteOperations(kind, { prior: keyStep(), found: present(keyFile(`${a}\n${b}\n`)) })),
+  ).toEqual([`${b}\n`, "renew_logins"]);
 });
 
 test.each<[string, string, [name: string, before: string] | undefined, string[]]>([
@@ -70,7 +85,13 @@ test.each<[string, string, [name: string, before: string] | undefined, string[]]
     ...{ unknown: false, sensitive: false },
   }));
   const step = keyStep({ key: `${b}\n${a}` });
-  const effects = kind.sideEffects!(keyFile(text), step, { named: new Set() }, changes)?.text ?? [];
+  const effects =
+    kind.plan!.sideEffects!({
+      ...toPlanRequest(kind, step),
+      facts: keyFile(text),
+      removals: { named: new Set() },
+      changes,
+    })?.text ?? [];
   expect(effects).toEqual(options.map((option) => expect.stringContaining(option)));
   expect(effects.join()).not.toContain("secret");
 });

@@ -4,6 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { toReadRequest, validateConfig, withDefaults } from "../../framework/hook-requests.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { certificateKind } from "./certificate.ts";
 import type { CertificateFacts } from "./facts.ts";
@@ -12,7 +18,11 @@ test.each([
   ["/etc/ssl/ca.key", true],
   [null, false],
 ])("reports data loss on removal only if there is a key file (key_path = %s: %s)", (keyPath, expected) => {
-  expect(certificateKind.dataLoss?.onRemoval?.({ key_path: keyPath })).toBe(expected);
+  expect(
+    certificateKind.removal?.dataLoss?.onDelete?.({
+      prior: withDefaults(certificateKind, { key_path: keyPath }),
+    }),
+  ).toBe(expected);
 });
 
 const certificateStep = (values: PlainObject = {}) =>
@@ -34,25 +44,24 @@ const facts = (values: Partial<CertificateFacts> = {}): CertificateFacts => ({
 });
 
 test("reports a missing key as drift", () => {
-  expect(certificateKind.observe(facts({ pem: "" }), certificateStep())).toMatchObject({
+  expect(observeObject(certificateKind, certificateStep(), facts({ pem: "" }))).toMatchObject({
     differing: ["its private key is missing"],
   });
 });
 
 test("generates a missing key before it issues the certificate", () => {
-  expect(certificateKind.operate(certificateStep(), present(facts()))).toMatchObject([
-    { purpose: "generate the private key /ssl/a.key" },
-    { purpose: "issue /ssl/a.crt" },
-  ]);
+  expect(
+    buildApplyOperations(certificateKind, { object: certificateStep(), found: present(facts()) }),
+  ).toMatchObject([{ purpose: "generate the private key /ssl/a.key" }, { purpose: "issue /ssl/a.crt" }]);
 });
 
 test("does not reissue a certificate that the plan left unchanged", () => {
   expect(
-    certificateKind.operate(
-      certificateStep({ pem: "old" }),
-      present(facts({ pem: "old" })),
-      certificateStep(),
-    ),
+    buildApplyOperations(certificateKind, {
+      object: certificateStep({ pem: "old" }),
+      found: present(facts({ pem: "old" })),
+      prior: certificateStep(),
+    }),
   ).toEqual([]);
 });
 
@@ -60,7 +69,9 @@ test.each([
   [{}, { holdsKey: true }, "file-contains-private-key"],
   [{ ca_path: "/ssl/ca.crt", ca_key_path: "/ssl/ca.key" }, {}, "invalid-certificate-authority"],
 ])("refuses the settings %j with the facts %j", (values, found, code) => {
-  expect(certificateKind.operate(certificateStep(values), present(facts(found)))).toMatchObject([{ code }]);
+  expect(
+    buildApplyOperations(certificateKind, { object: certificateStep(values), found: present(facts(found)) }),
+  ).toMatchObject([{ code }]);
 });
 
 test.each([
@@ -68,20 +79,29 @@ test.each([
   [{ renew_days: 365, is_ca: true }, 0],
   [{ key_path: null }, 1],
 ])("validates the settings %j with %i errors", (values, count) => {
-  expect(certificateKind.check?.(certificateStep(values))).toHaveLength(count);
+  expect(validateConfig(certificateKind, certificateStep(values))).toHaveLength(count);
 });
 
 test("deletes the certificate, but not a file that contains a key", () => {
-  expect(certificateKind.remove(certificateStep(), present(facts({ pem: "" })))).toMatchObject([
-    { purpose: "remove /ssl/a.crt" },
-  ]);
-  expect(certificateKind.remove(certificateStep(), present(facts({ pem: "", holdsKey: true })))).toEqual([]);
+  expect(
+    buildDeleteOperations(certificateKind, { prior: certificateStep(), found: present(facts({ pem: "" })) }),
+  ).toMatchObject([{ purpose: "remove /ssl/a.crt" }]);
+  expect(
+    buildDeleteOperations(certificateKind, {
+      prior: certificateStep(),
+      found: present(facts({ pem: "", holdsKey: true })),
+    }),
+  ).toEqual([]);
 });
 
 test("refuses to generate a key in a directory that other users can change, unless key_owner is set", () => {
   const found = present(facts({ isKeyDirectoryShared: true }));
-  expect(certificateKind.operate(certificateStep(), found)).toMatchObject([{ code: "file-change-blocked" }]);
-  expect(certificateKind.operate(certificateStep({ key_owner: "app" }), found)).toHaveLength(2);
+  expect(buildApplyOperations(certificateKind, { object: certificateStep(), found })).toMatchObject([
+    { code: "file-change-blocked" },
+  ]);
+  expect(
+    buildApplyOperations(certificateKind, { object: certificateStep({ key_owner: "app" }), found }),
+  ).toHaveLength(2);
 });
 
 test.each([
@@ -93,7 +113,10 @@ test.each([
   onTestFinished(() => rmSync(directory, { recursive: true }));
   chmodSync(directory, mode);
   const step = certificateStep({ key_path: join(directory, name) });
-  const probe = certificateKind.followUp!.buildProbe(facts(), step, "plan_create");
+  const probe = certificateKind.read.followUp!.buildProbe({
+    ...toReadRequest(certificateKind, step, facts()),
+    purpose: "plan_create",
+  });
   const input = probe?.type === "script" ? probe.script.text : "echo no script";
   expect(spawnSync("sh", { input, encoding: "utf8" }).stdout).toBe(output);
 });

@@ -1,8 +1,10 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { script } from "../../../host/shell/script.ts";
+import { toObjectRequest, validateConfig } from "../../framework/hook-requests.ts";
 import { buildSectionsScript, parseSections } from "../../framework/query-output-sections.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { describeRulesets } from "./differences.ts";
 import { firewallRuleKind } from "./firewall-rule.ts";
@@ -98,20 +100,26 @@ test.each([
   [{ action: "deny" }, "deny all"],
   [{ port: "53", protocol: "udp", zone: "dmz", state: "absent" }, "53/udp in dmz"],
 ])("displays %j as %j", (values, title) => {
-  expect(firewallRuleKind.title?.(testObject(firewallRuleKind, values))).toBe(title);
+  expect(
+    firewallRuleKind.display?.title?.(
+      toObjectRequest(firewallRuleKind, testObject(firewallRuleKind, values)),
+    ),
+  ).toBe(title);
 });
 
 test("requires a port only if the protocol is configured", () => {
   const check = (protocol: string | null) =>
-    firewallRuleKind.check?.(testObject(firewallRuleKind, { action: "deny", protocol }));
+    validateConfig(firewallRuleKind, testObject(firewallRuleKind, { action: "deny", protocol }));
   expect(check(null)).toEqual([]);
   expect(check("tcp")).toMatchObject([{ code: "missing-argument" }]);
 });
 
 test("fails to add a rule on a host without a firewall, but allows the step to be removed", () => {
   const step = testObject(firewallRuleKind, { port: "22" });
-  expect(firewallRuleKind.operate(step, { state: "absent" })).toMatchObject([{ code: "firewall-not-found" }]);
-  expect(firewallRuleKind.remove(step, { state: "absent" })).toEqual([]);
+  expect(buildApplyOperations(firewallRuleKind, { object: step, found: { state: "absent" } })).toMatchObject([
+    { code: "firewall-not-found" },
+  ]);
+  expect(buildDeleteOperations(firewallRuleKind, { prior: step, found: { state: "absent" } })).toEqual([]);
 });
 
 const savedTable = [

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { parseSections } from "../../framework/query-output-sections.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import { observeObject } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { nftables } from "../firewall_rule/nftables.ts";
 import { parseRule } from "../firewall_rule/rule.ts";
@@ -68,7 +69,7 @@ test.for([
   const table = [`\t\t${match} drop comment "conn3x ordered"`];
   const firewall = parse(nftables, { "nft-installed": [], "nft-stored": table, "nft-running": table });
   const object = testObject(firewallRulesKind, { rules: [rule] });
-  expect(firewallRulesKind.observe({ backend: "nftables", firewall }, object)).toMatchObject({
+  expect(observeObject(firewallRulesKind, object, { backend: "nftables", firewall })).toMatchObject({
     rules: [rule],
     in_sync: true,
   });

@@ -1,7 +1,13 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { withDefaults } from "../../framework/hook-requests.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { groupKind } from "./group.ts";
 
@@ -13,7 +19,9 @@ const response = encodeResponse({
 
 function read(values: PlainObject) {
   const object = testObject(groupKind, { name: "ops", ...values });
-  const [found] = groupKind.facts.parse(response, [groupKind.facts.subject(object)]);
+  const [found] = groupKind.read.query.parse(response, [
+    groupKind.read.query.subject(withDefaults(groupKind, object)),
+  ]);
   if (found?.state !== "present") throw new Error("The group database was not parsed.");
   return { object, found };
 }
@@ -34,7 +42,7 @@ test.each<[PlainObject, PlainObject]>([
   [{ state: "absent" }, { state: "present", gid: null }],
 ])("reads %j as %j", (values, expected) => {
   const { object, found } = read(values);
-  expect(groupKind.observe(found.facts, object)).toMatchObject(expected);
+  expect(observeObject(groupKind, object, found.facts)).toMatchObject(expected);
 });
 
 test.each<[PlainObject, string[]]>([
@@ -47,21 +55,26 @@ test.each<[PlainObject, string[]]>([
   [{ name: "users", state: "absent" }, ["group-in-use"]],
 ])("applies %j with %j", (values, expected) => {
   const { object, found } = read(values);
-  expect(summarize(groupKind.operate(object, found))).toEqual(expected);
+  expect(summarize(buildApplyOperations(groupKind, { object, found }))).toEqual(expected);
 });
 
 test("keeps the members if they are externally managed", () => {
   const { object, found } = read({ drift: { ignore: ["members"] } });
-  expect(groupKind.operate(object, found, { ...object, members: ["ann"] })).toEqual([]);
+  expect(buildApplyOperations(groupKind, { object, found, prior: { ...object, members: ["ann"] } })).toEqual(
+    [],
+  );
 });
 
 test("deletes the group on removal, unless the step declared it absent", () => {
   const { object, found } = read({});
-  expect(summarize(groupKind.remove(object, found))).toEqual(["groupdel -- ops"]);
-  expect(groupKind.remove({ ...object, state: "absent" }, found)).toEqual([]);
+  expect(summarize(buildDeleteOperations(groupKind, { prior: object, found }))).toEqual(["groupdel -- ops"]);
+  expect(buildDeleteOperations(groupKind, { prior: { ...object, state: "absent" }, found })).toEqual([]);
 });
 
 test("refuses to delete a group that cannot be read", () => {
-  const operations = groupKind.remove(read({}).object, { state: "unreadable", why: "timed out" });
+  const operations = buildDeleteOperations(groupKind, {
+    prior: read({}).object,
+    found: { state: "unreadable", why: "timed out" },
+  });
   expect(summarize(operations)).toEqual(["host-read-failed"]);
 });

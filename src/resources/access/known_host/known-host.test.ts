@@ -1,6 +1,11 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { sshFile, summarize, testKey } from "../shared/openssh/ssh-file.test-helper.ts";
 import { knownHostKind as kind } from "./known-host.ts";
@@ -15,7 +20,7 @@ test.each<[string, string, PlainObject, PlainObject]>([
   ["an entry that should be absent", `git ${b}\n`, { key: null, state: "absent" }, { state: "present" }],
   ["the key of an imported entry", `git ${b}\n`, { key: null, id: null }, { key: b }],
 ])("reports %s", (_, text, values, observed) => {
-  expect(kind.observe(file(text), knownHostStep(values))).toMatchObject(observed);
+  expect(observeObject(kind, knownHostStep(values), file(text))).toMatchObject(observed);
 });
 
 test.each<[string, string, PlainObject, string[]]>([
@@ -24,18 +29,22 @@ test.each<[string, string, PlainObject, string[]]>([
   ["removes a name that is declared absent", `web,git ${b}\n`, { state: "absent" }, [`web ${b}\n`]],
   ["keeps an externally managed entry", `git ${b}\n`, { key: null, drift: { ignore: ["state"] } }, []],
 ])("%s", (_, text, values, operations) => {
-  expect(summarize(kind.operate(knownHostStep(values), present(file(text))))).toEqual(operations);
+  expect(
+    summarize(buildApplyOperations(kind, { object: knownHostStep(values), found: present(file(text)) })),
+  ).toEqual(operations);
 });
 
 test("fails if the user has no home directory", () => {
-  const [found] = kind.facts.parse(encodeResponse({ missing: "" }), ["~bob/.ssh/known_hosts"]);
-  expect(summarize(kind.operate(knownHostStep({ user: "bob" }), found!))).toEqual([
-    "home-directory-not-found",
-  ]);
+  const [found] = kind.read.query.parse(encodeResponse({ missing: "" }), ["~bob/.ssh/known_hosts"]);
+  expect(
+    summarize(buildApplyOperations(kind, { object: knownHostStep({ user: "bob" }), found: found! })),
+  ).toEqual(["home-directory-not-found"]);
 });
 
 test("deletes only the declared key", () => {
-  expect(summarize(kind.remove(knownHostStep(), present(file(`git ${a}\ngit ${b}\n`))))).toEqual([
-    `git ${b}\n`,
-  ]);
+  expect(
+    summarize(
+      buildDeleteOperations(kind, { prior: knownHostStep(), found: present(file(`git ${a}\ngit ${b}\n`)) }),
+    ),
+  ).toEqual([`git ${b}\n`]);
 });

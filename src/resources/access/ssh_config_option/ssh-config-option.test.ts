@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  checkStep,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { sshFile, summarize } from "../shared/openssh/ssh-file.test-helper.ts";
 import { sshConfigOptionKind as kind } from "./ssh-config-option.ts";
@@ -15,7 +21,7 @@ test.each<[string, string, PlainObject, PlainObject]>([
   ["a different value as drift", disabled, {}, { value: "no" }],
   ["an option that should be absent", disabled, { value: null, state: "absent" }, { state: "present" }],
 ])("reports %s", (_, text, values, observed) => {
-  expect(kind.observe(file(text), optionStep(values))).toMatchObject(observed);
+  expect(observeObject(kind, optionStep(values), file(text))).toMatchObject(observed);
 });
 
 test.each<[string, string, PlainObject, string[]]>([
@@ -23,21 +29,31 @@ test.each<[string, string, PlainObject, string[]]>([
   ["leaves an up-to-date file alone", disabled, { value: "no" }, []],
   ["keeps an externally managed option", disabled, { value: null, drift: { ignore: ["state"] } }, []],
 ])("%s", (_, text, values, operations) => {
-  expect(summarize(kind.operate(optionStep(values), present(file(text))))).toEqual(operations);
+  expect(
+    summarize(buildApplyOperations(kind, { object: optionStep(values), found: present(file(text)) })),
+  ).toEqual(operations);
 });
 
 test("fails if ssh rejects the option", () => {
   const found = present({ ...file(disabled), configError: "Bad configuration option: compresion." });
-  expect(kind.planCheck!(optionStep(), found).map(({ code }) => code)).toEqual(["ssh-option-rejected"]);
-  expect(summarize(kind.operate(optionStep(), found))).toEqual(["ssh-option-rejected"]);
+  expect(checkStep(kind, { object: optionStep(), found }).map(({ code }) => code)).toEqual([
+    "ssh-option-rejected",
+  ]);
+  expect(summarize(buildApplyOperations(kind, { object: optionStep(), found }))).toEqual([
+    "ssh-option-rejected",
+  ]);
 });
 
 test("fails if the user cannot be looked up", () => {
-  const [found] = kind.facts.parse(encodeResponse({ failed: "" }), ["~bob/.ssh/config"]);
-  expect(summarize(kind.operate(optionStep({ user: "bob" }), found!))).toEqual(["file-edit-blocked"]);
+  const [found] = kind.read.query.parse(encodeResponse({ failed: "" }), ["~bob/.ssh/config"]);
+  expect(
+    summarize(buildApplyOperations(kind, { object: optionStep({ user: "bob" }), found: found! })),
+  ).toEqual(["file-edit-blocked"]);
 });
 
 test("deletes the option and keeps the rest of its block", () => {
   const found = present(file("Host git\n  Compression yes\n  Port 2\n"));
-  expect(summarize(kind.remove(optionStep(), found))).toEqual(["Host git\n  Port 2\n"]);
+  expect(summarize(buildDeleteOperations(kind, { prior: optionStep(), found }))).toEqual([
+    "Host git\n  Port 2\n",
+  ]);
 });

@@ -1,6 +1,11 @@
 import { expect, test } from "vitest";
 import type { Operation } from "../../framework/operation.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import type { SshdFacts } from "./facts.ts";
 import { sshdKind } from "./sshd.ts";
@@ -20,7 +25,7 @@ const overridden = {
 };
 
 function read(files: Record<string, readonly string[]>) {
-  const [found] = sshdKind.facts.parse(encodeResponse(files), [dropIn]);
+  const [found] = sshdKind.read.query.parse(encodeResponse(files), [dropIn]);
   if (found?.state !== "present") throw new Error("The configuration was not parsed.");
   const facts = found.facts as SshdFacts;
   return { ...found, facts: { ...facts, simulation: facts.trace } };
@@ -34,18 +39,20 @@ test.each([
   ["reads the first value of a keyword", overridden, { PasswordAuthentication: "yes" }],
   ["reads no settings from a file that is not included", { ...applied, [main]: ["Port 22"] }, {}],
 ])("%s", (_, files, settings) => {
-  expect(sshdKind.observe(read(files).facts, step).settings).toEqual(settings);
+  expect(observeObject(sshdKind, step, read(files).facts).settings).toEqual(settings);
 });
 
 test.each([
   ["changes nothing if the file is up to date", applied, []],
   ["writes a missing file with automatic rollback", { [main]: [include] }, ["trial"]],
   ["refuses a setting that an earlier line overrides", overridden, ["sshd-setting-ineffective"]],
-])("%s", (_, files, expected) => expect(actions(sshdKind.operate(step, read(files)))).toEqual(expected));
+])("%s", (_, files, expected) =>
+  expect(actions(buildApplyOperations(sshdKind, { object: step, found: read(files) }))).toEqual(expected),
+);
 
 test("deletes an existing file with automatic rollback", () => {
-  expect(sshdKind.remove(step, read(applied))).toMatchObject([
+  expect(buildDeleteOperations(sshdKind, { prior: step, found: read(applied) })).toMatchObject([
     { do: "trial", change: { text: expect.stringContaining(`rm -f ${dropIn} `) } },
   ]);
-  expect(sshdKind.remove(step, read({ [main]: [include] }))).toEqual([]);
+  expect(buildDeleteOperations(sshdKind, { prior: step, found: read({ [main]: [include] }) })).toEqual([]);
 });

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { toPlanRequest, validateConfig } from "../../framework/hook-requests.ts";
 import type { Operation } from "../../framework/operation.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { sudoersKind } from "./sudoers.ts";
 
@@ -17,29 +19,44 @@ test.each<[PlainObject, string[]]>([
   [{ users: null, commands: null, content: rendered, nopasswd: false }, ["conflicting-settings"]],
   [{ users: null }, ["missing-argument"]],
 ])("validates %j as %j", (values, codes) => {
-  expect(sudoersKind.check?.(rule(values)).map(({ code }) => code)).toEqual(codes);
+  expect(validateConfig(sudoersKind, rule(values)).map(({ code }) => code)).toEqual(codes);
 });
 
 test("requires the run_as user to exist only if run_as is configured", () => {
-  expect(sudoersKind.needs?.(rule(), new Map())).toMatchObject([{ name: "ann" }]);
-  expect(sudoersKind.needs?.(rule({ run_as: "root" }), new Map())).toMatchObject([
-    { name: "ann" },
-    { name: "root" },
-  ]);
+  expect(
+    sudoersKind.plan?.needs?.({ ...toPlanRequest(sudoersKind, rule()), localFiles: new Map() }),
+  ).toMatchObject([{ name: "ann" }]);
+  expect(
+    sudoersKind.plan?.needs?.({
+      ...toPlanRequest(sudoersKind, rule({ run_as: "root" })),
+      localFiles: new Map(),
+    }),
+  ).toMatchObject([{ name: "ann" }, { name: "root" }]);
 });
 
 test("logs in again after writing the file", () => {
-  expect(actions(sudoersKind.operate(rule(), missing))).toEqual(["put", "renew_logins"]);
+  expect(actions(buildApplyOperations(sudoersKind, { object: rule(), found: missing }))).toEqual([
+    "put",
+    "renew_logins",
+  ]);
 });
 
 test("changes nothing if the text is externally managed", () => {
   const ignoring = rule({ rendered: null, drift: { ignore: ["rendered"] } });
-  expect(sudoersKind.operate(ignoring, missing, rule())).toEqual([]);
-  expect(sudoersKind.operate(ignoring, unreadable, rule())).toEqual([]);
+  expect(buildApplyOperations(sudoersKind, { object: ignoring, found: missing, prior: rule() })).toEqual([]);
+  expect(buildApplyOperations(sudoersKind, { object: ignoring, found: unreadable, prior: rule() })).toEqual(
+    [],
+  );
 });
 
 test("refuses to change a file that cannot be read", () => {
-  expect(actions(sudoersKind.operate(rule(), unreadable))).toEqual(["refuse"]);
-  expect(actions(sudoersKind.remove(rule(), unreadable))).toEqual(["refuse"]);
-  expect(sudoersKind.remove(rule({ state: "absent" }), unreadable)).toEqual([]);
+  expect(actions(buildApplyOperations(sudoersKind, { object: rule(), found: unreadable }))).toEqual([
+    "refuse",
+  ]);
+  expect(actions(buildDeleteOperations(sudoersKind, { prior: rule(), found: unreadable }))).toEqual([
+    "refuse",
+  ]);
+  expect(buildDeleteOperations(sudoersKind, { prior: rule({ state: "absent" }), found: unreadable })).toEqual(
+    [],
+  );
 });

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { withDefaults } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { userKind } from "./user.ts";
 
 const response = encodeResponse({
@@ -14,8 +16,10 @@ const response = encodeResponse({
 function listCommands(settings: PlainObject): readonly string[] {
   const unset = Object.fromEntries(Object.keys(userKind.schema.attributes).map((name) => [name, null]));
   const desired = { ...unset, name: "ann", ...settings };
-  const [found] = userKind.facts.parse(response, [userKind.facts.subject(desired)]);
-  return userKind.operate(desired, found!).flatMap((operation) => {
+  const [found] = userKind.read.query.parse(response, [
+    userKind.read.query.subject(withDefaults(userKind, desired)),
+  ]);
+  return buildApplyOperations(userKind, { object: desired, found: found! }).flatMap((operation) => {
     if (operation.do === "refuse") return [operation.summary];
     return operation.do === "script" ? operation.script.text.split("\n").slice(2) : [];
   });
@@ -32,5 +36,5 @@ test.each<[PlainObject, string[]]>([
 ])("applies the settings %j", (settings, expected) => expect(listCommands(settings)).toEqual(expected));
 
 test("fails on a truncated response instead of treating the user as deleted", () => {
-  expect(() => userKind.facts.parse(response.subarray(0, 120), [])).toThrow("incomplete");
+  expect(() => userKind.read.query.parse(response.subarray(0, 120), [])).toThrow("incomplete");
 });

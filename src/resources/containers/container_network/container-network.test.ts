@@ -1,6 +1,13 @@
 import { expect, test } from "vitest";
+import { listFlaggedSettings } from "../../framework/hook-requests.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  checkStep,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { containerNetworkKind as kind } from "./container-network.ts";
 
@@ -26,7 +33,7 @@ const inspected = {
 
 function parseHostOutput(engine: string, ...networks: readonly object[]) {
   const output = encodeResponse({ engine, inspected: `${JSON.stringify(networks)}\x1e` });
-  const found = kind.facts.parse(output, [{ name: "backend", engine: "" }])[0]!;
+  const found = kind.read.query.parse(output, [{ name: "backend", engine: "" }])[0]!;
   if (found.state !== "present") throw new Error("The output was not parsed.");
   return found;
 }
@@ -44,7 +51,11 @@ const commands = (operations: readonly Operation[]) =>
   );
 
 test.each(Object.entries(inspected))("parses the inspect output of %s", (engine, one) => {
-  const observed = kind.observe(parseHostOutput(engine, one).facts, network({ subnets: ["10.2.0.0/24"] }));
+  const observed = observeObject(
+    kind,
+    network({ subnets: ["10.2.0.0/24"] }),
+    parseHostOutput(engine, one).facts,
+  );
   expect(observed).toMatchObject({
     engine,
     driver: null,
@@ -62,31 +73,44 @@ test.each([
     "docker network create --subnet=10.1.0.0/24 --subnet=fd00::/64 --ipv6 --internal backend",
   ],
 ])("creates a network with the settings %j", (values, command) => {
-  expect(commands(kind.operate(network(values), parseHostOutput("docker")))).toEqual([command]);
+  expect(
+    commands(buildApplyOperations(kind, { object: network(values), found: parseHostOutput("docker") })),
+  ).toEqual([command]);
 });
 
 test("recreates the network only if a setting differs", () => {
   const found = parseHostOutput("podman", inspected.podman);
-  expect(kind.operate(network({ internal: true }), found, network())).toEqual([]);
-  expect(commands(kind.operate(network(), found, network()))).toEqual([
+  expect(
+    buildApplyOperations(kind, { object: network({ internal: true }), found, prior: network() }),
+  ).toEqual([]);
+  expect(commands(buildApplyOperations(kind, { object: network(), found, prior: network() }))).toEqual([
     "podman network rm backend >/dev/null",
     "podman network create backend",
   ]);
 });
 
 test("keeps the host's values for externally managed settings", () => {
-  expect(kind.inheritsHostValue).toEqual(["driver", "subnets", "gateways", "internal", "options", "labels"]);
+  expect(listFlaggedSettings(kind, "inheritsHostValue")).toEqual([
+    "driver",
+    "subnets",
+    "gateways",
+    "internal",
+    "options",
+    "labels",
+  ]);
 });
 
 test("warns during a plan and refuses to apply if both engines are installed", () => {
   const found = { state: "unreadable", why: "has two engines", cause: "ambiguous-engine" } as const;
-  expect(kind.planCheck!(network(), found)).toMatchObject([{ severity: "warning" }]);
-  expect(commands(kind.operate(network(), found))).toEqual(["refuse"]);
+  expect(checkStep(kind, { object: network(), found })).toMatchObject([{ severity: "warning" }]);
+  expect(commands(buildApplyOperations(kind, { object: network(), found }))).toEqual(["refuse"]);
 });
 
 test("removes only a network that exists", () => {
-  expect(commands(kind.remove(network(), parseHostOutput("docker", inspected.docker)))).toEqual([
-    "docker network rm backend >/dev/null",
-  ]);
-  expect(kind.remove(network(), parseHostOutput("docker"))).toEqual([]);
+  expect(
+    commands(
+      buildDeleteOperations(kind, { prior: network(), found: parseHostOutput("docker", inspected.docker) }),
+    ),
+  ).toEqual(["docker network rm backend >/dev/null"]);
+  expect(buildDeleteOperations(kind, { prior: network(), found: parseHostOutput("docker") })).toEqual([]);
 });

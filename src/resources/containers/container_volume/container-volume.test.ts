@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
+import { toPlanRequest, toReadRequest } from "../../framework/hook-requests.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { containerVolumeKind as kind } from "./container-volume.ts";
 
@@ -11,7 +17,7 @@ const existing =
   '[{"Name":"uploads","Driver":"local","Options":null,"Labels":{"backup":"daily","other":"x"}}]\x1e';
 
 function parse(inspected: string) {
-  const found = kind.facts.parse(encodeResponse({ engine: "docker", inspected }), [
+  const found = kind.read.query.parse(encodeResponse({ engine: "docker", inspected }), [
     { name: "uploads", engine: "" },
   ])[0]!;
   if (found.state !== "present") throw new Error("The output was not parsed.");
@@ -22,13 +28,13 @@ const summarize = (operations: readonly Operation[]) =>
   operations.map((one) => (one.do === "script" ? one.purpose : one.do === "refuse" ? one.code : one.do));
 
 test("reads only the labels that the step names", () => {
-  const { labels } = kind.observe(parse(existing).facts, volume({ labels: { backup: "weekly" } }));
+  const { labels } = observeObject(kind, volume({ labels: { backup: "weekly" } }), parse(existing).facts);
   expect(labels).toEqual({ backup: "daily" });
 });
 
 test("distinguishes a missing volume from a stopped daemon", () => {
   const { facts } = parse("[]\x1eError response from daemon: get uploads: no such volume");
-  expect(kind.exists!(facts, volume(), undefined)).toBe(false);
+  expect(kind.read.exists!({ ...toReadRequest(kind, volume(), facts), wasCreated: undefined })).toBe(false);
   expect(() => parse("[]\x1eCannot connect to the Docker daemon at unix:///var/run/docker.sock.")).toThrow(
     "could not be inspected",
   );
@@ -51,22 +57,32 @@ test.each([
     ["check the host paths", "create the volume"],
   ],
 ])("%s", (_, inspected, values, expected) => {
-  expect(summarize(kind.operate(volume(values), parse(inspected), volume()))).toEqual(expected);
+  expect(
+    summarize(
+      buildApplyOperations(kind, { object: volume(values), found: parse(inspected), prior: volume() }),
+    ),
+  ).toEqual(expected);
 });
 
 test("refuses to recreate a volume that contains data", () => {
   const [{ facts }, desired] = [parse(existing), volume({ labels: { backup: "weekly" } })];
-  expect(kind.followUp!.buildProbe(facts, desired, "act")).toBeDefined();
+  expect(
+    kind.read.followUp!.buildProbe({ ...toReadRequest(kind, desired, facts), purpose: "act" }),
+  ).toBeDefined();
   const response = { status: 0, stdout: Buffer.from("it may contain data\n"), stderr: Buffer.alloc(0) };
-  const found = present(kind.followUp!.parse(response, facts));
-  expect(summarize(kind.operate(desired, found, volume()))).toEqual(["in-place-update-unsupported"]);
+  const found = present(kind.read.followUp!.parse({ response, facts }));
+  expect(summarize(buildApplyOperations(kind, { object: desired, found, prior: volume() }))).toEqual([
+    "in-place-update-unsupported",
+  ]);
 });
 
 test("removes the volume only if on_remove is delete", () => {
-  expect(kind.keepsByDefault).toBe(true);
-  expect(summarize(kind.remove(volume({ on_remove: "delete" }), parse(existing)))).toEqual([
-    "remove the volume",
-  ]);
+  expect(kind.removal?.keepsByDefault).toBe(true);
+  expect(
+    summarize(
+      buildDeleteOperations(kind, { prior: volume({ on_remove: "delete" }), found: parse(existing) }),
+    ),
+  ).toEqual(["remove the volume"]);
 });
 
 test.each([
@@ -74,8 +90,10 @@ test.each([
   ["it may contain data", "remove the volume"],
 ])("decides on a removal if the host reports %j", (blocker, expected) => {
   const response = { status: 0, stdout: Buffer.from(`${blocker}\n`), stderr: Buffer.alloc(0) };
-  const found = present(kind.followUp!.parse(response, parse(existing).facts));
-  expect(summarize(kind.remove(volume({ on_remove: "delete" }), found))).toEqual([expected]);
+  const found = present(kind.read.followUp!.parse({ response, facts: parse(existing).facts }));
+  expect(summarize(buildDeleteOperations(kind, { prior: volume({ on_remove: "delete" }), found }))).toEqual([
+    expected,
+  ]);
 });
 
 test.each([
@@ -84,5 +102,7 @@ test.each([
   ["a volume with other labels", existing, { labels: { backup: "weekly" } }, 1],
   ["a volume that is up to date", existing, { labels: { backup: "daily" } }, 0],
 ])("checks whether an earlier container may use %s", (_, inspected, values, errors) => {
-  expect(kind.checkIfUsed!(parse(inspected).facts, volume(values))).toHaveLength(errors);
+  expect(
+    kind.plan!.checkIfUsed!({ ...toPlanRequest(kind, volume(values)), facts: parse(inspected).facts }),
+  ).toHaveLength(errors);
 });

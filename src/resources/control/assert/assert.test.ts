@@ -1,9 +1,13 @@
 import { expect, test } from "vitest";
+import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { assertKind } from "./assert.ts";
 
 const apply = (condition: boolean, message: string | null) =>
-  assertKind.operate(testObject(assertKind, { condition, message }), present(null));
+  buildApplyOperations(assertKind, {
+    object: testObject(assertKind, { condition, message }),
+    found: present(null),
+  });
 
 test("does nothing if the condition is true", () => {
   expect(apply(true, "Too little memory.")).toEqual([]);
@@ -17,5 +21,5 @@ test.each([
 });
 
 test("sends no query to the host", () => {
-  expect(assertKind.facts.buildScript([null]).text).toBe("");
+  expect(assertKind.read.query.buildScript([null]).text).toBe("");
 });

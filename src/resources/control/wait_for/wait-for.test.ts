@@ -6,7 +6,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { showValues } from "../../../values/schema/schema.ts";
+import { validateConfig } from "../../framework/hook-requests.ts";
 import type { WaitOperation } from "../../framework/operation.ts";
+import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { waitForKind } from "./wait-for.ts";
 
 const waitObject = (settings: PlainObject): PlainObject => ({
@@ -25,7 +27,10 @@ const waitObject = (settings: PlainObject): PlainObject => ({
 });
 const emptyReadResult = { state: "present", facts: null } as const;
 const waitOperation = (settings: PlainObject) =>
-  waitForKind.operate(waitObject(settings), emptyReadResult)[0] as WaitOperation;
+  buildApplyOperations(waitForKind, {
+    object: waitObject(settings),
+    found: emptyReadResult,
+  })[0] as WaitOperation;
 
 describe("operate", () => {
   test.each<[PlainObject, string]>([
@@ -45,13 +50,25 @@ describe("operate", () => {
   test("waits again only if the condition or a trigger changes", () => {
     const prior = waitObject({ port: 80, triggers: { a: "1" } });
     expect(
-      waitForKind.operate(waitObject({ port: 80, triggers: { a: "1" }, timeout: 9 }), emptyReadResult, prior),
+      buildApplyOperations(waitForKind, {
+        object: waitObject({ port: 80, triggers: { a: "1" }, timeout: 9 }),
+        found: emptyReadResult,
+        prior,
+      }),
     ).toEqual([]);
     expect(
-      waitForKind.operate(waitObject({ port: 80, triggers: { a: "2" } }), emptyReadResult, prior),
+      buildApplyOperations(waitForKind, {
+        object: waitObject({ port: 80, triggers: { a: "2" } }),
+        found: emptyReadResult,
+        prior,
+      }),
     ).toHaveLength(1);
     expect(
-      waitForKind.operate(waitObject({ port: 81, triggers: { a: "1" } }), emptyReadResult, prior),
+      buildApplyOperations(waitForKind, {
+        object: waitObject({ port: 81, triggers: { a: "1" } }),
+        found: emptyReadResult,
+        prior,
+      }),
     ).toHaveLength(1);
   });
 
@@ -109,9 +126,9 @@ describe("probe run in a local shell", () => {
 });
 
 test("rejects a missing condition and invalid URLs, ports and paths", () => {
-  expect(waitForKind.check?.(waitObject({}))).toMatchObject([{ summary: "Missing wait condition" }]);
-  expect(waitForKind.check?.(waitObject({ port: 80 }))).toEqual([]);
-  expect(waitForKind.check?.(waitObject({ port: 80, http_status: [200] }))).toMatchObject([
+  expect(validateConfig(waitForKind, waitObject({}))).toMatchObject([{ summary: "Missing wait condition" }]);
+  expect(validateConfig(waitForKind, waitObject({ port: 80 }))).toEqual([]);
+  expect(validateConfig(waitForKind, waitObject({ port: 80, http_status: [200] }))).toMatchObject([
     { summary: "Missing URL to wait for" },
   ]);
   for (const url of ["localhost:80", "ftp://h/", "http://", 'http://h/"x', "http://h/a b", "http://h/\n"]) {

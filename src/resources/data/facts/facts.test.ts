@@ -170,8 +170,8 @@ const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter
   ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,
 );
 test.each(shells)("gathers all facts of the local machine with %s", (program, ...args) => {
-  const { stdout } = spawnSync(program!, args, { input: factsKind.facts.buildScript([null]).text });
-  const [found] = factsKind.facts.parse(stdout, [null]);
+  const { stdout } = spawnSync(program!, args, { input: factsKind.read.query.buildScript([null]).text });
+  const [found] = factsKind.read.query.parse(stdout, [null]);
   expect(found).toMatchObject({ state: "present", facts: { hostname: hostname() } });
   expect(Object.keys((found as { facts: object }).facts).sort()).toEqual(
     Object.entries(factsKind.schema.attributes)

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { toReadRequest } from "../../framework/hook-requests.ts";
+import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { readRows, sqlText } from "../shared/sql.test-helper.ts";
 import { mysqlDatabaseKind as kind } from "./mysql-database.ts";
@@ -26,17 +28,23 @@ test.each<[string, PlainObject, readonly string[], string]>([
     "refused: system-database",
   ],
 ])("%s", (_, settings, rows, expected) => {
-  expect(sqlText(kind.operate(database(settings), read(rows)))).toContain(expected);
+  expect(sqlText(buildApplyOperations(kind, { object: database(settings), found: read(rows) }))).toContain(
+    expected,
+  );
 });
 
 test("treats utf8 as an alias of utf8mb3", () => {
-  expect(kind.operate(database({ character_set: "utf8" }), read(existing))).toEqual([]);
+  expect(
+    buildApplyOperations(kind, { object: database({ character_set: "utf8" }), found: read(existing) }),
+  ).toEqual([]);
 });
 
 test("compares database names case-insensitively if lower_case_table_names is set", () => {
   const found = read(existing);
   const ids = ["wiki", "Wiki"].map(
-    (name) => found.state === "present" && kind.id.canonical!(database({ name }), found.facts),
+    (name) =>
+      found.state === "present" &&
+      kind.occupies.id.canonical!(toReadRequest(kind, database({ name }), found.facts)),
   );
   expect(ids).toEqual(["wiki on server server", "wiki on server server"]);
 });

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { withoutUndefined } from "../../framework/hook-requests.ts";
+import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { readRows, sqlText } from "../shared/sql.test-helper.ts";
 import { mysqlGrantKind as kind } from "./mysql-grant.ts";
@@ -29,15 +31,22 @@ test.each<[string, PlainObject, string]>([
     "refused: referenced-object-not-found",
   ],
 ])("%s", (_, settings, expected) => {
-  expect(sqlText(kind.operate(grant(settings), holdsSelect(settings)))).toContain(expected);
+  expect(
+    sqlText(buildApplyOperations(kind, { object: grant(settings), found: holdsSelect(settings) })),
+  ).toContain(expected);
 });
 
 test("does nothing if the account holds exactly the privileges", () => {
-  expect(kind.operate(grant({ privileges: ["select", "USAGE"] }), holdsSelect({}))).toEqual([]);
+  expect(
+    buildApplyOperations(kind, {
+      object: grant({ privileges: ["select", "USAGE"] }),
+      found: holdsSelect({}),
+    }),
+  ).toEqual([]);
 });
 
 test("imports an account whose host has a netmask", () => {
-  expect(kind.imported!("/wiki@10.0.0.0/255.0.0.0/wiki/*")).toEqual({
+  expect(withoutUndefined(kind.import!.parse({ id: "/wiki@10.0.0.0/255.0.0.0/wiki/*" }))).toEqual({
     user: "wiki",
     host: "10.0.0.0/255.0.0.0",
     database: "wiki",
@@ -55,5 +64,7 @@ test.each<[PlainObject, readonly string[], string]>([
 ])("grants %j with the variables %j on %s", (settings, variables, target) => {
   const object = grant({ ...settings, privileges: ["SELECT"] });
   const facts = readRows(kind, object, [...server, ...variables], []);
-  expect(sqlText(kind.operate(object, facts))).toContain(`GRANT SELECT ON ${target} TO`);
+  expect(sqlText(buildApplyOperations(kind, { object, found: facts }))).toContain(
+    `GRANT SELECT ON ${target} TO`,
+  );
 });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { readRows, sqlText } from "../shared/sql.test-helper.ts";
 import { mysqlUserKind as kind } from "./mysql-user.ts";
@@ -12,7 +13,12 @@ const existing = (isOwnLogin: 0 | 1) => [
   `mysql_native_password\t${Buffer.from(hash).toString("hex")}\t0\t0\t0\t${isOwnLogin}\t0`,
 ];
 const apply = (settings: PlainObject, rows: readonly string[]) =>
-  sqlText(kind.operate(account(settings), readRows(kind, account(settings), mariadb, rows)));
+  sqlText(
+    buildApplyOperations(kind, {
+      object: account(settings),
+      found: readRows(kind, account(settings), mariadb, rows),
+    }),
+  );
 
 test.each<[string, PlainObject, readonly string[], string]>([
   ["creates an account with the hash of its password", { password: "mypass" }, [], `AS '${hash}'`],

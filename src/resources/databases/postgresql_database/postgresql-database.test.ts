@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { toConfigRequest } from "../../framework/hook-requests.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { postgresqlServer, readRows, sqlText } from "../shared/sql.test-helper.ts";
 import { postgresqlDatabaseKind as kind } from "./postgresql-database.ts";
@@ -34,24 +36,30 @@ test.each<[string, PlainObject, readonly string[], string]>([
     "refused: system-database",
   ],
 ])("%s", (_, settings, rows, expected) => {
-  expect(sqlText(kind.operate(database(settings), read(settings, rows)))).toContain(expected);
+  expect(
+    sqlText(buildApplyOperations(kind, { object: database(settings), found: read(settings, rows) })),
+  ).toContain(expected);
 });
 
 test("accepts an equivalent spelling of the encoding", () => {
-  expect(kind.operate(database({ encoding: "utf-8" }), read({}, existing))).toEqual([]);
+  expect(
+    buildApplyOperations(kind, { object: database({ encoding: "utf-8" }), found: read({}, existing) }),
+  ).toEqual([]);
 });
 
 test("refuses to delete a system database when its step is removed", () => {
-  expect(sqlText(kind.remove(database({ name: "postgres" }), read({}, existing)))).toBe(
-    "refused: system-database",
-  );
+  expect(
+    sqlText(
+      buildDeleteOperations(kind, { prior: database({ name: "postgres" }), found: read({}, existing) }),
+    ),
+  ).toBe("refused: system-database");
 });
 
 test("reports data loss if a database that is declared absent exists or could not be read", () => {
   const absent = database({ state: "absent" });
-  expect([{ database: {} }, undefined, {}].map((facts) => kind.dataLoss!.onApply!(absent, facts))).toEqual([
-    true,
-    true,
-    false,
-  ]);
+  expect(
+    [{ database: {} }, undefined, {}].map((facts) =>
+      kind.removal!.dataLoss!.onApply!({ ...toConfigRequest(kind, absent), facts }),
+    ),
+  ).toEqual([true, true, false]);
 });

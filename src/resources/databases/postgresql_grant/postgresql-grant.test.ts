@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { validateConfig, withDefaults } from "../../framework/hook-requests.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { postgresqlServer, readRows, sqlText } from "../shared/sql.test-helper.ts";
 import { postgresqlGrantKind as kind } from "./postgresql-grant.ts";
@@ -15,26 +17,36 @@ test.each([
   [[], "REVOKE SELECT ON"],
   [["EXECUTE"], "refused: unknown-privilege"],
 ])("changes the privileges from SELECT to %j", (privileges, expected) => {
-  expect(sqlText(kind.operate(grant({ privileges }), holdsSelect))).toContain(expected);
+  expect(
+    sqlText(buildApplyOperations(kind, { object: grant({ privileges }), found: holdsSelect })),
+  ).toContain(expected);
 });
 
 test("ignores the letter case of privileges", () => {
-  expect(kind.operate(grant({ privileges: ["select"] }), holdsSelect)).toEqual([]);
+  expect(
+    buildApplyOperations(kind, { object: grant({ privileges: ["select"] }), found: holdsSelect }),
+  ).toEqual([]);
 });
 
 test("does not revoke externally managed privileges", () => {
   const desired = grant({ drift: { mode: null, ignore: ["privileges"] } });
-  expect(kind.operate(desired, holdsSelect, grant({ privileges: [] }))).toEqual([]);
+  expect(
+    buildApplyOperations(kind, { object: desired, found: holdsSelect, prior: grant({ privileges: [] }) }),
+  ).toEqual([]);
 });
 
 test("revokes everything when the step is removed", () => {
-  expect(sqlText(kind.remove(grant({ privileges: ["SELECT"] }), holdsSelect))).toContain("REVOKE SELECT ON");
+  expect(
+    sqlText(buildDeleteOperations(kind, { prior: grant({ privileges: ["SELECT"] }), found: holdsSelect })),
+  ).toContain("REVOKE SELECT ON");
 });
 
 test("reads the schema public by default, and rejects a schema for a grant on the database", () => {
-  expect(kind.facts.buildScript([kind.facts.subject(grant({}))]).text).toContain("public");
-  expect(kind.check!(grant({ on: "database" }))).toEqual([]);
-  expect(kind.check!(grant({ on: "database", schema: "public" }))).toMatchObject([
+  expect(
+    kind.read.query.buildScript([kind.read.query.subject(withDefaults(kind, grant({})))]).text,
+  ).toContain("public");
+  expect(validateConfig(kind, grant({ on: "database" }))).toEqual([]);
+  expect(validateConfig(kind, grant({ on: "database", schema: "public" }))).toMatchObject([
     { code: "inapplicable-setting" },
   ]);
 });

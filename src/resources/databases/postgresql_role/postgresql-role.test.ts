@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { postgresqlServer, readRows, sqlText } from "../shared/sql.test-helper.ts";
 import { postgresqlRoleKind as kind } from "./postgresql-role.ts";
@@ -9,7 +10,12 @@ const existing = [
   '{"role": {"login": true, "superuser": false, "connection_limit": -1, "member_of": [], "settings": {}}}',
 ];
 const apply = (settings: PlainObject, rows: readonly string[]) =>
-  sqlText(kind.operate(role(settings), readRows(kind, role(settings), postgresqlServer, rows)));
+  sqlText(
+    buildApplyOperations(kind, {
+      object: role(settings),
+      found: readRows(kind, role(settings), postgresqlServer, rows),
+    }),
+  );
 
 test.each<[string, PlainObject, readonly string[], string]>([
   ["creates a role", { login: true }, [], 'CREATE ROLE "shop" LOGIN;'],
@@ -53,6 +59,13 @@ test("sends a hash instead of the password", () => {
 });
 
 test("removes the step of a dropped role even if the server is unreachable", () => {
-  expect(kind.remove(role({ state: "absent" }), { state: "unreadable", why: "is down" })).toEqual([]);
-  expect(sqlText(kind.remove(role({}), { state: "unreadable", why: "is down" }))).toContain("refused");
+  expect(
+    buildDeleteOperations(kind, {
+      prior: role({ state: "absent" }),
+      found: { state: "unreadable", why: "is down" },
+    }),
+  ).toEqual([]);
+  expect(
+    sqlText(buildDeleteOperations(kind, { prior: role({}), found: { state: "unreadable", why: "is down" } })),
+  ).toContain("refused");
 });

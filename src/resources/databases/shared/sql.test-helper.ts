@@ -1,8 +1,9 @@
 /**
  * @module Builds the output of a database client, and extracts the SQL from operations, for the tests of the database kinds.
  */
-import type { Plain, PlainObject } from "../../../values/plain-data.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../../framework/fact-query.ts";
+import { withDefaults } from "../../framework/hook-requests.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import type { Operation } from "../../framework/operation.ts";
 
@@ -13,13 +14,15 @@ import type { Operation } from "../../framework/operation.ts";
  * @param own the rows of the object's query
  */
 export function readRows(
-  kind: StepKind<unknown, Plain>,
+  kind: StepKind,
   object: PlainObject,
   common: readonly string[],
   own: readonly string[],
 ): ReadResult<unknown> {
   const output = [["server"], common, own].flatMap((rows) => [...rows, "conn3x-end"]).join("\n");
-  return kind.facts.parse(Buffer.from(`${output}\n`), [kind.facts.subject(object)])[0]!;
+  return kind.read.query.parse(Buffer.from(`${output}\n`), [
+    kind.read.query.subject(withDefaults(kind, object)),
+  ])[0]!;
 }
 
 /** Returns the scripts of the operations with the shell's quoting of apostrophes undone, and the code of each refusal. */

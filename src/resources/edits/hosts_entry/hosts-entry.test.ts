@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { toObjectRequest } from "../../framework/hook-requests.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
@@ -72,19 +74,26 @@ test.each([
   const unset = Object.fromEntries(Object.keys(hostsEntryKind.schema.attributes).map((name) => [name, null]));
   const entry = { ...unset, id: "db", name: "db", addresses: ["10.0.0.1"] };
   const found = { state: "present", facts: textFile(before) } as const;
-  expect(hostsEntryKind.operate(entry, found, entry)).toMatchObject([{ content: Buffer.from(moved) }]);
-  expect(hostsEntryKind.remove(entry, found)).toMatchObject([{ content: Buffer.from(removed) }]);
+  expect(buildApplyOperations(hostsEntryKind, { object: entry, found, prior: entry })).toMatchObject([
+    { content: Buffer.from(moved) },
+  ]);
+  expect(buildDeleteOperations(hostsEntryKind, { prior: entry, found })).toMatchObject([
+    { content: Buffer.from(removed) },
+  ]);
 });
 
 test("leaves an alias in place if another step declares it as its name", () => {
   const entry = testObject(hostsEntryKind, { id: "db", name: "db", addresses: ["10.0.0.1"] });
-  const keys = hostsEntryKind.claims!({ ...entry, name: "SQL" }, undefined).map(({ key }) => key);
+  const keys = hostsEntryKind.occupies.claims!({
+    ...toObjectRequest(hostsEntryKind, { ...entry, name: "SQL" }),
+    realNames: undefined,
+  }).map(({ key }) => key);
   const removals = { named: new Set<string>(), shared: { isWhole: false, keys } };
   const found = present(textFile("10.0.0.9 db sql\n"));
-  expect(hostsEntryKind.operate(entry, found, entry, undefined, removals)).toMatchObject([
-    { content: Buffer.from("10.0.0.1\tdb\n10.0.0.9\tsql\n") },
-  ]);
-  expect(hostsEntryKind.remove(entry, found, false, removals)).toMatchObject([
-    { content: Buffer.from("10.0.0.9\tsql\n") },
-  ]);
+  expect(
+    buildApplyOperations(hostsEntryKind, { object: entry, found, prior: entry, removals }),
+  ).toMatchObject([{ content: Buffer.from("10.0.0.1\tdb\n10.0.0.9\tsql\n") }]);
+  expect(
+    buildDeleteOperations(hostsEntryKind, { prior: entry, found, createdContainer: false, removals }),
+  ).toMatchObject([{ content: Buffer.from("10.0.0.9\tsql\n") }]);
 });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { validateConfig } from "../../framework/hook-requests.ts";
 import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { iniKind } from "./ini.ts";
 
@@ -123,7 +124,7 @@ test("imports a single value or a list of values", () => {
 
 test("warns about a value that ends with a backslash", () => {
   const warning = [{ severity: "warning", summary: "Value ends with a backslash" }];
-  expect(iniKind.check!({ value: "a\\", values: null })).toMatchObject(warning);
-  expect(iniKind.check!({ value: null, values: ["a", "b\\"] })).toMatchObject(warning);
-  expect(iniKind.check!({ value: "a\\b", values: null })).toEqual([]);
+  expect(validateConfig(iniKind, { value: "a\\", values: null })).toMatchObject(warning);
+  expect(validateConfig(iniKind, { value: null, values: ["a", "b\\"] })).toMatchObject(warning);
+  expect(validateConfig(iniKind, { value: "a\\b", values: null })).toEqual([]);
 });

@@ -6,8 +6,16 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { type Show, showValues } from "../../../values/schema/schema.ts";
 import { ResponseError } from "../../framework/fact-query.ts";
+import { toReadRequest, validateConfig } from "../../framework/hook-requests.ts";
 import { maxContentBytes } from "../../framework/paths/file-contents.ts";
 import type { PathQueryKey } from "../../framework/paths/path-query-key.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  checkStep,
+  createsContainer,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { regularFile } from "../../framework/text/testing/files.ts";
 import { lineKind } from "./line.ts";
 
@@ -57,8 +65,11 @@ describe("facts", () => {
   ])("limits the number of lines in a file of %d line feeds", (count, expected) => {
     const paths: PathQueryKey[] = [[join(root, "feeds"), true]];
     writeFileSync(join(root, "feeds"), "\n".repeat(count));
-    const { stdout } = spawnSync("sh", { input: lineKind.facts.buildScript(paths).text, maxBuffer: 2 ** 23 });
-    const { facts: _, ...found } = { facts: undefined, ...lineKind.facts.parse(stdout, paths)[0] };
+    const { stdout } = spawnSync("sh", {
+      input: lineKind.read.query.buildScript(paths).text,
+      maxBuffer: 2 ** 23,
+    });
+    const { facts: _, ...found } = { facts: undefined, ...lineKind.read.query.parse(stdout, paths)[0] };
     expect(found).toMatchObject(expected);
   });
 
@@ -68,7 +79,7 @@ describe("facts", () => {
   test.each(shells)("reads regular files and reports other file types with %s", (program, ...args) => {
     const paths = names.map((name): PathQueryKey => [join(root, name), true]);
     const { stdout, stderr } = spawnSync(program!, args, {
-      input: lineKind.facts.buildScript(paths).text,
+      input: lineKind.read.query.buildScript(paths).text,
       maxBuffer: 2 * maxContentBytes,
     });
     expect(stderr.toString()).toBe("");
@@ -76,7 +87,7 @@ describe("facts", () => {
       state: "present",
       facts: { content, file: { names: 1, mode: 0o644 } },
     });
-    expect(lineKind.facts.parse(stdout, paths)).toMatchObject([
+    expect(lineKind.read.query.parse(stdout, paths)).toMatchObject([
       read(Buffer.from("a\nb")),
       read(Buffer.from([0, 10, 255, 10])),
       read(Buffer.alloc(0)),
@@ -87,7 +98,7 @@ describe("facts", () => {
       { ...read(Buffer.from("a\nb")), realNames: { [join(root, "link")]: join(root, "text") } },
       { ...file(undefined), realNames: { [join(root, "dangling")]: join(root, "nowhere") } },
     ]);
-    expect(() => lineKind.facts.parse(stdout.subarray(0, -1), paths)).toThrow(ResponseError);
+    expect(() => lineKind.read.query.parse(stdout.subarray(0, -1), paths)).toThrow(ResponseError);
   });
 });
 
@@ -96,9 +107,9 @@ describe("plan warnings", () => {
     const found = file(content);
     if (found.state !== "present") throw new Error("is there");
     const facts = { ...found.facts, file: { ...regularFile, mode } };
-    return (lineKind.planCheck?.(lineObject(settings), { state: "present", facts }) ?? []).map(
-      ({ severity, summary, detail }) => [severity, summary, detail],
-    );
+    return (
+      checkStep(lineKind, { object: lineObject(settings), found: { state: "present", facts } }) ?? []
+    ).map(({ severity, summary, detail }) => [severity, summary, detail]);
   };
 
   test("counts the lines that will be removed or replaced", () => {
@@ -117,7 +128,7 @@ describe("plan warnings", () => {
     [true, "regexp"],
   ])("with secret_intact = %s, attaches the warning to %s", (intact, setting) => {
     const planned = lineObject({ regexp: "^a", line: "a=2", secret_intact: intact });
-    const [warning] = lineKind.planCheck?.(planned, file("a=1\n")) ?? [];
+    const [warning] = checkStep(lineKind, { object: planned, found: file("a=1\n") }) ?? [];
     expect(warning?.attribute).toEqual([{ attribute: setting }]);
   });
 
@@ -144,28 +155,35 @@ describe("file with multiple hard links", () => {
   const linked = file("a\n", 2);
 
   test("warns during the plan only if the file will be replaced", () => {
-    expect(lineKind.planCheck?.(lineObject({ line: "b" }), linked)).toMatchObject([
+    expect(checkStep(lineKind, { object: lineObject({ line: "b" }), found: linked })).toMatchObject([
       { severity: "warning", detail: expect.stringContaining("2 hard links") },
     ]);
-    expect(lineKind.planCheck?.(lineObject({ line: "a" }), linked)).toEqual([]);
-    expect(lineKind.planCheck?.(lineObject({ line: "b", unsafe_write: true }), linked)).toEqual([]);
+    expect(checkStep(lineKind, { object: lineObject({ line: "a" }), found: linked })).toEqual([]);
+    expect(
+      checkStep(lineKind, { object: lineObject({ line: "b", unsafe_write: true }), found: linked }),
+    ).toEqual([]);
   });
 
   test("writes the file in place if unsafe_write is set", () => {
-    expect(lineKind.operate(lineObject({ line: "b", unsafe_write: true }), linked)).toMatchObject([
-      { inPlace: true },
-    ]);
+    expect(
+      buildApplyOperations(lineKind, {
+        object: lineObject({ line: "b", unsafe_write: true }),
+        found: linked,
+      }),
+    ).toMatchObject([{ inPlace: true }]);
   });
 });
 
 describe("operate", () => {
   test("does nothing if the line already exists", () => {
-    expect(lineKind.operate(lineObject({ line: "a" }), file("a\n"))).toEqual([]);
+    expect(buildApplyOperations(lineKind, { object: lineObject({ line: "a" }), found: file("a\n") })).toEqual(
+      [],
+    );
   });
 
   test("rewrites the whole file and passes on follow, validate and backup", () => {
     const withOptions = lineObject({ line: "b", follow: true, validate: "sshd -tf %s", backup: true });
-    expect(lineKind.operate(withOptions, file("a\n"))).toEqual([
+    expect(buildApplyOperations(lineKind, { object: withOptions, found: file("a\n") })).toEqual([
       {
         do: "put",
         path: "/etc/conf",
@@ -178,41 +196,50 @@ describe("operate", () => {
   });
 
   test("creates a missing file only if create is set", () => {
-    expect(lineKind.operate(lineObject({ line: "a" }), file(undefined))).toMatchObject([{ do: "refuse" }]);
-    expect(lineKind.planCheck?.(lineObject({ line: "a" }), file(undefined))).toMatchObject([
+    expect(
+      buildApplyOperations(lineKind, { object: lineObject({ line: "a" }), found: file(undefined) }),
+    ).toMatchObject([{ do: "refuse" }]);
+    expect(checkStep(lineKind, { object: lineObject({ line: "a" }), found: file(undefined) })).toMatchObject([
       { severity: "error" },
     ]);
     const create = lineObject({ line: "a", create: true });
-    expect(lineKind.operate(create, file(undefined))).toMatchObject([{ content: Buffer.from("a\n") }]);
-    expect(lineKind.planCheck?.(create, file(undefined))).toEqual([]);
+    expect(buildApplyOperations(lineKind, { object: create, found: file(undefined) })).toMatchObject([
+      { content: Buffer.from("a\n") },
+    ]);
+    expect(checkStep(lineKind, { object: create, found: file(undefined) })).toEqual([]);
   });
 
   test("treats a missing file as up to date if the line must be absent", () => {
     const absent = lineObject({ line: "a", state: "absent" });
-    expect(lineKind.operate(absent, file(undefined))).toEqual([]);
-    expect(lineKind.exists?.({ content: undefined }, absent)).toBe(true);
-    expect(lineKind.planCheck?.(absent, file(undefined))).toEqual([]);
+    expect(buildApplyOperations(lineKind, { object: absent, found: file(undefined) })).toEqual([]);
+    expect(
+      lineKind.read.exists?.({
+        ...toReadRequest(lineKind, absent, { content: undefined }),
+        wasCreated: undefined,
+      }),
+    ).toBe(true);
+    expect(checkStep(lineKind, { object: absent, found: file(undefined) })).toEqual([]);
   });
 
   test("keeps a matching line if the state is externally managed and no text is configured", () => {
     const object = lineObject({ regexp: "^x=", state: "present", drift: { mode: null, ignore: ["state"] } });
-    expect(lineKind.operate(object, file("x=1\n"), object)).toEqual([]);
+    expect(buildApplyOperations(lineKind, { object, found: file("x=1\n"), prior: object })).toEqual([]);
   });
 
   test("replaces every match at once if the pattern does not match the new line", () => {
     const object = lineObject({ regexp: "old", line: "NEW" });
-    expect(lineKind.operate(object, file("old\nz\nold\n"))).toMatchObject([
+    expect(buildApplyOperations(lineKind, { object, found: file("old\nz\nold\n") })).toMatchObject([
       { content: Buffer.from("NEW\nz\nNEW\n") },
     ]);
-    expect(lineKind.operate(object, file("NEW\nz\nNEW\n"))).toEqual([]);
+    expect(buildApplyOperations(lineKind, { object, found: file("NEW\nz\nNEW\n") })).toEqual([]);
   });
 
   test("replaces the previously applied line when the text changes", () => {
-    const operations = lineKind.operate(
-      lineObject({ line: "new" }),
-      file("old\nz\n"),
-      lineObject({ line: "old" }),
-    );
+    const operations = buildApplyOperations(lineKind, {
+      object: lineObject({ line: "new" }),
+      found: file("old\nz\n"),
+      prior: lineObject({ line: "old" }),
+    });
     expect(operations).toMatchObject([{ content: Buffer.from("new\nz\n") }]);
   });
 });
@@ -220,22 +247,27 @@ describe("operate", () => {
 describe("observe", () => {
   test("reports the actual text of the matching line", () => {
     const object = lineObject({ regexp: "^x=", line: "x=1" });
-    expect(lineKind.observe({ content: Buffer.from("x=2\n") }, object)).toEqual({ ...object, line: "x=2" });
-    expect(lineKind.observe({ content: Buffer.from("x=1\n") }, object)).toEqual(object);
+    expect(observeObject(lineKind, object, { content: Buffer.from("x=2\n") })).toEqual({
+      ...object,
+      line: "x=2",
+    });
+    expect(observeObject(lineKind, object, { content: Buffer.from("x=1\n") })).toEqual(object);
   });
   test("reports the state as present if a line that must be absent exists", () => {
     const object = lineObject({ regexp: "^x=", state: "absent" });
-    expect(lineKind.observe({ content: Buffer.from("x=2\n") }, object)).toMatchObject({ state: "present" });
+    expect(observeObject(lineKind, object, { content: Buffer.from("x=2\n") })).toMatchObject({
+      state: "present",
+    });
   });
 });
 
 test("removes only the exact line that the step wrote", () => {
   const prior = lineObject({ regexp: "^x=", line: "x=1", validate: "false %s" });
-  expect(lineKind.remove(prior, file("x=0\nx=1\n"))).toEqual([
+  expect(buildDeleteOperations(lineKind, { prior, found: file("x=0\nx=1\n") })).toEqual([
     { do: "put", path: "/etc/conf", content: Buffer.from("x=0\n"), follow: false },
   ]);
-  expect(lineKind.remove(prior, file("x=2\n"))).toEqual([]);
-  expect(lineKind.remove(prior, file(undefined))).toEqual([]);
+  expect(buildDeleteOperations(lineKind, { prior, found: file("x=2\n") })).toEqual([]);
+  expect(buildDeleteOperations(lineKind, { prior, found: file(undefined) })).toEqual([]);
 });
 
 describe("file created for the line", () => {
@@ -246,20 +278,22 @@ describe("file created for the line", () => {
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
   test("counts the file as created only if it was missing", () => {
-    expect(lineKind.createsContainer?.(file(undefined))).toBe(true);
-    expect(lineKind.createsContainer?.(file(""))).toBe(false);
-    expect(lineKind.createsContainer?.({ state: "unreadable", why: "" })).toBe(false);
+    expect(createsContainer(lineKind, file(undefined))).toBe(true);
+    expect(createsContainer(lineKind, file(""))).toBe(false);
+    expect(createsContainer(lineKind, { state: "unreadable", why: "" })).toBe(false);
   });
 
   test("deletes the file with its last line, even through a link, unless it has other content", () => {
     const remove = (path: string, content: string, wasCreated: boolean) =>
-      lineKind
-        .remove(lineObject({ path, line: "a", follow: true }), file(content), wasCreated)
-        .flatMap((operation) => {
-          if (operation.do === "put") writeFileSync(operation.path, operation.content as Buffer);
-          if (operation.do !== "script") return [];
-          return [spawnSync("/bin/sh", [], { input: operation.script.text }).status];
-        });
+      buildDeleteOperations(lineKind, {
+        prior: lineObject({ path, line: "a", follow: true }),
+        found: file(content),
+        createdContainer: wasCreated,
+      }).flatMap((operation) => {
+        if (operation.do === "put") writeFileSync(operation.path, operation.content as Buffer);
+        if (operation.do !== "script") return [];
+        return [spawnSync("/bin/sh", [], { input: operation.script.text }).status];
+      });
     symlinkSync("target", join(root, "link"));
     for (const name of ["plain", "link"]) {
       writeFileSync(join(root, name), "a\n");
@@ -273,11 +307,11 @@ describe("file created for the line", () => {
       expect(remove(join(root, "plain"), content, wasCreated)).toEqual([]);
       expect(readdirSync(root)).toEqual(["link", "plain"]);
     }
-    const [removal] = lineKind.remove(
-      lineObject({ path: join(root, "plain"), line: "a" }),
-      file("a\n"),
-      true,
-    );
+    const [removal] = buildDeleteOperations(lineKind, {
+      prior: lineObject({ path: join(root, "plain"), line: "a" }),
+      found: file("a\n"),
+      createdContainer: true,
+    });
     if (removal?.do !== "script") throw new Error("not a script");
     writeFileSync(join(root, "plain"), "written meanwhile");
     expect(spawnSync("/bin/sh", [], { input: removal.script.text }).status).toBe(1);
@@ -307,33 +341,35 @@ describe("check", () => {
     ["Unknown capture group", { line: "\\2", regexp: "(a)", backrefs: true }],
     ["Unknown capture group", { line: "\\g<b>", regexp: "(?<a>a)", backrefs: true }],
   ])("reports the error %s for %j", (summary, settings) => {
-    expect(lineKind.check?.(lineObject(settings))).toMatchObject([{ summary }]);
+    expect(validateConfig(lineKind, lineObject(settings))).toMatchObject([{ summary }]);
   });
   test.each<PlainObject>([
     { regexp: "", state: "absent" },
     { regexp: ".*", state: "absent" },
     { regexp: "^", line: "a" },
   ])("rejects a pattern that matches every line: %j", (settings) => {
-    expect(lineKind.check?.(lineObject(settings))).toMatchObject([
+    expect(validateConfig(lineKind, lineObject(settings))).toMatchObject([
       { severity: "error", summary: "Regular expression matches every line" },
     ]);
   });
   test("warns if the pattern does not match the configured line", () => {
     const warned = [{ severity: "warning", summary: "Regular expression does not match the line" }];
-    expect(lineKind.check?.(lineObject({ line: "b=1", regexp: "^a=" }))).toMatchObject(warned);
-    expect(lineKind.check?.(lineObject({ line: "b=1", regexp: "^a=", state: "present" }))).toMatchObject(
-      warned,
+    expect(validateConfig(lineKind, lineObject({ line: "b=1", regexp: "^a=" }))).toMatchObject(warned);
+    expect(
+      validateConfig(lineKind, lineObject({ line: "b=1", regexp: "^a=", state: "present" })),
+    ).toMatchObject(warned);
+    expect(validateConfig(lineKind, lineObject({ line: "a=1", regexp: "^#?a=" }))).toEqual([]);
+    expect(validateConfig(lineKind, lineObject({ line: "b=1", regexp: "^a=", state: "absent" }))).toEqual([]);
+    expect(validateConfig(lineKind, lineObject({ line: "b\\1", regexp: "^(a)", backrefs: true }))).toEqual(
+      [],
     );
-    expect(lineKind.check?.(lineObject({ line: "a=1", regexp: "^#?a=" }))).toEqual([]);
-    expect(lineKind.check?.(lineObject({ line: "b=1", regexp: "^a=", state: "absent" }))).toEqual([]);
-    expect(lineKind.check?.(lineObject({ line: "b\\1", regexp: "^(a)", backrefs: true }))).toEqual([]);
   });
   test.each<PlainObject>([
     { line: "a" },
     { regexp: "^a", state: "absent" },
     { line: "\\1\\g<1>\\\\", regexp: "(a)", backrefs: true },
   ])("accepts %j", (settings) => {
-    expect(lineKind.check?.(lineObject(settings))).toEqual([]);
+    expect(validateConfig(lineKind, lineObject(settings))).toEqual([]);
   });
   test.each([
     ["regexp", "(a"],

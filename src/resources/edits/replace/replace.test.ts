@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { validateConfig } from "../../framework/hook-requests.ts";
 import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { replaceKind } from "./replace.ts";
 
@@ -47,7 +48,7 @@ test.each([
   ["some\\8more", "8"],
   ["\\g<port>", "port"],
 ])("names the unknown capture group in %j unless the value is sensitive", (replacement, group) => {
-  const [error] = replaceKind.check!({ regexp: "old", replacement });
+  const [error] = validateConfig(replaceKind, { regexp: "old", replacement });
   expect(error!.detail).toContain(`capture group ${group}, which "regexp" does not define.`);
   expect(error!.detail).toContain("four backslashes (\\\\\\\\) in a quoted string");
   expect(error!.withoutValues).not.toContain(group);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Plain } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
+import { toObjectRequest } from "../../framework/hook-requests.ts";
 import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { jsonValueKind, tomlValueKind, yamlValueKind } from "./structured.ts";
 
@@ -149,5 +150,5 @@ test.each<[string, Plain, string]>([
   ["a sensitive key", "(sensitive)", "(sensitive) in /f"],
   ["a key with an unknown name", ["a", new Unknown()], "a.(known after apply) in /f"],
 ])("formats the title for %s", (_, key, title) => {
-  expect(jsonValueKind.title?.({ path: "/f", key })).toBe(title);
+  expect(jsonValueKind.display?.title?.(toObjectRequest(jsonValueKind, { path: "/f", key }))).toBe(title);
 });

@@ -14,8 +14,10 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../../framework/fact-query.ts";
+import { mergeValues, toPlanRequest, toReadRequest, withDefaults } from "../../framework/hook-requests.ts";
 import { keptResponse, type Operation } from "../../framework/operation.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
+import { buildApplyOperations, buildDeleteOperations, checkStep } from "../../framework/step-lifecycle.ts";
 import { directoryKind } from "./directory.ts";
 
 let root: string;
@@ -58,7 +60,12 @@ const readMode = (path: string) => (statSync(path).mode & 0o7777).toString(8);
 describe("operate", () => {
   test("creates the directory and missing parents with mode 0755 regardless of the umask", () => {
     expect(
-      runOperations(directoryKind.operate(directoryObject(join(root, "a b/c")), { state: "absent" })),
+      runOperations(
+        buildApplyOperations(directoryKind, {
+          object: directoryObject(join(root, "a b/c")),
+          found: { state: "absent" },
+        }),
+      ),
     ).toEqual([0]);
     expect([readMode(join(root, "a b")), readMode(join(root, "a b/c"))]).toEqual(["755", "755"]);
   });
@@ -66,7 +73,10 @@ describe("operate", () => {
   test("applies the configured mode and does not change existing parents", () => {
     mkdirSync(join(root, "p"), { mode: 0o700 });
     runOperations(
-      directoryKind.operate(directoryObject(join(root, "p/q"), { mode: "2750" }), { state: "absent" }),
+      buildApplyOperations(directoryKind, {
+        object: directoryObject(join(root, "p/q"), { mode: "2750" }),
+        found: { state: "absent" },
+      }),
     );
     expect([readMode(join(root, "p")), readMode(join(root, "p/q"))]).toEqual(["700", "2750"]);
   });
@@ -74,8 +84,11 @@ describe("operate", () => {
   test("removes only the directories that it created if the owner does not exist", () => {
     mkdirSync(join(root, "empty"));
     for (const path of ["empty/a b/c/d//", "empty/e"]) {
-      const operations = directoryKind.operate(directoryObject(join(root, path), { owner: "no-such-user" }), {
-        state: "absent",
+      const operations = buildApplyOperations(directoryKind, {
+        object: directoryObject(join(root, path), { owner: "no-such-user" }),
+        found: {
+          state: "absent",
+        },
       });
       expect(runOperations(operations)).toEqual([1]);
     }
@@ -85,30 +98,58 @@ describe("operate", () => {
 
   test("does not change an up-to-date directory and refuses to replace a file", () => {
     expect(
-      directoryKind.operate(directoryObject("/srv", { mode: "755", owner: "root" }), existingDirectory),
+      buildApplyOperations(directoryKind, {
+        object: directoryObject("/srv", { mode: "755", owner: "root" }),
+        found: existingDirectory,
+      }),
     ).toEqual([]);
     const file: ReadResult<PathFacts> = {
       state: "present",
       facts: { ...existingDirectory.facts, kind: "file" },
     };
-    expect(directoryKind.operate(directoryObject("/srv"), file)).toMatchObject([{ do: "refuse" }]);
-    expect(directoryKind.planCheck?.(directoryObject("/srv"), file)).toMatchObject([{ severity: "warning" }]);
-    expect(directoryKind.planCheck?.(directoryObject("/srv"), existingDirectory)).toEqual([]);
+    expect(
+      buildApplyOperations(directoryKind, { object: directoryObject("/srv"), found: file }),
+    ).toMatchObject([{ do: "refuse" }]);
+    expect(checkStep(directoryKind, { object: directoryObject("/srv"), found: file })).toMatchObject([
+      { severity: "warning" },
+    ]);
+    expect(checkStep(directoryKind, { object: directoryObject("/srv"), found: existingDirectory })).toEqual(
+      [],
+    );
   });
 });
 
 test("accepts a link to a directory as existing unless Conn3x created the directory", () => {
   const link = { ...existingDirectory.facts, link: true } as PathFacts;
-  expect(directoryKind.exists?.(link, directoryObject("/srv"), false)).toBe(true);
-  expect(directoryKind.exists?.(link, directoryObject("/srv"), true)).toBe(false);
-  expect(directoryKind.exists?.({ ...link, link: false }, directoryObject("/srv"), true)).toBe(true);
+  expect(
+    directoryKind.read.exists?.({
+      ...toReadRequest(directoryKind, directoryObject("/srv"), link),
+      wasCreated: false,
+    }),
+  ).toBe(true);
+  expect(
+    directoryKind.read.exists?.({
+      ...toReadRequest(directoryKind, directoryObject("/srv"), link),
+      wasCreated: true,
+    }),
+  ).toBe(false);
+  expect(
+    directoryKind.read.exists?.({
+      ...toReadRequest(directoryKind, directoryObject("/srv"), { ...link, link: false }),
+      wasCreated: true,
+    }),
+  ).toBe(true);
 });
 
 describe("remove", () => {
   test("removes an empty directory", () => {
     const path = join(root, "empty");
     mkdirSync(path);
-    expect(runOperations(directoryKind.remove(directoryObject(path), existingDirectory))).toEqual([0]);
+    expect(
+      runOperations(
+        buildDeleteOperations(directoryKind, { prior: directoryObject(path), found: existingDirectory }),
+      ),
+    ).toEqual([0]);
     expect(existsSync(path)).toBe(false);
   });
 
@@ -116,7 +157,11 @@ describe("remove", () => {
     const path = join(root, "full");
     mkdirSync(path);
     writeFileSync(join(path, "theirs"), "");
-    expect(runOperations(directoryKind.remove(directoryObject(path), existingDirectory))).toEqual([0]);
+    expect(
+      runOperations(
+        buildDeleteOperations(directoryKind, { prior: directoryObject(path), found: existingDirectory }),
+      ),
+    ).toEqual([0]);
     expect(existsSync(join(path, "theirs"))).toBe(true);
   });
 
@@ -124,7 +169,12 @@ describe("remove", () => {
     const path = join(root, "full");
     mkdirSync(path);
     writeFileSync(join(path, "ours"), "");
-    runOperations(directoryKind.remove(directoryObject(path, { on_remove: "delete" }), existingDirectory));
+    runOperations(
+      buildDeleteOperations(directoryKind, {
+        prior: directoryObject(path, { on_remove: "delete" }),
+        found: existingDirectory,
+      }),
+    );
     expect(existsSync(path)).toBe(false);
   });
 
@@ -137,7 +187,10 @@ describe("remove", () => {
       facts: { ...existingDirectory.facts, link: true },
     };
     for (const on_remove of [null, "delete"]) {
-      const [operation] = directoryKind.remove(directoryObject(path, { on_remove }), link);
+      const [operation] = buildDeleteOperations(directoryKind, {
+        prior: directoryObject(path, { on_remove }),
+        found: link,
+      });
       if (operation?.do !== "script") throw new Error("not a script");
       expect(spawnSync("/bin/sh", [], { input: operation.script.text, encoding: "utf8" }).stdout).toBe(
         keptResponse,
@@ -151,10 +204,19 @@ test.each([
   ["delete", ["removes a"]],
   [null, []],
 ])("with on_remove = %s, the plan of a removal lists the contents as %j", (onRemove, text) => {
-  const removal = directoryKind.removalSettings!(
+  const removal = mergeValues(
+    directoryKind,
     directoryObject("/srv", { on_remove: onRemove, purge: true }),
+    directoryKind.removal!.asSettings!({
+      prior: withDefaults(directoryKind, directoryObject("/srv", { on_remove: onRemove, purge: true })),
+    }),
   );
   const facts = { kind: "directory", link: false, extra: ["a"] };
-  const effects = directoryKind.sideEffects!(facts, removal, { named: new Set() });
+  const effects = directoryKind.plan!.sideEffects!({
+    ...toPlanRequest(directoryKind, removal),
+    facts,
+    removals: { named: new Set() },
+    changes: [],
+  });
   expect([effects?.text, effects?.obstacles]).toEqual([text, onRemove === null ? ["/srv/a"] : undefined]);
 });

@@ -7,9 +7,16 @@ import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import type { ReadResult } from "../../framework/fact-query.ts";
+import { toReadRequest, validateConfig } from "../../framework/hook-requests.ts";
 import { keptResponse } from "../../framework/operation.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import type { FileFacts } from "../../framework/paths/whole-file.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  checkStep,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { fileKind } from "./file.ts";
 
 /** `printf 'hello\n' | sha256sum` */
@@ -47,11 +54,19 @@ const differentHash = { sha256: "0".repeat(64) };
 
 describe("operate", () => {
   test("does nothing if the file is up to date", () => {
-    expect(fileKind.operate({ ...desired, mode: "644", owner: "0", group: "2015" }, present())).toEqual([]);
+    expect(
+      buildApplyOperations(fileKind, {
+        object: { ...desired, mode: "644", owner: "0", group: "2015" },
+        found: present(),
+      }),
+    ).toEqual([]);
   });
 
   test("creates missing parent directories and writes the file", () => {
-    const operations = fileKind.operate({ ...desired, mode: "0600", owner: "app" }, { state: "absent" });
+    const operations = buildApplyOperations(fileKind, {
+      object: { ...desired, mode: "0600", owner: "app" },
+      found: { state: "absent" },
+    });
     expect(operations).toMatchObject([
       {
         do: "put",
@@ -66,7 +81,7 @@ describe("operate", () => {
   });
 
   test("rewrites the file if the content differs and preserves an unconfigured mode", () => {
-    const [put, ...more] = fileKind.operate(desired, present(differentHash));
+    const [put, ...more] = buildApplyOperations(fileKind, { object: desired, found: present(differentHash) });
     expect(put).toMatchObject({ do: "put", content: Buffer.from("hello\n") });
     expect(put).not.toHaveProperty("mode");
     expect(put).not.toHaveProperty("parents");
@@ -82,17 +97,19 @@ describe("operate", () => {
       "chown -- app:app /etc/app/config && chmod -- 00644 /etc/app/config",
     ],
   ])("changes only the metadata that differs: %j", (settings, text) => {
-    expect(fileKind.operate({ ...desired, ...settings }, present())).toMatchObject([
-      { script: { text: expect.stringMatching(new RegExp(`(^|\n)${text}(\n|$)`)) } },
-    ]);
+    expect(
+      buildApplyOperations(fileKind, { object: { ...desired, ...settings }, found: present() }),
+    ).toMatchObject([{ script: { text: expect.stringMatching(new RegExp(`(^|\n)${text}(\n|$)`)) } }]);
   });
 
   test("restores set-ID bits after changing the owner or group unless a mode is configured", () => {
     const changes = (settings: PlainObject, mode: number) =>
-      fileKind.operate({ ...desired, ...settings }, present({ mode })).map((operation) => {
-        if (operation.do !== "script") throw new Error("not a script");
-        return operation.script.text.split("\n").filter((line) => /^ch(own|grp|mod)/.test(line));
-      });
+      buildApplyOperations(fileKind, { object: { ...desired, ...settings }, found: present({ mode }) }).map(
+        (operation) => {
+          if (operation.do !== "script") throw new Error("not a script");
+          return operation.script.text.split("\n").filter((line) => /^ch(own|grp|mod)/.test(line));
+        },
+      );
     expect(changes({ group: "app" }, 0o4755)).toEqual([
       ["chown -- 0:app /etc/app/config && chmod -- 04755 /etc/app/config"],
     ]);
@@ -106,49 +123,62 @@ describe("operate", () => {
 
   test("rewrites the file to change its owner if other users can modify the directory", () => {
     const shared = present({ shared: true });
-    expect(fileKind.operate({ ...desired, owner: "app" }, shared)).toMatchObject([
-      { do: "put", owner: "app" },
-    ]);
-    expect(fileKind.operate(desired, shared)).toEqual([]);
+    expect(
+      buildApplyOperations(fileKind, { object: { ...desired, owner: "app" }, found: shared }),
+    ).toMatchObject([{ do: "put", owner: "app" }]);
+    expect(buildApplyOperations(fileKind, { object: desired, found: shared })).toEqual([]);
     const unowned = { ...desired, content: null, sha256: null };
-    expect(fileKind.operate({ ...unowned, owner: "app" }, shared)).toMatchObject([{ do: "refuse" }]);
-    expect(fileKind.planCheck?.({ ...desired, sha256: "other", unsafe_write: true }, shared)).toMatchObject([
-      { severity: "error", summary: "File cannot be overwritten safely" },
-    ]);
+    expect(
+      buildApplyOperations(fileKind, { object: { ...unowned, owner: "app" }, found: shared }),
+    ).toMatchObject([{ do: "refuse" }]);
+    expect(
+      checkStep(fileKind, { object: { ...desired, sha256: "other", unsafe_write: true }, found: shared }),
+    ).toMatchObject([{ severity: "error", summary: "File cannot be overwritten safely" }]);
   });
 
   test("refuses to write to a path that is a directory or is unreadable", () => {
-    expect(fileKind.operate(desired, present({ kind: "directory" }))).toMatchObject([{ do: "refuse" }]);
-    expect(fileKind.operate(desired, { state: "unreadable", why: "is hidden" })).toMatchObject([
-      { do: "refuse" },
-    ]);
+    expect(
+      buildApplyOperations(fileKind, { object: desired, found: present({ kind: "directory" }) }),
+    ).toMatchObject([{ do: "refuse" }]);
+    expect(
+      buildApplyOperations(fileKind, { object: desired, found: { state: "unreadable", why: "is hidden" } }),
+    ).toMatchObject([{ do: "refuse" }]);
   });
 
   test("warns during the plan if another type of file is at the path", () => {
     const attribute = at("path");
     const isDirectory = expect.stringContaining("/etc/app/config is a directory");
-    expect(fileKind.planCheck?.(desired, present({ kind: "directory" }))).toMatchObject([
+    expect(checkStep(fileKind, { object: desired, found: present({ kind: "directory" }) })).toMatchObject([
       { severity: "warning", attribute, detail: isDirectory },
     ]);
     expect(
-      fileKind.planCheck?.({ ...desired, follow: true }, present({ kind: "other", link: true })),
+      checkStep(fileKind, {
+        object: { ...desired, follow: true },
+        found: present({ kind: "other", link: true }),
+      }),
     ).toHaveLength(1);
     const replaced = { ...desired, follow: false };
-    expect(fileKind.planCheck?.(replaced, present({ kind: "directory", link: true }))).toEqual([]);
-    expect(fileKind.planCheck?.(replaced, present({ kind: "directory" }))).toHaveLength(1);
-    expect(fileKind.planCheck?.(desired, present())).toEqual([]);
-    expect(fileKind.planCheck?.(desired, { state: "absent" })).toEqual([]);
+    expect(
+      checkStep(fileKind, { object: replaced, found: present({ kind: "directory", link: true }) }),
+    ).toEqual([]);
+    expect(checkStep(fileKind, { object: replaced, found: present({ kind: "directory" }) })).toHaveLength(1);
+    expect(checkStep(fileKind, { object: desired, found: present() })).toEqual([]);
+    expect(checkStep(fileKind, { object: desired, found: { state: "absent" } })).toEqual([]);
   });
 
   test("warns during the plan if replacing the file would break hard links", () => {
     const linked = present({ ...differentHash, names: 3 });
-    expect(fileKind.planCheck?.(desired, linked)).toMatchObject([
+    expect(checkStep(fileKind, { object: desired, found: linked })).toMatchObject([
       { severity: "warning", detail: expect.stringContaining("one of 3 hard links") },
     ]);
-    expect(fileKind.planCheck?.({ ...desired, unsafe_write: true }, linked)).toEqual([]);
-    expect(fileKind.planCheck?.(desired, present({ names: 3 }))).toEqual([]);
-    expect(fileKind.operate({ ...desired, unsafe_write: true }, linked)).toMatchObject([{ inPlace: true }]);
-    expect(fileKind.operate(desired, linked)[0]).not.toHaveProperty("inPlace");
+    expect(checkStep(fileKind, { object: { ...desired, unsafe_write: true }, found: linked })).toEqual([]);
+    expect(checkStep(fileKind, { object: desired, found: present({ names: 3 }) })).toEqual([]);
+    expect(
+      buildApplyOperations(fileKind, { object: { ...desired, unsafe_write: true }, found: linked }),
+    ).toMatchObject([{ inPlace: true }]);
+    expect(buildApplyOperations(fileKind, { object: desired, found: linked })[0]).not.toHaveProperty(
+      "inPlace",
+    );
   });
 
   test.each([
@@ -157,41 +187,51 @@ describe("operate", () => {
     ["replaces a dangling link by default", null, false],
   ])("%s", (_, follow, follows) => {
     const dangling: ReadResult<FileFacts> = { state: "present", facts: { kind: "dangling", link: true } };
-    expect(fileKind.operate({ ...desired, follow }, dangling)).toMatchObject([
-      { do: "put", follow: follows },
-    ]);
+    expect(buildApplyOperations(fileKind, { object: { ...desired, follow }, found: dangling })).toMatchObject(
+      [{ do: "put", follow: follows }],
+    );
   });
 
   test("accepts a link to a file with the desired content only if follow is set", () => {
     const following = { ...desired, follow: true };
-    expect(fileKind.operate(following, present({ link: true }))).toEqual([]);
-    expect(fileKind.exists?.({ ...facts, link: true }, following)).toBe(true);
+    expect(buildApplyOperations(fileKind, { object: following, found: present({ link: true }) })).toEqual([]);
+    expect(
+      fileKind.read.exists?.({
+        ...toReadRequest(fileKind, following, { ...facts, link: true }),
+        wasCreated: undefined,
+      }),
+    ).toBe(true);
     for (const follow of [false, null]) {
-      expect(fileKind.operate({ ...desired, follow }, present({ link: true }))).toMatchObject([
-        { do: "put", follow: false },
-      ]);
-      expect(fileKind.exists?.({ ...facts, link: true }, { ...desired, follow })).toBe(false);
+      expect(
+        buildApplyOperations(fileKind, { object: { ...desired, follow }, found: present({ link: true }) }),
+      ).toMatchObject([{ do: "put", follow: false }]);
+      expect(
+        fileKind.read.exists?.({
+          ...toReadRequest(fileKind, { ...desired, follow }, { ...facts, link: true }),
+          wasCreated: undefined,
+        }),
+      ).toBe(false);
     }
   });
 
   test("passes the path of the source file and its planned hash to the write operation", () => {
     const fromSource = { ...desired, content: null, source: "conf/app.conf" };
-    expect(fileKind.operate(fromSource, present())).toEqual([]);
-    expect(fileKind.operate(fromSource, present(differentHash))).toMatchObject([
-      { do: "put", content: { localPath: "conf/app.conf", sha256: helloHash } },
-    ]);
+    expect(buildApplyOperations(fileKind, { object: fromSource, found: present() })).toEqual([]);
+    expect(
+      buildApplyOperations(fileKind, { object: fromSource, found: present(differentHash) }),
+    ).toMatchObject([{ do: "put", content: { localPath: "conf/app.conf", sha256: helloHash } }]);
   });
 
   test("passes validate and backup to the write operation", () => {
     const withOptions = { ...desired, validate: "visudo -cf %s", backup: true };
-    expect(fileKind.operate(withOptions, present(differentHash))).toMatchObject([
-      { do: "put", validate: "visudo -cf %s", backup: true },
-    ]);
+    expect(
+      buildApplyOperations(fileKind, { object: withOptions, found: present(differentHash) }),
+    ).toMatchObject([{ do: "put", validate: "visudo -cf %s", backup: true }]);
   });
 
   test("decodes content_base64 before writing it", () => {
     const binary = { ...desired, content: null, content_base64: "AP8K" };
-    expect(fileKind.operate(binary, { state: "absent" })[0]).toMatchObject({
+    expect(buildApplyOperations(fileKind, { object: binary, found: { state: "absent" } })[0]).toMatchObject({
       content: Buffer.from([0, 255, 10]),
     });
   });
@@ -200,21 +240,25 @@ describe("operate", () => {
 describe("observe", () => {
   test("keeps the stored spelling of equivalent values", () => {
     const stored = { ...desired, mode: "644", owner: "0", group: "2015" };
-    expect(fileKind.observe(facts, stored)).toEqual(stored);
+    expect(observeObject(fileKind, stored, facts)).toEqual(stored);
   });
 
   test("reports the mode as four digits and a group without a name by its ID", () => {
-    expect(fileKind.observe(facts, desired)).toMatchObject({ mode: "0644", owner: "root", group: "2015" });
+    expect(observeObject(fileKind, desired, facts)).toMatchObject({
+      mode: "0644",
+      owner: "root",
+      group: "2015",
+    });
   });
 
   test("reports drifted content in the attribute that the step uses", () => {
     const changed = { ...facts, ...differentHash, content: Buffer.from("by hand") };
-    expect(fileKind.observe(changed, desired)).toMatchObject({
+    expect(observeObject(fileKind, desired, changed)).toMatchObject({
       content: "by hand",
       sha256: differentHash.sha256,
     });
     const binary = { ...desired, content: null, content_base64: "AA==" };
-    expect(fileKind.observe(changed, binary)).toMatchObject({
+    expect(observeObject(fileKind, binary, changed)).toMatchObject({
       content: null,
       content_base64: "YnkgaGFuZA==",
     });
@@ -228,16 +272,28 @@ describe("observe", () => {
     "reports content that is not UTF-8 by its size unless it consists of text lines: %j",
     (bytes, content) => {
       const changed = { ...facts, ...differentHash, size: bytes.length, content: Buffer.from(bytes) };
-      expect(fileKind.observe(changed, desired)).toMatchObject({ content });
+      expect(observeObject(fileKind, desired, changed)).toMatchObject({ content });
     },
   );
 
   test("compares a large file only by its hash", () => {
     const large = { ...facts, ...differentHash, size: 2 ** 31 };
-    expect(fileKind.followUp?.buildProbe(large, desired, "refresh")).toBeUndefined();
-    expect(fileKind.followUp?.buildProbe({ ...large, size: 9 }, desired, "refresh")).toBeDefined();
-    expect(fileKind.followUp?.buildProbe({ ...large, size: 9 }, desired, "act")).toBeUndefined();
-    expect(fileKind.observe(large, desired)).toMatchObject({
+    expect(
+      fileKind.read.followUp?.buildProbe({ ...toReadRequest(fileKind, desired, large), purpose: "refresh" }),
+    ).toBeUndefined();
+    expect(
+      fileKind.read.followUp?.buildProbe({
+        ...toReadRequest(fileKind, desired, { ...large, size: 9 }),
+        purpose: "refresh",
+      }),
+    ).toBeDefined();
+    expect(
+      fileKind.read.followUp?.buildProbe({
+        ...toReadRequest(fileKind, desired, { ...large, size: 9 }),
+        purpose: "act",
+      }),
+    ).toBeUndefined();
+    expect(observeObject(fileKind, desired, large)).toMatchObject({
       content: expect.stringContaining("2147483648 bytes"),
       sha256: differentHash.sha256,
     });
@@ -246,16 +302,23 @@ describe("observe", () => {
 
 describe("remove", () => {
   test("removes the path only if it is a regular file", () => {
-    expect(fileKind.remove(desired, present())).toMatchObject([
+    expect(buildDeleteOperations(fileKind, { prior: desired, found: present() })).toMatchObject([
       {
         script: {
           text: expect.stringMatching(/c3x_cd_parent \/etc\/app\/config n .*rm -f -- "\.\/\$c3x_name"$/s),
         },
       },
     ]);
-    expect(fileKind.remove(desired, { state: "absent" })).toEqual([]);
-    expect(fileKind.remove(desired, present({ kind: "directory" }))).toEqual([]);
-    expect(fileKind.remove({ ...desired, follow: false }, present({ link: true }))).toEqual([]);
+    expect(buildDeleteOperations(fileKind, { prior: desired, found: { state: "absent" } })).toEqual([]);
+    expect(
+      buildDeleteOperations(fileKind, { prior: desired, found: present({ kind: "directory" }) }),
+    ).toEqual([]);
+    expect(
+      buildDeleteOperations(fileKind, {
+        prior: { ...desired, follow: false },
+        found: present({ link: true }),
+      }),
+    ).toEqual([]);
   });
 
   describe("file written through a symbolic link", () => {
@@ -265,10 +328,10 @@ describe("remove", () => {
     });
     afterEach(() => rmSync(root, { recursive: true, force: true }));
     const remove = (path: string, changes: Partial<PathFacts> = {}) => {
-      const [operation, ...more] = fileKind.remove(
-        { ...desired, path, follow: true },
-        present({ link: true, ...changes }),
-      );
+      const [operation, ...more] = buildDeleteOperations(fileKind, {
+        prior: { ...desired, path, follow: true },
+        found: present({ link: true, ...changes }),
+      });
       expect(more).toEqual([]);
       if (operation?.do !== "script") throw new Error("not a script");
       return spawnSync("/bin/sh", [], { input: operation.script.text, encoding: "utf8" });
@@ -309,8 +372,10 @@ describe("remove", () => {
 
 describe("check", () => {
   test("requires content", () => {
-    expect(fileKind.check?.({ ...desired, content: null })).toMatchObject([{ summary: "Missing content" }]);
-    expect(fileKind.check?.(desired)).toEqual([]);
+    expect(validateConfig(fileKind, { ...desired, content: null })).toMatchObject([
+      { summary: "Missing content" },
+    ]);
+    expect(validateConfig(fileKind, desired)).toEqual([]);
   });
 
   test.each([
@@ -320,7 +385,7 @@ describe("check", () => {
     [{ content: "AP8A" }, [{ summary: "Missing secret content" }]],
   ])("validates %j with the encoding base64", (settings, expected) => {
     const config = { ...desired, content: null, secret_encoding: "base64", ...settings };
-    expect(fileKind.check?.(config)).toMatchObject(expected);
+    expect(validateConfig(fileKind, config)).toMatchObject(expected);
   });
 
   test.each([

@@ -2,6 +2,11 @@ import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import type { PathFacts } from "../../framework/index.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import type { FragmentFacts } from "./facts.ts";
 import { fragmentsKind } from "./fragments.ts";
@@ -26,9 +31,9 @@ test.each([
     "ten\nhost fifty\nninety\n",
   ],
 ])("assembles %j", (values, more, text) => {
-  expect(fragmentsKind.operate(object(values), present(facts(undefined, more)))).toMatchObject([
-    { do: "put", content: Buffer.from(text), parents: true },
-  ]);
+  expect(
+    buildApplyOperations(fragmentsKind, { object: object(values), found: present(facts(undefined, more)) }),
+  ).toMatchObject([{ do: "put", content: Buffer.from(text), parents: true }]);
 });
 
 test.each([
@@ -36,28 +41,30 @@ test.each([
   [{ directory: "/etc/motd.d" }, "host ten\nhost fifty\n", { assembled: true }],
   [{ directory: "/etc/motd.d" }, "host ten\n", { assembled: false }],
 ])("observes %j with the content %j", (values, text, expected) => {
-  expect(fragmentsKind.observe(facts(text, { others }), object(values))).toMatchObject(expected);
+  expect(observeObject(fragmentsKind, object(values), facts(text, { others }))).toMatchObject(expected);
 });
 
 test("keeps externally managed content", () => {
   const prior = object({ parts: { a: "one" }, rendered: "edited\n" });
   const desired = object({ drift: { ignore: ["parts", "rendered"] } });
-  expect(fragmentsKind.operate(desired, present(facts("edited\n")), prior)).toEqual([]);
+  expect(
+    buildApplyOperations(fragmentsKind, { object: desired, found: present(facts("edited\n")), prior }),
+  ).toEqual([]);
 });
 
 test("keeps the file if the parts cannot be read", () => {
   const found = present(facts("old\n", { problem: "the parts directory /etc/motd.d does not exist" }));
-  expect(fragmentsKind.operate(object({ directory: "/etc/motd.d" }), found)).toMatchObject([
-    { code: "file-assembly-blocked" },
-  ]);
+  expect(
+    buildApplyOperations(fragmentsKind, { object: object({ directory: "/etc/motd.d" }), found }),
+  ).toMatchObject([{ code: "file-assembly-blocked" }]);
 });
 
 test("deletes the file only if it exists", () => {
   const prior = object({ parts: { a: "one" } });
-  expect(fragmentsKind.remove(prior, present(facts("one\n")))).toMatchObject([
+  expect(buildDeleteOperations(fragmentsKind, { prior, found: present(facts("one\n")) })).toMatchObject([
     { purpose: "remove /etc/motd" },
   ]);
-  expect(fragmentsKind.remove(prior, present(facts(undefined)))).toEqual([]);
+  expect(buildDeleteOperations(fragmentsKind, { prior, found: present(facts(undefined)) })).toEqual([]);
 });
 
 test("compares a private file in another user's directory by its hash", () => {
@@ -76,7 +83,9 @@ test("compares a private file in another user's directory by its hash", () => {
     object({ parts: { a: "one" }, rendered: "one\n" }),
     object({ parts: { a: "two" }, rendered: "two\n" }),
   ];
-  expect(fragmentsKind.operate(same, present(found))).toEqual([]);
-  expect(fragmentsKind.operate(other, present(found))).toMatchObject([{ do: "put" }]);
-  expect(fragmentsKind.observe(found, other)).toMatchObject({ rendered: "(other content, 4 bytes)" });
+  expect(buildApplyOperations(fragmentsKind, { object: same, found: present(found) })).toEqual([]);
+  expect(buildApplyOperations(fragmentsKind, { object: other, found: present(found) })).toMatchObject([
+    { do: "put" },
+  ]);
+  expect(observeObject(fragmentsKind, other, found)).toMatchObject({ rendered: "(other content, 4 bytes)" });
 });

@@ -13,7 +13,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
+import { toReadRequest, validateConfig, withDefaults } from "../../framework/hook-requests.ts";
 import { keptResponse, type ScriptOperation } from "../../framework/operation.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { type LinkFacts, type LinkQueryKey, linkQuery } from "./facts.ts";
 import { linkKind } from "./link.ts";
 
@@ -34,7 +40,9 @@ const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter
 
 describe.each(shells)("with %s", (program, ...args) => {
   const readLinks = (links: readonly (readonly [string, string])[]): readonly ReadResult<LinkFacts>[] => {
-    const { stdout, stderr } = spawnSync(program!, args, { input: linkKind.facts.buildScript(links).text });
+    const { stdout, stderr } = spawnSync(program!, args, {
+      input: linkKind.read.query.buildScript(links).text,
+    });
     expect(stderr.toString()).toBe("");
     return linkQuery.parse(stdout, links);
   };
@@ -44,7 +52,10 @@ describe.each(shells)("with %s", (program, ...args) => {
   };
   const applyLink = (settings: { name: string; target: string; force?: boolean }) => {
     const desired = { path: path(settings.name), target: settings.target, force: settings.force ?? null };
-    for (const operation of linkKind.operate(desired, readPaths(settings.name)[0]!)) {
+    for (const operation of buildApplyOperations(linkKind, {
+      object: desired,
+      found: readPaths(settings.name)[0]!,
+    })) {
       expect(operation.do).toBe("script");
       const { status, stderr } = spawnSync(program!, args, {
         input: (operation as ScriptOperation).script.text,
@@ -85,9 +96,12 @@ describe.each(shells)("with %s", (program, ...args) => {
   test("creates a link with its parent directories and updates its target", () => {
     applyLink({ name: "a/b/link", target: "-x y" });
     expect(readlinkSync(path("a/b/link"))).toBe("-x y");
-    expect(linkKind.operate({ path: path("a/b/link"), target: "-x y" }, readPaths("a/b/link")[0]!)).toEqual(
-      [],
-    );
+    expect(
+      buildApplyOperations(linkKind, {
+        object: { path: path("a/b/link"), target: "-x y" },
+        found: readPaths("a/b/link")[0]!,
+      }),
+    ).toEqual([]);
     applyLink({ name: "a/b/link", target: "other" });
     expect(readlinkSync(path("a/b/link"))).toBe("other");
   });
@@ -103,7 +117,9 @@ describe.each(shells)("with %s", (program, ...args) => {
   test("replaces a file only if force is set", () => {
     writeFileSync(path("file"), "content");
     const desired = { path: path("file"), target: "x", force: null };
-    expect(linkKind.operate(desired, readPaths("file")[0]!)).toMatchObject([{ do: "refuse" }]);
+    expect(buildApplyOperations(linkKind, { object: desired, found: readPaths("file")[0]! })).toMatchObject([
+      { do: "refuse" },
+    ]);
     expect(readFileSync(path("file"), "utf8")).toBe("content");
     applyLink({ name: "file", target: "x", force: true });
     expect(lstatSync(path("file")).isSymbolicLink()).toBe(true);
@@ -117,9 +133,9 @@ describe.each(shells)("with %s", (program, ...args) => {
       force: null,
     });
     const found = (object: ReturnType<typeof desired>) =>
-      readLinks([linkKind.facts.subject(object) as LinkQueryKey])[0]!;
+      readLinks([linkKind.read.query.subject(withDefaults(linkKind, object)) as LinkQueryKey])[0]!;
     const applyHardLink = (object: ReturnType<typeof desired>, prior?: ReturnType<typeof desired>) => {
-      const [operation, ...more] = linkKind.operate(object, found(object), prior);
+      const [operation, ...more] = buildApplyOperations(linkKind, { object, found: found(object), prior });
       expect([operation?.do, more]).toEqual(["script", []]);
       const { status, stderr } = spawnSync(program!, args, {
         input: (operation as ScriptOperation).script.text,
@@ -135,7 +151,7 @@ describe.each(shells)("with %s", (program, ...args) => {
         expect(found(object)).toEqual({ state: "absent" });
         applyHardLink(object);
         expect(found(object)).toEqual({ state: "present", facts: { kind: "same" } });
-        expect(linkKind.operate(object, found(object))).toEqual([]);
+        expect(buildApplyOperations(linkKind, { object, found: found(object) })).toEqual([]);
       }
       expect(inode("a/b/hard")).toBe(inode("it's a file"));
       expect(lstatSync(path("other")).isFile()).toBe(true);
@@ -148,13 +164,19 @@ describe.each(shells)("with %s", (program, ...args) => {
       writeFileSync(path("it's a file"), "new");
       const facts = { kind: "file" } as const;
       expect(found(desired())).toEqual({ state: "present", facts });
-      expect(linkKind.exists?.(facts, desired(), true)).toBe(true);
-      expect(linkKind.exists?.(facts, desired(), false)).toBe(false);
-      expect(linkKind.observe(facts, desired())).toMatchObject({
+      expect(linkKind.read.exists?.({ ...toReadRequest(linkKind, desired(), facts), wasCreated: true })).toBe(
+        true,
+      );
+      expect(
+        linkKind.read.exists?.({ ...toReadRequest(linkKind, desired(), facts), wasCreated: false }),
+      ).toBe(false);
+      expect(observeObject(linkKind, desired(), facts)).toMatchObject({
         kind: "hard",
         target: "(a different file)",
       });
-      expect(linkKind.operate(desired(), found(desired()))).toMatchObject([{ do: "refuse" }]);
+      expect(buildApplyOperations(linkKind, { object: desired(), found: found(desired()) })).toMatchObject([
+        { do: "refuse" },
+      ]);
       applyHardLink(desired(), desired());
       expect(readFileSync(path("hard"), "utf8")).toBe("new");
       expect(inode("hard")).toBe(inode("it's a file"));
@@ -164,7 +186,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       writeFileSync(path("it's a file"), "");
       symlinkSync("it's a file", path("hard"));
       const [symbolic] = readPaths("hard");
-      expect(linkKind.observe({ kind: "link", target: "x" }, desired())).toMatchObject({
+      expect(observeObject(linkKind, desired(), { kind: "link", target: "x" })).toMatchObject({
         kind: "symbolic",
         target: "x",
       });
@@ -180,9 +202,14 @@ describe.each(shells)("with %s", (program, ...args) => {
     mkdirSync(path("dir"));
     writeFileSync(path("dir/kept"), "");
     const desired = { path: path("dir"), target: "x", force: true };
-    expect(linkKind.operate(desired, readPaths("dir")[0]!)).toMatchObject([{ do: "refuse" }]);
+    expect(buildApplyOperations(linkKind, { object: desired, found: readPaths("dir")[0]! })).toMatchObject([
+      { do: "refuse" },
+    ]);
     // Files that are added to the directory after it was inspected must be preserved.
-    const [operation] = linkKind.operate(desired, { state: "present", facts: { kind: "empty" } });
+    const [operation] = buildApplyOperations(linkKind, {
+      object: desired,
+      found: { state: "present", facts: { kind: "empty" } },
+    });
     const { status } = spawnSync(program!, args, { input: (operation as ScriptOperation).script.text });
     expect(status).not.toBe(0);
     expect(lstatSync(path("dir/kept")).isFile()).toBe(true);
@@ -197,27 +224,34 @@ test("rejects a response with a multiline target or an unknown entry type", () =
     ["/a", ""],
     ["/b", ""],
   ] as const;
-  expect(() => linkKind.facts.parse(Buffer.from("link\nlink\na\nb\nc\n"), links)).toThrow(ResponseError);
-  expect(() => linkKind.facts.parse(Buffer.from("what\n"), [["/a", ""]])).toThrow(ResponseError);
+  expect(() => linkKind.read.query.parse(Buffer.from("link\nlink\na\nb\nc\n"), links)).toThrow(ResponseError);
+  expect(() => linkKind.read.query.parse(Buffer.from("what\n"), [["/a", ""]])).toThrow(ResponseError);
 });
 
 test("keeps a file that has replaced the link when the step is removed", () => {
   const prior = { path: "/srv/link", target: "x" };
-  expect(linkKind.remove(prior, { state: "present", facts: { kind: "file" } })).toEqual([]);
-  expect(linkKind.remove(prior, { state: "present", facts: { kind: "link", target: "y" } })).toHaveLength(1);
-  expect(linkKind.remove(prior, { state: "absent" })).toEqual([]);
+  expect(
+    buildDeleteOperations(linkKind, { prior, found: { state: "present", facts: { kind: "file" } } }),
+  ).toEqual([]);
+  expect(
+    buildDeleteOperations(linkKind, {
+      prior,
+      found: { state: "present", facts: { kind: "link", target: "y" } },
+    }),
+  ).toHaveLength(1);
+  expect(buildDeleteOperations(linkKind, { prior, found: { state: "absent" } })).toEqual([]);
   const hard = { ...prior, kind: "hard" };
-  expect(linkKind.remove(hard, { state: "present", facts: { kind: "same" } })).toMatchObject([
-    { purpose: "remove the link /srv/link" },
-  ]);
-  expect(linkKind.remove(hard, { state: "present", facts: { kind: "file" } })).toMatchObject([
-    { script: { text: `printf ${keptResponse}` } },
-  ]);
+  expect(
+    buildDeleteOperations(linkKind, { prior: hard, found: { state: "present", facts: { kind: "same" } } }),
+  ).toMatchObject([{ purpose: "remove the link /srv/link" }]);
+  expect(
+    buildDeleteOperations(linkKind, { prior: hard, found: { state: "present", facts: { kind: "file" } } }),
+  ).toMatchObject([{ script: { text: `printf ${keptResponse}` } }]);
 });
 
 test("requires an absolute target for a hard link", () => {
   const object = { path: "/srv/link", target: "x", kind: "hard" };
-  expect(linkKind.check?.(object)).toMatchObject([{ summary: "Invalid hard link target" }]);
-  expect(linkKind.check?.({ ...object, target: "/x" })).toEqual([]);
-  expect(linkKind.check?.({ ...object, kind: null })).toEqual([]);
+  expect(validateConfig(linkKind, object)).toMatchObject([{ summary: "Invalid hard link target" }]);
+  expect(validateConfig(linkKind, { ...object, target: "/x" })).toEqual([]);
+  expect(validateConfig(linkKind, { ...object, kind: null })).toEqual([]);
 });

@@ -1,6 +1,14 @@
 import { describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { withDefaults } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  checkStep,
+  createsContainer,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { treeKind } from "./tree.ts";
 
@@ -11,7 +19,9 @@ const object = (values: PlainObject = {}) =>
   testObject(treeKind, { path: "/srv/site", source: "site", files, ...values });
 
 const parse = (sections: Record<string, string | readonly string[]>) =>
-  treeKind.facts.parse(encodeResponse(sections), [treeKind.facts.subject(object())])[0]!;
+  treeKind.read.query.parse(encodeResponse(sections), [
+    treeKind.read.query.subject(withDefaults(treeKind, object())),
+  ])[0]!;
 /** The modes are `st_mode` in hexadecimal, as `stat -c %f` prints them. */
 const withFile = (mode: string, hash: string) =>
   parse({
@@ -29,13 +39,13 @@ test.each([
   ["file with mode 0600", withFile("8180", helloHash)],
   ["different file type", withFile("41ed", helloHash)],
 ])("observes an entry as %j", (entry, found) => {
-  expect(found.state === "present" && treeKind.observe(found.facts, object())).toMatchObject({
+  expect(found.state === "present" && observeObject(treeKind, object(), found.facts)).toMatchObject({
     files: { css: "directory", "css/a": entry },
   });
 });
 
 test("creates the directories before the files", () => {
-  expect(treeKind.operate(object(), parse({}))).toMatchObject([
+  expect(buildApplyOperations(treeKind, { object: object(), found: parse({}) })).toMatchObject([
     { purpose: "create the directory /srv/site" },
     { purpose: "create the directory /srv/site/css" },
     { do: "put", path: "/srv/site/css/a", mode: 0o644, content: { localPath: "site/css/a" } },
@@ -43,8 +53,10 @@ test("creates the directories before the files", () => {
 });
 
 test("sends only the files that differ", () => {
-  expect(treeKind.operate(object(), intact)).toEqual([]);
-  expect(treeKind.operate(object(), edited)).toMatchObject([{ do: "put", path: "/srv/site/css/a" }]);
+  expect(buildApplyOperations(treeKind, { object: object(), found: intact })).toEqual([]);
+  expect(buildApplyOperations(treeKind, { object: object(), found: edited })).toMatchObject([
+    { do: "put", path: "/srv/site/css/a" },
+  ]);
 });
 
 test.each([
@@ -53,41 +65,50 @@ test.each([
   [{ purge: false }, 1],
 ])("with externally managed files, the edit %j causes %i operations", (edit, count) => {
   const desired = object({ ...edit, files: null, drift: { mode: "warn", ignore: ["files"] } });
-  expect(treeKind.operate(desired, edited, object())).toHaveLength(count);
+  expect(buildApplyOperations(treeKind, { object: desired, found: edited, prior: object() })).toHaveLength(
+    count,
+  );
 });
 
 test("refuses to replace a directory with a file", () => {
   const found = withFile("41ed", helloHash);
-  expect(treeKind.planCheck?.(object(), found)).toMatchObject([{ code: "tree-change-blocked" }]);
-  expect(treeKind.operate(object(), found)).toMatchObject([{ code: "tree-change-blocked" }]);
+  expect(checkStep(treeKind, { object: object(), found })).toMatchObject([{ code: "tree-change-blocked" }]);
+  expect(buildApplyOperations(treeKind, { object: object(), found })).toMatchObject([
+    { code: "tree-change-blocked" },
+  ]);
 });
 
 test("counts the root as created only if it was absent", () => {
   expect(
-    [parse({}), parse({ unreadable: "is not a directory" }), intact].map(treeKind.createsContainer!),
+    [parse({}), parse({ unreadable: "is not a directory" }), intact].map((found) =>
+      createsContainer(treeKind, found),
+    ),
   ).toEqual([true, false, false]);
 });
 
 test("deletes the root only if the step created it", () => {
   const entries = { purpose: "remove copied files from /srv/site" };
-  expect(treeKind.remove(object(), intact)).toMatchObject([entries]);
-  expect(treeKind.remove(object(), intact, true)).toMatchObject([
-    entries,
-    { purpose: "remove the directory /srv/site" },
-  ]);
+  expect(buildDeleteOperations(treeKind, { prior: object(), found: intact })).toMatchObject([entries]);
+  expect(
+    buildDeleteOperations(treeKind, { prior: object(), found: intact, createdContainer: true }),
+  ).toMatchObject([entries, { purpose: "remove the directory /srv/site" }]);
 });
 
 test("builds the next query although the host has listed a name with a NUL character", () => {
   const found = parse({ time: "100", group: ["", "entry:41ed:0:0:1:-:./css\0", ""] });
   const earlier = found.state === "present" ? found.facts : expect.unreachable();
-  const query = treeKind.facts.buildScript([treeKind.facts.subject(object())], false, [earlier]);
+  const query = treeKind.read.query.buildScript(
+    [treeKind.read.query.subject(withDefaults(treeKind, object()))],
+    false,
+    [earlier],
+  );
   expect(query.text).not.toContain("\0");
 });
 
 describe("the read after a change that has only written files", () => {
   const getFacts = (found: typeof intact) => (found.state === "present" ? found.facts : expect.unreachable());
   const narrow = (values: PlainObject, path = "/srv/site/css/a") =>
-    treeKind.facts.narrow!(treeKind.facts.subject(object(values)), {
+    treeKind.read.query.narrow!(treeKind.read.query.subject(withDefaults(treeKind, object(values))), {
       before: getFacts(edited),
       paths: [path],
     });
@@ -116,6 +137,6 @@ describe("the read after a change that has only written files", () => {
     ["reports a written file that is missing", "css/a", parse({ real: "/srv/site", time: "100" }), {}],
   ])("%s", (_, name, found, expected) => {
     const facts = narrow({ files: all }, `/srv/site/${name}`).merge(getFacts(found));
-    expect(treeKind.observe(facts, object({ files: all })).files).toEqual(expected);
+    expect(observeObject(treeKind, object({ files: all }), facts).files).toEqual(expected);
   });
 });

@@ -2,10 +2,11 @@
 
 import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import { bool } from "../../../values/schema/schema.ts";
-import { defineStep, reportReadFailure } from "../define-step.ts";
+import { defineStep } from "../define-step.ts";
 import type { FactQuery } from "../fact-query.ts";
 import type { IdHooks } from "../occupancy-hooks.ts";
 import type { CommonDefinition, DisplayHooks, PlanHooks } from "../step-definition.ts";
+import { reportReadFailure } from "../step-lifecycle.ts";
 import type { PartialValues, Planned, SettingDeclarations, Stored } from "../typed-settings.ts";
 
 /** The options of an attribute that holds a result. A new value is neither drift nor a change since the plan. */

@@ -1,16 +1,55 @@
 /** @module Applies the operations of a step to a copy of a file's content, without a host. */
-import type { PlainObject } from "../../../values/plain-data.ts";
-import type { Operation } from "../operation.ts";
 
-/** The edit of a step that manages part of one file. The core uses it to compare the steps that edit the same file. */
-export interface FileEdit {
-  /** Returns the path of the file as it is configured. */
-  readonly getPath: (object: PlainObject) => string;
-  /** Returns the content after applying the step, or undefined if the edit is refused or a setting is unknown. */
-  readonly apply: (object: PlainObject, content: Buffer) => Buffer | undefined;
-  /** Returns the content after removing the step, or undefined if the edit is refused. */
-  readonly remove: (object: PlainObject, content: Buffer) => Buffer | undefined;
+import type { FileDiff } from "../../../revision/file-diff.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
+import { toPlanRequest, toReadRequest } from "../hook-requests.ts";
+import type { StepKind } from "../kind.ts";
+import { hasUnknown } from "../known-setting-values.ts";
+import type { Operation } from "../operation.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../step-lifecycle.ts";
+import { diffEditedFiles } from "./file-diffs.ts";
+
+/**
+ * Returns a file's content after applying a step that edits it, or undefined if the edit is refused or a setting is
+ * unknown. The facts of the kind must be a `TextFile`.
+ */
+export const applyEdit = (kind: StepKind, object: PlainObject, content: Buffer): Buffer | undefined =>
+  toPlanRequest(kind, object).known &&
+  getContentAfter(
+    buildApplyOperations(kind, { object: withUnknownAsNull(object), found: asFound(content) }),
+    content,
+  );
+
+/** Like {@link applyEdit}, but returns the content after removing the step. */
+export const removeEdit = (kind: StepKind, object: PlainObject, content: Buffer): Buffer | undefined =>
+  toPlanRequest(kind, object).known &&
+  getContentAfter(
+    buildDeleteOperations(kind, { prior: withUnknownAsNull(object), found: asFound(content) }),
+    content,
+  );
+
+interface DiffInput {
+  readonly object: PlainObject;
+  readonly facts: unknown;
+  /** Returns the operations that apply or remove the object, whose unknown attributes are null. */
+  readonly getOperations: (known: PlainObject) => readonly Operation[];
 }
+
+/** Returns the lines that would change in the files of `plan.editedFiles`, or an empty list while a setting is unknown. */
+export function diffStepFiles(
+  kind: StepKind,
+  { object, facts, getOperations }: DiffInput,
+): readonly FileDiff[] {
+  // The diff is also shown if the step may be skipped, because the plan must show every possible change.
+  if (toPlanRequest(kind, { ...object, when: null }).known === undefined) return [];
+  const files = kind.plan!.editedFiles!(toReadRequest(kind, object, facts));
+  return diffEditedFiles(files, getOperations(withUnknownAsNull(object)));
+}
+
+const asFound = (content: Buffer) => ({ state: "present", facts: { content } }) as const;
+
+const withUnknownAsNull = (object: PlainObject): PlainObject =>
+  Object.fromEntries(Object.entries(object).map(([name, value]) => [name, hasUnknown(value) ? null : value]));
 
 /** Returns the content that a file has after the operations, or undefined if one of them is a refusal. */
 export function getContentAfter(operations: readonly Operation[], content: Buffer): Buffer | undefined {

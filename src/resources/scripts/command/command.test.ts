@@ -7,7 +7,9 @@ import { takeCauseLines } from "../../../diagnostics/failure-cause.ts";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
+import { toReadRequest, validateConfig, withDefaults } from "../../framework/hook-requests.ts";
 import type { CommandResponse } from "../../framework/operation.ts";
+import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { commandKind } from "./command.ts";
 import type { CommandGuardResults } from "./guards.ts";
 import { buildInvocation, buildMaskedInvocation, commandText } from "./invocation.ts";
@@ -79,20 +81,28 @@ describe("operate", () => {
     ],
   ])("%s", (_, settings, facts, prior, runs) => {
     const before = prior === undefined ? undefined : commandObject(prior);
-    expect(commandKind.operate(commandObject(settings), present(facts), before)).toHaveLength(runs ? 1 : 0);
+    expect(
+      buildApplyOperations(commandKind, {
+        object: commandObject(settings),
+        found: present(facts),
+        prior: before,
+      }),
+    ).toHaveLength(runs ? 1 : 0);
   });
 
   test("passes stdin, timeout and success_codes to the operation", () => {
     const settings = { stdin: "in", timeout: 5, success_codes: [0, 2] };
-    expect(commandKind.operate(commandObject(settings), present({}))).toMatchObject([
-      { do: "command", stdin: Buffer.from("in"), timeout: 5, accept: [0, 2] },
-    ]);
+    expect(
+      buildApplyOperations(commandKind, { object: commandObject(settings), found: present({}) }),
+    ).toMatchObject([{ do: "command", stdin: Buffer.from("in"), timeout: 5, accept: [0, 2] }]);
   });
 });
 
 test("refuses to run the command if its guards could not be evaluated", () => {
   const unreadable = { state: "unreadable", why: "could not be read in time" } as const;
-  expect(commandKind.operate(commandObject({ unless: "sleep 9" }), unreadable)).toMatchObject([
+  expect(
+    buildApplyOperations(commandKind, { object: commandObject({ unless: "sleep 9" }), found: unreadable }),
+  ).toMatchObject([
     { do: "refuse", detail: "On the host, the command's condition could not be read in time." },
   ]);
 });
@@ -112,7 +122,13 @@ test.each([
   [{ created: false }, 'the path in "creates" does not exist'],
   [{ unless: 3 }, 'the "unless" script still exits with status 3'],
 ])("names the guard that is still unmet after a successful run: %j", (facts, cause) => {
-  expect(commandKind.explainMismatch?.(commandObject({}), present(facts), showValues)).toContain(cause);
+  expect(
+    commandKind.execution?.explainMismatch?.({
+      settings: withDefaults(commandKind, commandObject({})),
+      after: present(facts),
+      show: showValues,
+    }),
+  ).toContain(cause);
 });
 
 describe("exists", () => {
@@ -136,13 +152,22 @@ describe("exists", () => {
       true,
     ],
   ])("%s", (_, facts, object, expected) => {
-    expect(commandKind.exists?.(facts, commandObject(object))).toBe(expected);
+    expect(
+      commandKind.read.exists?.({
+        ...toReadRequest(commandKind, commandObject(object), facts),
+        wasCreated: undefined,
+      }),
+    ).toBe(expected);
   });
 });
 
 describe("outcome", () => {
   const outcome = (settings: PlainObject, responses: readonly CommandResponse[], prior?: PlainObject) =>
-    commandKind.outcome?.(commandObject(settings), responses, prior);
+    commandKind.execution?.result?.({
+      settings: withDefaults(commandKind, commandObject(settings)),
+      responses,
+      prior: prior && withDefaults(commandKind, prior),
+    });
 
   test("records the output and exit status", () => {
     expect(outcome({}, [commandResponse(2, "out\n", "err")])).toEqual({
@@ -250,13 +275,13 @@ describe("in a shell", () => {
 
     test("checks the creates paths of all commands in one query", () => {
       const subjects = [join(root, "there"), null, join(root, "missing")];
-      const { stdout } = run(commandKind.facts.buildScript(subjects).text);
-      expect(commandKind.facts.parse(Buffer.from(stdout), subjects)).toEqual([
+      const { stdout } = run(commandKind.read.query.buildScript(subjects).text);
+      expect(commandKind.read.query.parse(Buffer.from(stdout), subjects)).toEqual([
         present({ created: true }),
         present({}),
         present({ created: false }),
       ]);
-      expect(commandKind.facts.buildScript([null]).text).toBe("");
+      expect(commandKind.read.query.buildScript([null]).text).toBe("");
     });
 
     test.each<[string, PlainObject, CommandGuardResults]>([
@@ -269,27 +294,45 @@ describe("in a shell", () => {
       ["treats a syntax error as a failure", { unless: "fi", only_if: "true" }, { unless: 2, onlyIf: 0 }],
       ["ignores the output of a guard", { unless: 'echo "conn3x-unless 7"' }, { unless: 0 }],
     ])("guards: %s", (_, settings, facts) => {
-      expect(commandKind.followUp?.parse(commandResponse(0, run(guardScript(settings)).stdout), {})).toEqual(
-        facts,
-      );
+      expect(
+        commandKind.read.followUp?.parse({
+          response: commandResponse(0, run(guardScript(settings)).stdout),
+          facts: {},
+        }),
+      ).toEqual(facts);
     });
 
     test("throws if the shell is killed before the guards finish", () => {
       const { stdout } = run(guardScript({ unless: "true", only_if: "kill -9 $$" }));
-      expect(() => commandKind.followUp?.parse(commandResponse(137, stdout), {})).toThrow(ResponseError);
+      expect(() =>
+        commandKind.read.followUp?.parse({ response: commandResponse(137, stdout), facts: {} }),
+      ).toThrow(ResponseError);
     });
   });
 
   function guardScript(settings: PlainObject): string {
-    const probe = commandKind.followUp?.buildProbe({}, commandObject(settings), "refresh");
+    const probe = commandKind.read.followUp?.buildProbe({
+      ...toReadRequest(commandKind, commandObject(settings), {}),
+      purpose: "refresh",
+    });
     if (probe?.type !== "command") throw new Error("a command was expected");
     return probe.script;
   }
 
   test("does not run the guards if the path in creates exists, or during a plan check", () => {
     const object = commandObject({ unless: "true" });
-    expect(commandKind.followUp?.buildProbe({ created: true }, object, "refresh")).toBeUndefined();
-    expect(commandKind.followUp?.buildProbe({}, object, "plan_check")).toBeUndefined();
+    expect(
+      commandKind.read.followUp?.buildProbe({
+        ...toReadRequest(commandKind, object, { created: true }),
+        purpose: "refresh",
+      }),
+    ).toBeUndefined();
+    expect(
+      commandKind.read.followUp?.buildProbe({
+        ...toReadRequest(commandKind, object, {}),
+        purpose: "plan_check",
+      }),
+    ).toBeUndefined();
   });
 });
 
@@ -300,7 +343,7 @@ describe("check", () => {
     ["Standard input is already in use", { run: null, script: "x", interpreter: ["bash"], stdin: "in" }],
     ["Script has Windows line endings", { run: "a\r\nb" }],
   ])("%s", (summary, settings) => {
-    expect(commandKind.check!(commandObject(settings))).toMatchObject([{ summary }]);
+    expect(validateConfig(commandKind, commandObject(settings))).toMatchObject([{ summary }]);
   });
   test.each<[string, unknown]>([
     ["run", " "],

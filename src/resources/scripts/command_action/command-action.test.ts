@@ -1,10 +1,13 @@
 import { expect, test } from "vitest";
+import { toObjectRequest, validateConfig } from "../../framework/hook-requests.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { commandActionKind as kind } from "./command-action.ts";
 
 test("runs the command with its input, time limit and accepted statuses", () => {
   const settings = { run: "newaliases", stdin: "in", timeout: 5, success_codes: [0, 3] };
-  expect(kind.run(testObject(kind, settings))).toMatchObject([
+  expect(
+    kind.run({ ...toObjectRequest(kind, testObject(kind, settings)), started: undefined }),
+  ).toMatchObject([
     {
       do: "command",
       script: expect.stringMatching(/\nnewaliases$/),
@@ -20,11 +23,14 @@ test.each([
   [null, /\necho hi$/],
   [["/bin/sh"], /'echo hi' \| \/bin\/sh$/],
 ])("pipes a script to the interpreter %j only if the setting is set", (interpreter, expected) => {
-  expect(kind.run(testObject(kind, { script: "echo hi", interpreter }))).toMatchObject([
-    { script: expect.stringMatching(expected) },
-  ]);
+  expect(
+    kind.run({
+      ...toObjectRequest(kind, testObject(kind, { script: "echo hi", interpreter })),
+      started: undefined,
+    }),
+  ).toMatchObject([{ script: expect.stringMatching(expected) }]);
 });
 
 test("requires run or script", () => {
-  expect(kind.check!(testObject(kind, {}))).toMatchObject([{ code: "missing-argument" }]);
+  expect(validateConfig(kind, testObject(kind, {}))).toMatchObject([{ code: "missing-argument" }]);
 });

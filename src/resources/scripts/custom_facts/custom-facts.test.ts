@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
+import { withDefaults } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import { buildApplyOperations, observeObject } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { customFactsKind as kind } from "./custom-facts.ts";
 
@@ -9,12 +11,14 @@ const object = testObject(kind, {
 });
 
 const read = (stdout: string, status = "0", stderr = "") =>
-  kind.facts.parse(encodeResponse({ stdout, status, stderr }), [kind.facts.subject(object)])[0]!;
+  kind.read.query.parse(encodeResponse({ stdout, status, stderr }), [
+    kind.read.query.subject(withDefaults(kind, object)),
+  ])[0]!;
 
 test("decodes the JSON that the script prints", () => {
   const facts = { rack: 12, roles: ["db"], spare: null };
   expect(read('{"rack": 12, "roles": ["db"], "spare": null}\n')).toEqual({ state: "present", facts });
-  expect(kind.observe(facts, object)).toEqual({ ...object, facts });
+  expect(observeObject(kind, object, facts)).toEqual({ ...object, facts });
 });
 
 test("masks secrets in keys and values", () => {
@@ -29,5 +33,7 @@ test.each([
   ["prints nothing", "", "0"],
   ["fails", "{}", "1"],
 ])("fails the apply instead of storing empty facts if the script %s", (_, stdout, status) => {
-  expect(kind.operate(object, read(stdout, status))).toMatchObject([{ do: "refuse" }]);
+  expect(buildApplyOperations(kind, { object, found: read(stdout, status) })).toMatchObject([
+    { do: "refuse" },
+  ]);
 });

@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { withDefaults } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { httpRequestKind as kind } from "./http-request.ts";
 
@@ -10,8 +16,8 @@ const object = (settings: PlainObject = {}) => testObject(kind, { url, body: '{"
 const found = (body: string) => ({ body, canonical: body });
 
 const read = (body: string, status: number, settings?: PlainObject) =>
-  kind.facts.parse(encodeResponse({ stdout: `${body}\n${status}`, status: "0", stderr: "" }), [
-    kind.facts.subject(object(settings)),
+  kind.read.query.parse(encodeResponse({ stdout: `${body}\n${status}`, status: "0", stderr: "" }), [
+    kind.read.query.subject(withDefaults(kind, object(settings))),
   ])[0];
 
 // RFC 9110, section 15: only 404 and 410 mean that the resource does not exist.
@@ -31,7 +37,7 @@ test("selects the object inside a wrapper", () => {
 });
 
 test("does not report keys that the server adds as drift", () => {
-  expect(kind.observe(found('{"id":7,"on":true}'), object())).toEqual(object());
+  expect(observeObject(kind, object(), found('{"id":7,"on":true}'))).toEqual(object());
 });
 
 test.each<[string, PlainObject, string | null, string[]]>([
@@ -46,15 +52,17 @@ test.each<[string, PlainObject, string | null, string[]]>([
   ],
   ["an externally managed body", { body: null, drift: { mode: null, ignore: ["body"] } }, '{"on":false}', []],
 ])("chooses the request for %s", (_, settings, current, requests) => {
-  const operations = kind.operate(
-    object(settings),
-    present(current === null ? null : found(current)),
-    object(),
-  );
+  const operations = buildApplyOperations(kind, {
+    object: object(settings),
+    found: present(current === null ? null : found(current)),
+    prior: object(),
+  });
   expect(operations).toMatchObject(requests.map((written) => ({ written })));
 });
 
 test("deletes only an object that exists", () => {
-  expect(kind.remove(object(), present(found("{}")))).toMatchObject([{ written: `DELETE ${url}` }]);
-  expect(kind.remove(object(), present(null))).toEqual([]);
+  expect(buildDeleteOperations(kind, { prior: object(), found: present(found("{}")) })).toMatchObject([
+    { written: `DELETE ${url}` },
+  ]);
+  expect(buildDeleteOperations(kind, { prior: object(), found: present(null) })).toEqual([]);
 });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { showValues } from "../../../values/schema/schema.ts";
+import { validateConfig } from "../../framework/hook-requests.ts";
 import { cronKind } from "./cron.ts";
 import { parseCronFile, parseCrontab, parseMarkedJob, withMarkedJob, withoutHeader } from "./job.ts";
 import { checkSchedule } from "./schedule.ts";
@@ -30,7 +31,7 @@ test.each([
   ["date +\\%F", 0],
   ["echo \\\\%", 1],
 ])("checks %s for unescaped percent signs and reports %i warnings", (command, count) => {
-  expect(cronKind.check!({ command })).toHaveLength(count);
+  expect(validateConfig(cronKind, { command })).toHaveLength(count);
 });
 
 test("reports every active line of a cron file that Conn3x did not write", () => {

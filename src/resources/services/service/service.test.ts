@@ -2,8 +2,15 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
-import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
+import { getFacts, type ReadResult, ResponseError } from "../../framework/fact-query.ts";
+import { validateConfig, withDefaults } from "../../framework/hook-requests.ts";
 import type { ScriptOperation } from "../../framework/operation.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  checkStep,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { serviceActionKind } from "../service_action/service-action.ts";
 import { serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
@@ -76,14 +83,20 @@ describe("a oneshot unit whose last run systemd no longer records", () => {
 
   test("is reported in the state that was last applied", () => {
     if (found?.state !== "present") throw new Error("not there");
-    expect(serviceKind.observe(found.facts, running)).toMatchObject({ running: true });
-    expect(serviceKind.observe(found.facts, want({ running: false }))).toMatchObject({ running: false });
+    expect(observeObject(serviceKind, running, found.facts)).toMatchObject({ running: true });
+    expect(observeObject(serviceKind, want({ running: false }), found.facts)).toMatchObject({
+      running: false,
+    });
   });
 
   test("is started when running is first set to true, but not in later applies", () => {
-    expect(serviceKind.operate(running, found!)).toMatchObject([{ purpose: "start the service web" }]);
-    expect(serviceKind.operate(running, found!, running)).toEqual([]);
-    expect(serviceKind.operate(running, found!, want({ running: false }))).toHaveLength(1);
+    expect(buildApplyOperations(serviceKind, { object: running, found: found! })).toMatchObject([
+      { purpose: "start the service web" },
+    ]);
+    expect(buildApplyOperations(serviceKind, { object: running, found: found!, prior: running })).toEqual([]);
+    expect(
+      buildApplyOperations(serviceKind, { object: running, found: found!, prior: want({ running: false }) }),
+    ).toHaveLength(1);
   });
 
   test.each(["RemainAfterExit=yes", "Result=exit-code", "ActiveState=failed"])(
@@ -93,14 +106,14 @@ describe("a oneshot unit whose last run systemd no longer records", () => {
       const text = show().replace(new RegExp(`^${name}=.*`, "m"), property);
       const [other] = parse(Buffer.from(text), ["web"]);
       if (other?.state !== "present") throw new Error("not there");
-      expect(serviceKind.observe(other.facts, running)).toMatchObject({ running: false });
+      expect(observeObject(serviceKind, running, other.facts)).toMatchObject({ running: false });
     },
   );
 });
 
 test("waits for a service that is still starting", () => {
   const found = present({ running: true, starting: true });
-  expect(serviceKind.operate(want({ running: true }), found)).toMatchObject([
+  expect(buildApplyOperations(serviceKind, { object: want({ running: true }), found })).toMatchObject([
     { purpose: "start the service web" },
   ]);
 });
@@ -131,9 +144,14 @@ test("reports the canonical name of a unit that is configured by an alias", () =
 
 describe("starts", () => {
   const starts = (want: PlainObject, before: Partial<ServiceFacts>, after: Partial<ServiceFacts> = {}) =>
-    serviceKind.starts!({ name: "web.service", running: true, ...want }, present(before), {
-      ...facts,
-      ...after,
+    serviceKind.execution!.started!({
+      settings: withDefaults(serviceKind, { name: "web.service", running: true, ...want }),
+      before: getFacts(present(before)),
+      after: {
+        ...facts,
+        ...after,
+      },
+      prior: undefined,
     });
 
   test("reports a start if a stopped service must be running", () => {
@@ -151,7 +169,12 @@ describe("starts", () => {
     const idle = { running: false, idle: true } as const;
     expect(starts({}, idle)).toBeDefined();
     expect(
-      serviceKind.starts!(want({ running: true }), present(idle), facts, { running: true }),
+      serviceKind.execution!.started!({
+        settings: withDefaults(serviceKind, want({ running: true })),
+        before: getFacts(present(idle)),
+        after: facts,
+        prior: withDefaults(serviceKind, { running: true }),
+      }),
     ).toBeUndefined();
   });
 
@@ -214,7 +237,7 @@ describe("operate", () => {
       [],
     ],
   ])("%s", (_, settings, found, verbs) => {
-    const operations = serviceKind.operate(want(settings), present(found));
+    const operations = buildApplyOperations(serviceKind, { object: want(settings), found: present(found) });
     expect(operations.map((operation) => (operation as ScriptOperation).purpose)).toEqual(
       verbs.map((verb) => `${verb} the service web`),
     );
@@ -229,10 +252,12 @@ describe("operate", () => {
     ["Service is masked until the next boot", { enabled: true }, { maskedUntilBoot: true }],
     ["Service masking is not supported", { masked: true }, { init: "sysv" }],
   ])("reports '%s' in both the plan and the apply", (summary, settings, found) => {
-    expect(serviceKind.planCheck?.(want(settings), present(found))).toMatchObject([
+    expect(checkStep(serviceKind, { object: want(settings), found: present(found) })).toMatchObject([
       { severity: "error", summary },
     ]);
-    expect(serviceKind.operate(want(settings), present(found))).toMatchObject([{ do: "refuse", summary }]);
+    expect(
+      buildApplyOperations(serviceKind, { object: want(settings), found: present(found) }),
+    ).toMatchObject([{ do: "refuse", summary }]);
   });
 
   test.each([
@@ -242,27 +267,33 @@ describe("operate", () => {
     ["transient", "it is a transient unit"],
     ["alias", "an alias of another unit"],
   ])("explains why a unit in the state %s cannot be enabled", (fileState, words) => {
-    const [problem] = serviceKind.planCheck!(
-      want({ enabled: true }),
-      present({ canEnable: false, fileState }),
-    );
+    const [problem] = checkStep(serviceKind, {
+      object: want({ enabled: true }),
+      found: present({ canEnable: false, fileState }),
+    });
     expect(problem).toMatchObject({ detail: expect.stringContaining(words) });
   });
 
   test("accepts a running, enabled service that is masked until the next boot", () => {
     const found = present({ maskedUntilBoot: true, running: true, enabled: true });
-    expect(serviceKind.planCheck?.(want({ running: true, enabled: true }), found)).toEqual([]);
+    expect(checkStep(serviceKind, { object: want({ running: true, enabled: true }), found })).toEqual([]);
   });
 
   test("refuses to change a service whose state cannot be read", () => {
-    expect(serviceKind.operate(want({ running: true }), { state: "unreadable", why: "hides" })).toMatchObject(
-      [{ do: "refuse" }],
-    );
+    expect(
+      buildApplyOperations(serviceKind, {
+        object: want({ running: true }),
+        found: { state: "unreadable", why: "hides" },
+      }),
+    ).toMatchObject([{ do: "refuse" }]);
   });
 
   test("starts a service with the commands of the host's init system", () => {
     const started = (init: ServiceFacts["init"]) => {
-      const [operation] = serviceKind.operate(want({ running: true }), present({ init }));
+      const [operation] = buildApplyOperations(serviceKind, {
+        object: want({ running: true }),
+        found: present({ init }),
+      });
       return (operation as ScriptOperation).script.text;
     };
     expect(started("systemd")).toMatch(/\nsystemctl start -- web \|\| exit\n/);
@@ -272,18 +303,25 @@ describe("operate", () => {
 });
 
 test("stops and disables the service on removal", () => {
-  const removed = serviceKind.remove(want({ running: true }), present({ running: true, enabled: true }));
+  const removed = buildDeleteOperations(serviceKind, {
+    prior: want({ running: true }),
+    found: present({ running: true, enabled: true }),
+  });
   expect(removed).toMatchObject([
     { purpose: "disable the service web" },
     { purpose: "stop the service web" },
   ]);
-  expect(serviceKind.remove(want({}), present({ exists: false }))).toEqual([]);
+  expect(buildDeleteOperations(serviceKind, { prior: want({}), found: present({ exists: false }) })).toEqual(
+    [],
+  );
 });
 
 test("warns if no state is set, and rejects a service that is both masked and running", () => {
-  expect(serviceKind.check?.(want({}))).toMatchObject([{ severity: "warning" }]);
-  expect(serviceKind.check?.(want({ masked: true, running: true }))).toMatchObject([{ severity: "error" }]);
-  expect(serviceKind.check?.(want({ masked: true, running: false }))).toEqual([]);
+  expect(validateConfig(serviceKind, want({}))).toMatchObject([{ severity: "warning" }]);
+  expect(validateConfig(serviceKind, want({ masked: true, running: true }))).toMatchObject([
+    { severity: "error" },
+  ]);
+  expect(validateConfig(serviceKind, want({ masked: true, running: false }))).toEqual([]);
 });
 
 test.each([
@@ -327,7 +365,10 @@ describe("starting a unit", () => {
   ])("includes only the necessary systemctl calls for %s", (_, changes, enabled, expected) => {
     const show = Object.entries({ ...unit, ...changes }).map(([name, value]) => `${name}=${value}\n`);
     const [found] = parse(Buffer.from(`systemd\nlinks\n\n${show.join("")}`), ["web"]);
-    const operations = serviceKind.operate(want({ running: true, enabled }), found!) as ScriptOperation[];
+    const operations = buildApplyOperations(serviceKind, {
+      object: want({ running: true, enabled }),
+      found: found!,
+    }) as ScriptOperation[];
     const scripts = operations.map(({ script }) => script.text).join("\n");
     expect(scripts.match(/(?<=systemctl )[a-z-]+(?: --now)?/g)).toEqual(expected);
   });

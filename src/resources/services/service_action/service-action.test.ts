@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { showValues } from "../../../values/schema/schema.ts";
+import { toObjectRequest } from "../../framework/hook-requests.ts";
 import type { ServiceStart } from "../../framework/kind.ts";
 import { initSystems } from "../service/init-systems.ts";
 import { serviceActionKind } from "./service-action.ts";
@@ -12,7 +13,12 @@ const started: ServiceStart = { serviceKey: "service web", isComplete: false };
 
 describe("run", () => {
   test("reloads a service only if it is running", () => {
-    expect(serviceActionKind.run({ name: "getty@tty1", action: "reload" })[0]).toMatchObject({
+    expect(
+      serviceActionKind.run({
+        ...toObjectRequest(serviceActionKind, { name: "getty@tty1", action: "reload" }),
+        started: undefined,
+      })[0],
+    ).toMatchObject({
       script: {
         text: expect.stringMatching(
           /\nsystemctl is-active -- getty@tty1 >\/dev\/null \|\|\n.*-- getty@tty1\) in .* exit 0 ;; esac\nsystemctl reload -- getty@tty1 \|\| exit\n/,
@@ -53,7 +59,10 @@ esac`;
     writeFileSync(join(root, "systemctl"), systemctl, { mode: 0o755 });
     // The fake `find` reports that no unit file has changed since the last reload.
     writeFileSync(join(root, "find"), "#!/bin/sh\n", { mode: 0o755 });
-    const [operation] = serviceActionKind.run({ name: "web", action }, fresh);
+    const [operation] = serviceActionKind.run({
+      ...toObjectRequest(serviceActionKind, { name: "web", action }),
+      started: fresh,
+    });
     if (operation?.do !== "script") throw new Error("not a script");
     const env = { PATH: `${root}:${process.env.PATH}` };
     const { status, stderr } = spawnSync("/bin/sh", [], {
@@ -185,8 +194,14 @@ esac`;
 
 describe("a service that the run has just started", () => {
   test("is not restarted under systemd, but is restarted under other init systems", () => {
-    const [restart] = serviceActionKind.run({ name: "web", action: "restart" });
-    const [settle] = serviceActionKind.run({ name: "web", action: "restart" }, started);
+    const [restart] = serviceActionKind.run({
+      ...toObjectRequest(serviceActionKind, { name: "web", action: "restart" }),
+      started: undefined,
+    });
+    const [settle] = serviceActionKind.run({
+      ...toObjectRequest(serviceActionKind, { name: "web", action: "restart" }),
+      started,
+    });
     const text = (operation: typeof restart) => (operation?.do === "script" ? operation.script.text : "");
     expect(text(restart)).toContain("systemctl restart");
     expect(text(settle)).not.toContain("systemctl restart");

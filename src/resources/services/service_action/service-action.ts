@@ -112,7 +112,10 @@ function checkReload({
     }
     return running && canReload === false ? [reloadUnsupportedWarning(name)] : [];
   };
-  return defineHostCheck({ type: about, facts: serviceFacts }, { object: { name }, about, evaluate });
+  return defineHostCheck(
+    { type: about, read: { query: serviceFacts } },
+    { object: { name }, about, evaluate },
+  );
 }
 
 const reloadUnsupportedWarning = (name: string): Diagnostic =>

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { systemdUnitKind as kind } from "./systemd-unit.ts";
@@ -17,7 +18,11 @@ const unit = (settings: PlainObject) => testObject(kind, { name: "web.service", 
 const onHost = (text: string | undefined) => present({ files: [textFile(text)], unit: stopped });
 
 test("verifies a new file, writes it and reloads systemd before it starts the unit", () => {
-  expect(describeOperations(kind.operate(unit({ running: true }), onHost(undefined)))).toEqual([
+  expect(
+    describeOperations(
+      buildApplyOperations(kind, { object: unit({ running: true }), found: onHost(undefined) }),
+    ),
+  ).toEqual([
     expect.stringContaining("systemd-analyze"),
     `put /etc/systemd/system/web.service: ${content}`,
     "systemctl daemon-reload",
@@ -26,9 +31,11 @@ test("verifies a new file, writes it and reloads systemd before it starts the un
 });
 
 test("writes a drop-in to the directory that systemd.unit(5) names", () => {
-  expect(describeOperations(kind.operate(unit({ drop_in: "limits" }), onHost(undefined)))).toContain(
-    `put /etc/systemd/system/web.service.d/limits.conf: ${content}`,
-  );
+  expect(
+    describeOperations(
+      buildApplyOperations(kind, { object: unit({ drop_in: "limits" }), found: onHost(undefined) }),
+    ),
+  ).toContain(`put /etc/systemd/system/web.service.d/limits.conf: ${content}`);
 });
 
 test.each([
@@ -36,24 +43,34 @@ test.each([
   ["adopts a loaded drop-in without a reload", ["/etc/systemd/system/web.service.d/limits.conf"], []],
 ])("%s", (_, dropIns, expected) => {
   const found = present({ files: [textFile(content)], unit: { ...stopped, dropIns } });
-  expect(describeOperations(kind.operate(unit({ drop_in: "limits" }), found))).toEqual(expected);
+  expect(
+    describeOperations(buildApplyOperations(kind, { object: unit({ drop_in: "limits" }), found })),
+  ).toEqual(expected);
 });
 
 test("does not write externally managed content", () => {
   const desired = unit({ content: null, drift: { mode: null, ignore: ["content"] } });
   expect(
-    kind.operate(desired, onHost("[Service]\n"), unit({})).map((operation) => operation.do),
+    buildApplyOperations(kind, { object: desired, found: onHost("[Service]\n"), prior: unit({}) }).map(
+      (operation) => operation.do,
+    ),
   ).not.toContain("put");
 });
 
 test("refuses a host without systemd", () => {
   const found = present({ files: [textFile(undefined)], unit: undefined });
-  expect(describeOperations(kind.operate(unit({}), found))).toEqual(["refused: systemd-not-running"]);
+  expect(describeOperations(buildApplyOperations(kind, { object: unit({}), found }))).toEqual([
+    "refused: systemd-not-running",
+  ]);
 });
 
 test("stops a removed unit, but not the unit of a removed drop-in", () => {
-  expect(describeOperations(kind.remove(unit({}), onHost(content))).join()).toContain("systemctl stop");
-  expect(describeOperations(kind.remove(unit({ drop_in: "limits" }), onHost(content))).join()).not.toContain(
-    "systemctl stop",
-  );
+  expect(
+    describeOperations(buildDeleteOperations(kind, { prior: unit({}), found: onHost(content) })).join(),
+  ).toContain("systemctl stop");
+  expect(
+    describeOperations(
+      buildDeleteOperations(kind, { prior: unit({ drop_in: "limits" }), found: onHost(content) }),
+    ).join(),
+  ).not.toContain("systemctl stop");
 });

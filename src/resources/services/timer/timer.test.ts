@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { validateConfig } from "../../framework/hook-requests.ts";
+import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { timerKind as kind } from "./timer.ts";
@@ -45,16 +47,22 @@ test.each([
   ],
   [false, true, [expect.stringMatching(/systemctl disable .* systemctl stop -- backup.timer/)]],
 ])("applies enabled = %j to an installed timer (active: %j)", (enabled, isActive, expected) => {
-  expect(describeOperations(kind.operate(timer({ enabled }), installed(isActive)))).toEqual(expected);
+  expect(
+    describeOperations(
+      buildApplyOperations(kind, { object: timer({ enabled }), found: installed(isActive) }),
+    ),
+  ).toEqual(expected);
 });
 
 test("does not start a timer whose state is externally managed", () => {
   const desired = timer({ drift: { mode: null, ignore: ["enabled"] } });
-  expect(describeOperations(kind.operate(desired, installed(false), timer({}))).join()).not.toContain(
-    "systemctl enable",
-  );
+  expect(
+    describeOperations(
+      buildApplyOperations(kind, { object: desired, found: installed(false), prior: timer({}) }),
+    ).join(),
+  ).not.toContain("systemctl enable");
 });
 
 test("requires a schedule", () => {
-  expect(kind.check!(timer({ interval: null }))).toMatchObject([{ code: "missing-argument" }]);
+  expect(validateConfig(kind, timer({ interval: null }))).toMatchObject([{ code: "missing-argument" }]);
 });

@@ -1,7 +1,14 @@
 /** The sample group uses the format of the files in /var/lib/dpkg/alternatives. */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { toReadRequest, withDefaults } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  checkStep,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { alternativesKind as kind } from "./alternatives.ts";
 
@@ -31,27 +38,35 @@ test.each<[PlainObject, readonly unknown[]]>([
   ],
   [{ path: "/bin/ed" }, [{ do: "refuse", code: "unknown-alternative" }]],
 ])("returns the expected operations for %j", (settings, operations) => {
-  expect(kind.operate(...read({ name, ...settings }))).toMatchObject(operations);
+  expect(buildApplyOperations(kind, read({ name, ...settings }))).toMatchObject(operations);
 });
 
 test("sets the priority of the selected program if the path is externally managed", () => {
-  const [desired, found] = read({ name, priority: 60, drift: { ignore: ["path"] } });
-  expect(kind.operate(desired, found, desired)).toMatchObject([scriptContaining("editor /bin/nano 60")]);
+  const { object: desired, found } = read({ name, priority: 60, drift: { ignore: ["path"] } });
+  expect(buildApplyOperations(kind, { object: desired, found, prior: desired })).toMatchObject([
+    scriptContaining("editor /bin/nano 60"),
+  ]);
 });
 
 test("unregisters the program on deletion only if the step registered it", () => {
-  const [prior, found] = read({ name, path: "/bin/nano", link: "/usr/bin/editor" });
-  expect(kind.remove(prior, found, true)).toMatchObject([scriptContaining("--remove editor /bin/nano")]);
-  expect(kind.remove(prior, found, false)).toMatchObject([
+  const { object: prior, found } = read({ name, path: "/bin/nano", link: "/usr/bin/editor" });
+  expect(buildDeleteOperations(kind, { prior, found, createdContainer: true })).toMatchObject([
+    scriptContaining("--remove editor /bin/nano"),
+  ]);
+  expect(buildDeleteOperations(kind, { prior, found, createdContainer: false })).toMatchObject([
     { script: { text: expect.stringMatching(/--auto editor$/) } },
   ]);
 });
 
 test("states the priority of a program that stays registered after the deletion", () => {
-  const [prior, found] = read({ name, path: "/bin/nano", link: "/usr/bin/editor" });
+  const { object: prior, found } = read({ name, path: "/bin/nano", link: "/usr/bin/editor" });
   const facts = found.state === "present" && found.facts;
-  expect(kind.describeRemoval!(prior, facts, false)).toEqual(["keeps /bin/nano registered with priority 40"]);
-  expect(kind.describeRemoval!(prior, facts, true)).toEqual([]);
+  expect(
+    kind.removal!.describe!({ prior: withDefaults(kind, prior), facts, createdContainer: false }),
+  ).toEqual(["keeps /bin/nano registered with priority 40"]);
+  expect(
+    kind.removal!.describe!({ prior: withDefaults(kind, prior), facts, createdContainer: true }),
+  ).toEqual([]);
 });
 
 test.each([
@@ -62,14 +77,14 @@ test.each([
     { owner: name, owner_group: ["manual", "/usr/bin/editor", "", "/bin/nano", "40", ""] },
     { "program update-alternatives": "" },
   );
-  const [planned, found] = withHostOutput(kind, output).read({
+  const { object: planned, found } = withHostOutput(kind, output).read({
     name: "new",
     path: "/bin/nano",
     link: "/usr/bin/editor",
   });
   const context = { prior: { ...planned, name }, createdPriorContainer: created };
   const run = { removals: { named: new Set<string>() }, hasOtherChanges: false };
-  expect(kind.planCheck!(planned, found, { ...context, ...run })).toMatchObject(errors);
+  expect(checkStep(kind, { object: planned, found, context: { ...context, ...run } })).toMatchObject(errors);
 });
 
 test("reports automatic mode as drift of a selection that Conn3x made", () => {
@@ -80,8 +95,12 @@ test("reports automatic mode as drift of a selection that Conn3x made", () => {
       { "program update-alternatives": "", targets: "/bin/nano" },
     ),
   );
-  const [prior, found] = automatic.read({ name, path: "/bin/nano" });
+  const { object: prior, found } = automatic.read({ name, path: "/bin/nano" });
   const facts = found.state === "present" && found.facts;
-  expect([true, false].map((wasCreated) => kind.exists!(facts, prior, wasCreated))).toEqual([true, false]);
-  expect(kind.observe(facts, prior)).toMatchObject({ path: "(automatic mode)" });
+  expect(
+    [true, false].map((wasCreated) =>
+      kind.read.exists!({ ...toReadRequest(kind, prior, facts), wasCreated }),
+    ),
+  ).toEqual([true, false]);
+  expect(observeObject(kind, prior, facts)).toMatchObject({ path: "(automatic mode)" });
 });

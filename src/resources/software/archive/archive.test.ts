@@ -1,8 +1,10 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { validateConfig } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
-import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { asRemoval, scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { archiveKind } from "./archive.ts";
 
 const manifest = "/var/lib/conn3x/archives/app";
@@ -11,10 +13,10 @@ const host = (sections: Record<string, string>) =>
   withHostOutput(archiveKind, encodeResponse({ manifest, ...sections }, {}));
 
 function apply(values: PlainObject, fingerprint?: string, differing: string[] = []) {
-  return archiveKind.operate(
-    testObject(archiveKind, { ...settings, ...values }),
-    present({ manifest, fingerprint, differing }),
-  );
+  return buildApplyOperations(archiveKind, {
+    object: testObject(archiveKind, { ...settings, ...values }),
+    found: present({ manifest, fingerprint, differing }),
+  });
 }
 
 /** Returns the fingerprint that an apply records on the host. */
@@ -63,14 +65,16 @@ test.each<[PlainObject, string]>([
   [{ url: null, source: "app.tgz", checksum_url: "https://example.com/SUMS" }, "checksum-requires-url"],
   [{ path: "/opt/a\nb" }, "newline-in-path"],
 ])("rejects %j", (values, code) => {
-  expect(archiveKind.check?.(testObject(archiveKind, { ...settings, ...values }))).toMatchObject([{ code }]);
+  expect(validateConfig(archiveKind, testObject(archiveKind, { ...settings, ...values }))).toMatchObject([
+    { code },
+  ]);
 });
 
 test("deletes files only if a manifest lists them", () => {
-  expect(archiveKind.remove(...host({ fingerprint: "f" }).read(settings))).toMatchObject([
-    scriptContaining("c3x_remove_listed"),
-  ]);
-  expect(archiveKind.remove(...host({}).read(settings))).toEqual([]);
+  expect(
+    buildDeleteOperations(archiveKind, asRemoval(host({ fingerprint: "f" }).read(settings))),
+  ).toMatchObject([scriptContaining("c3x_remove_listed")]);
+  expect(buildDeleteOperations(archiveKind, asRemoval(host({}).read(settings)))).toEqual([]);
 });
 
 test.each([

@@ -2,7 +2,8 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
+import { asRemoval, scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { debconfKind as kind } from "./debconf.ts";
 
 const hostOutput = encodeResponse({
@@ -34,12 +35,12 @@ test.each<[PlainObject, readonly unknown[]]>([
   [{ question: "shop/secret", value: "x" }, [{ do: "refuse", code: "debconf-password-required" }]],
   [{ question: "shop/name", password: "x" }, [{ do: "refuse", code: "debconf-password-unexpected" }]],
 ])("returns the expected operations for %j", (settings, operations) => {
-  expect(kind.operate(...read(settings))).toMatchObject(operations);
+  expect(buildApplyOperations(kind, read(settings))).toMatchObject(operations);
 });
 
 test("resets a question on deletion only if it exists in the debconf database", () => {
-  expect(kind.remove(...read({ question: "shop/name" }))).toMatchObject([
+  expect(buildDeleteOperations(kind, asRemoval(read({ question: "shop/name" })))).toMatchObject([
     scriptContaining("RESET $question"),
   ]);
-  expect(kind.remove(...read({ question: "shop/new" }))).toEqual([]);
+  expect(buildDeleteOperations(kind, asRemoval(read({ question: "shop/new" })))).toEqual([]);
 });

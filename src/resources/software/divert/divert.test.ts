@@ -1,8 +1,10 @@
 /** The records follow /var/lib/dpkg/diversions, in which ":" is the holder of a local diversion. */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { listFlaggedSettings, withDefaults } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
+import { asRemoval, scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { divertKind as kind } from "./divert.ts";
 
 const hostOutput = encodeResponse({
@@ -32,13 +34,13 @@ test.each<[PlainObject, readonly unknown[]]>([
   ],
   [{ path: "/bin/sh" }, [{ do: "refuse", code: "file-diverted-by-package" }]],
 ])("returns the expected operations for %j", (settings, operations) => {
-  expect(kind.operate(...read(settings))).toMatchObject(operations);
+  expect(buildApplyOperations(kind, read(settings))).toMatchObject(operations);
 });
 
 test("keeps an externally managed target", () => {
   const settings = observe({ path: "/etc/issue", to: "/etc/issue.orig", drift: { ignore: ["to"] } });
-  expect(kind.inheritsHostValue).toContain("to");
-  expect(kind.operate(...read(settings), settings)).toEqual([]);
+  expect(listFlaggedSettings(kind, "inheritsHostValue")).toContain("to");
+  expect(buildApplyOperations(kind, { ...read(settings), prior: settings })).toEqual([]);
 });
 
 test.each<[PlainObject, readonly unknown[]]>([
@@ -47,13 +49,17 @@ test.each<[PlainObject, readonly unknown[]]>([
   [{ path: "/bin/sh" }, []],
   [{ path: "/etc/motd" }, []],
 ])("deletes only a local diversion: %j", (settings, operations) => {
-  expect(kind.remove(...read(settings))).toMatchObject(operations);
+  expect(buildDeleteOperations(kind, asRemoval(read(settings)))).toMatchObject(operations);
 });
 
 test("states that a deletion with rename = false leaves the diverted file in place", () => {
   const describe = (rename: boolean) => {
-    const [prior, found] = read({ path: "/etc/issue", rename });
-    return kind.describeRemoval!(prior, found.state === "present" && found.facts, false);
+    const { object: prior, found } = read({ path: "/etc/issue", rename });
+    return kind.removal!.describe!({
+      prior: withDefaults(kind, prior),
+      facts: found.state === "present" && found.facts,
+      createdContainer: false,
+    });
   };
   expect(describe(false)).toContain("keeps /etc/issue.distrib, if it exists, because rename is false");
   expect(describe(true)).toEqual([]);

@@ -1,5 +1,10 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { scriptContaining } from "../shared/host-output.test-helper.ts";
 import { downloadKind } from "./download.ts";
@@ -22,7 +27,7 @@ const download = (values: PlainObject = {}) =>
   testObject(downloadKind, { path: "/opt/agent", url, sha256, ...values });
 
 test("reports the hash and metadata, and an empty URL after an import", () => {
-  const observed = downloadKind.observe(file, download({ url: null, sha256: null }));
+  const observed = observeObject(downloadKind, download({ url: null, sha256: null }), file);
   expect(observed).toMatchObject({ url: "", sha256, mode: "0644", owner: "root", group: "root" });
 });
 
@@ -51,19 +56,31 @@ test.each<[string, PlainObject, object, object[]]>([
   ["leaves an externally managed mode alone", { mode: null }, { mode: 0o600 }, []],
   ["refuses to replace a directory", {}, { kind: "directory" }, [{ do: "refuse", code: "download-blocked" }]],
 ])("%s", (_, settings, facts, operations) => {
-  expect(downloadKind.operate(download(settings), present({ ...file, ...facts }))).toMatchObject(operations);
+  expect(
+    buildApplyOperations(downloadKind, { object: download(settings), found: present({ ...file, ...facts }) }),
+  ).toMatchObject(operations);
 });
 
 test("downloads a missing file, and refuses an unreadable one", () => {
-  expect(downloadKind.operate(download(), { state: "absent" })).toMatchObject([
-    scriptContaining(`c3x_get ${url}`),
-  ]);
-  expect(downloadKind.operate(download(), { state: "unreadable", why: "is not readable" })).toMatchObject([
-    { do: "refuse", code: "download-blocked" },
-  ]);
+  expect(
+    buildApplyOperations(downloadKind, { object: download(), found: { state: "absent" } }),
+  ).toMatchObject([scriptContaining(`c3x_get ${url}`)]);
+  expect(
+    buildApplyOperations(downloadKind, {
+      object: download(),
+      found: { state: "unreadable", why: "is not readable" },
+    }),
+  ).toMatchObject([{ do: "refuse", code: "download-blocked" }]);
 });
 
 test("deletes the file, but not a directory in its place", () => {
-  expect(downloadKind.remove(download(), present(file))).toMatchObject([scriptContaining("rm -f")]);
-  expect(downloadKind.remove(download(), present({ ...file, kind: "directory" }))).toEqual([]);
+  expect(buildDeleteOperations(downloadKind, { prior: download(), found: present(file) })).toMatchObject([
+    scriptContaining("rm -f"),
+  ]);
+  expect(
+    buildDeleteOperations(downloadKind, {
+      prior: download(),
+      found: present({ ...file, kind: "directory" }),
+    }),
+  ).toEqual([]);
 });

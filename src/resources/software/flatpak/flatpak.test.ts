@@ -2,7 +2,8 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
+import { asRemoval, scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { flatpakKind as kind } from "./flatpak.ts";
 
 const [name, ref, commit] = ["org.test.One", "org.test.One/x86_64/stable", "a".repeat(64)];
@@ -42,12 +43,12 @@ test.each<[PlainObject, readonly unknown[]]>([
   ],
   [{ name, remote: "second" }, [{ do: "refuse", code: "unknown-flatpak-remote" }]],
 ])("returns the expected operations for %j", (settings, operations) => {
-  expect(kind.operate(...read(settings))).toMatchObject(operations);
+  expect(buildApplyOperations(kind, read(settings))).toMatchObject(operations);
 });
 
 test("uninstalls on deletion, unless the step declared the application absent", () => {
-  expect(kind.remove(...read({ name }))).toMatchObject([
+  expect(buildDeleteOperations(kind, asRemoval(read({ name })))).toMatchObject([
     scriptContaining(`flatpak uninstall ${flags} ${ref}`),
   ]);
-  expect(kind.remove(...read({ name, state: "absent" }))).toEqual([]);
+  expect(buildDeleteOperations(kind, asRemoval(read({ name, state: "absent" })))).toEqual([]);
 });

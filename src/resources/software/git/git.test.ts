@@ -2,7 +2,8 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
+import { asRemoval, scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { gitKind } from "./git.ts";
 
 const url = "https://example.com/shop.git";
@@ -52,22 +53,27 @@ test.each<[string, string[], PlainObject, object[]]>([
   ["leaves externally managed content alone", [edit], { commit: null, branch: null, modified: null }, []],
 ])("%s", (_, entries, settings, operations) => {
   const host = checkout(...entries);
-  const [prior] = host.read(applied);
-  expect(gitKind.operate(...host.read({ ...applied, ...settings }), prior)).toMatchObject(operations);
+  const { object: prior } = host.read(applied);
+  expect(buildApplyOperations(gitKind, { ...host.read({ ...applied, ...settings }), prior })).toMatchObject(
+    operations,
+  );
 });
 
 test("refuses a directory that contains other files", () => {
   const host = withHostOutput(gitKind, encodeResponse({ occupied: "", "program git": "" }));
-  expect(gitKind.operate(...host.read(applied))).toMatchObject([
+  expect(buildApplyOperations(gitKind, host.read(applied))).toMatchObject([
     { do: "refuse", code: "path-type-conflict" },
   ]);
-  expect(gitKind.remove(...host.read(applied))).toEqual([]);
+  expect(buildDeleteOperations(gitKind, asRemoval(host.read(applied)))).toEqual([]);
 });
 
 test("checks for local data before a deletion, unless on_remove is delete", () => {
   const check = [scriptContaining("c3x_has_no_local_files")];
-  expect(gitKind.remove(...checkout().read(applied))).toMatchObject(check);
-  const forced = gitKind.remove(...checkout().read({ ...applied, on_remove: "delete" }));
+  expect(buildDeleteOperations(gitKind, asRemoval(checkout().read(applied)))).toMatchObject(check);
+  const forced = buildDeleteOperations(
+    gitKind,
+    asRemoval(checkout().read({ ...applied, on_remove: "delete" })),
+  );
   expect(forced).toMatchObject([{ do: "script" }]);
   expect(forced).not.toMatchObject(check);
 });

@@ -3,7 +3,9 @@ import type { PlainObject } from "../../../values/plain-data.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import { type ReadPurpose, type ReadResult, ResponseError } from "../../framework/fact-query.ts";
+import { toPlanRequest, toReadRequest, validateConfig } from "../../framework/hook-requests.ts";
 import type { ScriptOperation } from "../../framework/operation.ts";
+import { buildApplyOperations, checkStep, observeObject } from "../../framework/step-lifecycle.ts";
 import { apt } from "./apt/apt.ts";
 import type { PackageFacts } from "./facts.ts";
 import { packageKind } from "./package.ts";
@@ -48,9 +50,9 @@ const found = (
   facts: facts(packages, interrupted),
 });
 const listPurposes = (settings: PlainObject, hostState: ReadResult<PackageFacts>) =>
-  packageKind
-    .operate(packageObject(settings), hostState)
-    .map((operation) => (operation as ScriptOperation).purpose);
+  buildApplyOperations(packageKind, { object: packageObject(settings), found: hostState }).map(
+    (operation) => (operation as ScriptOperation).purpose,
+  );
 
 describe("operate", () => {
   test.each<[PlainObject, StateName, readonly (string | undefined)[]]>([
@@ -103,19 +105,20 @@ describe("operate", () => {
   });
 
   test("installs the exact version and allows a downgrade", () => {
-    const operations = packageKind.operate(
-      packageObject({ name: "p", version: "1.0" }),
-      found({ p: states.absent }),
-    );
+    const operations = buildApplyOperations(packageKind, {
+      object: packageObject({ name: "p", version: "1.0" }),
+      found: found({ p: states.absent }),
+    });
     const { script } = operations.at(-1) as ScriptOperation;
     expect(script.text).toContain('c3x_apt "$@" --allow-downgrades install -- p=1.0\n');
   });
 
   test("passes the preferred release and the choice of recommended packages to every run of apt-get", () => {
     const settings = { name: "pkg", install_recommends: false, default_release: "trixie-backports" };
-    const [{ script }] = packageKind.operate(packageObject(settings), found({ pkg: states.absent })) as [
-      ScriptOperation,
-    ];
+    const [{ script }] = buildApplyOperations(packageKind, {
+      object: packageObject(settings),
+      found: found({ pkg: states.absent }),
+    }) as [ScriptOperation];
     const runs = script.text.split("\n").filter((line) => line.includes("install -- pkg"));
     expect(runs).not.toEqual([]);
     for (const run of runs) expect(run).toContain(" -o APT::Install-Recommends=false -t trixie-backports ");
@@ -123,24 +126,26 @@ describe("operate", () => {
 
   test("refuses to apply if the package manager is not supported", () => {
     const why = "cannot be managed: …";
-    expect(packageKind.operate(packageObject({ name: "p" }), { state: "unreadable", why })).toMatchObject([
-      { do: "refuse" },
-    ]);
+    expect(
+      buildApplyOperations(packageKind, {
+        object: packageObject({ name: "p" }),
+        found: { state: "unreadable", why },
+      }),
+    ).toMatchObject([{ do: "refuse" }]);
   });
 });
 
 describe("follow-up query", () => {
-  const { buildProbe: buildFollowUp } = packageKind.followUp!;
+  const { buildProbe: buildFollowUp } = packageKind.read.followUp!;
   const listQueries = (
     settings: PlainObject,
     state: StateName,
     readPurpose: ReadPurpose,
   ): readonly string[] => {
-    const probe = buildFollowUp(
-      facts({ p: states[state] }),
-      packageObject({ name: "p", ...settings }),
-      readPurpose,
-    );
+    const probe = buildFollowUp({
+      ...toReadRequest(packageKind, packageObject({ name: "p", ...settings }), facts({ p: states[state] })),
+      purpose: readPurpose,
+    });
     if (probe === undefined) return [];
     if (probe.type !== "script") throw new Error(probe.type);
     return ["providers", "available", "simulation"].filter((part) =>
@@ -178,20 +183,32 @@ describe("side effects", () => {
     const simulation = { of: ["p", "q"], effects };
     const hostState = { ...facts({ p: states.installed, q: states.provided }), simulation };
     const object = packageObject({ names: ["p", "q"], version: null, state: "present" });
-    expect(packageKind.sideEffects!(hostState, object, { named: new Set() })).toBeUndefined();
+    expect(
+      packageKind.plan!.sideEffects!({
+        ...toPlanRequest(packageKind, object),
+        facts: hostState,
+        removals: { named: new Set() },
+        changes: [],
+      }),
+    ).toBeUndefined();
     const unknown = {
       ...facts({ p: { ...states.absent, available: [] } }),
       simulation: { of: ["p"], effects },
     };
     expect(
-      packageKind.sideEffects!(unknown, packageObject({ name: "p" }), { named: new Set() }),
+      packageKind.plan!.sideEffects!({
+        ...toPlanRequest(packageKind, packageObject({ name: "p" })),
+        facts: unknown,
+        removals: { named: new Set() },
+        changes: [],
+      }),
     ).toBeUndefined();
   });
   const runPlanCheck = (settings: PlainObject, named: readonly string[] = [], others = false) => {
     const hostState = { ...facts({ p: states.installed }), simulation: { of: ["p"], effects } };
     const context = { removals: { named: new Set(named) }, hasOtherChanges: others };
     const object = packageObject({ name: "p", state: "absent", ...settings });
-    return packageKind.planCheck!(object, { state: "present", facts: hostState }, context);
+    return checkStep(packageKind, { object, found: { state: "present", facts: hostState }, context });
   };
   test.each<[PlainObject, readonly string[], string | undefined]>([
     [{}, [], '["x-use1", "x-use2"]'],
@@ -212,14 +229,14 @@ describe("side effects", () => {
 
 describe("facts", () => {
   const parse = (output: string, ...names: readonly string[]) =>
-    packageKind.facts.parse(Buffer.from(output), [names]);
+    packageKind.read.query.parse(Buffer.from(output), [names]);
 
   test("reads the packages of several steps in one query", () => {
     const output = "apt\namd64\nwhole\na\tall\tinstall\tinstalled\t1.0\nstatus 1\n";
-    const reported = packageKind.facts.parse(Buffer.from(output), [["a"], ["a", "b"]]);
+    const reported = packageKind.read.query.parse(Buffer.from(output), [["a"], ["a", "b"]]);
     expect(reported).toMatchObject([{ state: "present" }, { state: "present" }]);
     expect([...(reported[1] as { facts: PackageFacts }).facts.packages.keys()]).toEqual(["a", "b"]);
-    expect(packageKind.facts.buildScript([["a"], ["a", "b"]]).text).toContain("-- a b 2>/dev/null");
+    expect(packageKind.read.query.buildScript([["a"], ["a", "b"]]).text).toContain("-- a b 2>/dev/null");
   });
   test("reports an unsupported package manager as unreadable rather than absent", () => {
     expect(parse("emerge\n", "a")).toMatchObject([
@@ -234,7 +251,7 @@ describe("facts", () => {
 
 describe("observe", () => {
   const observe = (settings: PlainObject, packages: Readonly<Record<string, PackageState>>) =>
-    packageKind.observe(facts(packages), packageObject(settings));
+    observeObject(packageKind, packageObject(settings), facts(packages));
 
   test.each<[PlainObject, StateName, PlainObject]>([
     [{}, "installed", { state: null, version: "1.0", hold: false }],
@@ -259,7 +276,7 @@ describe("observe", () => {
 
 describe("plan_check", () => {
   const check = (settings: PlainObject, state: PackageState) =>
-    packageKind.planCheck?.(packageObject({ name: "p", ...settings }), found({ p: state }));
+    checkStep(packageKind, { object: packageObject({ name: "p", ...settings }), found: found({ p: state }) });
   const none = { ...states.absent, available: [] };
   const some = { ...states.absent, available: ["2.0", "1.0"] };
 
@@ -304,13 +321,13 @@ describe("check", () => {
     ["Version requires a single package", { names: ["a"], version: "1" }],
     ["Cannot set the version of an absent package", { name: "a", version: "1", state: "absent" }],
   ])("reports the error: %s", (summary, settings) => {
-    expect(packageKind.check?.(packageObject(settings))).toMatchObject([{ summary }]);
+    expect(validateConfig(packageKind, packageObject(settings))).toMatchObject([{ summary }]);
   });
   test.each<PlainObject>([
     { name: new Unknown(), names: new Unknown(), version: new Unknown(), state: "present" },
     { name: "a", names: new Unknown(), version: "1", state: "present" },
     { name: "a", version: new Unknown(), state: "absent" },
   ])("accepts %j because the unknown values may be valid", (settings) => {
-    expect(packageKind.check?.(packageObject(settings))).toEqual([]);
+    expect(validateConfig(packageKind, packageObject(settings))).toEqual([]);
   });
 });

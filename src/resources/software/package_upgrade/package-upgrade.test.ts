@@ -7,6 +7,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { toReadRequest } from "../../framework/hook-requests.ts";
+import { buildApplyOperations, observeObject } from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { apk } from "../package/apk/apk.ts";
 import { packageUpgradeKind as kind } from "./package-upgrade.ts";
@@ -38,16 +40,20 @@ const changes = ["upgrade curl 8.4.0-r0 -> 8.5.0-r0", "clean libold 1-r0", "inst
 
 function refresh(simulation: string) {
   const object = testObject(kind, { exclude: ["linux-*"], update_cache: false });
-  const probe = kind.followUp!.buildProbe(host, object, "refresh");
+  const probe = kind.read.followUp!.buildProbe({ ...toReadRequest(kind, object, host), purpose: "refresh" });
   const { stdout, stderr } = run(probe?.type === "slow" ? probe.script.text : "", simulation);
-  return kind.observe(kind.followUp!.parse({ status: 0, stdout, stderr }, host), object);
+  return observeObject(
+    kind,
+    object,
+    kind.read.followUp!.parse({ response: { status: 0, stdout, stderr }, facts: host }),
+  );
 }
 
 function apply(simulation: string) {
-  const [operation] = kind.operate(
-    testObject(kind, { package_changes: changes, update_cache: false }),
-    present(host),
-  );
+  const [operation] = buildApplyOperations(kind, {
+    object: testObject(kind, { package_changes: changes, update_cache: false }),
+    found: present(host),
+  });
   return run(operation?.do === "script" ? operation.script.text : "", simulation);
 }
 

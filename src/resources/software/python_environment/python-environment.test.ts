@@ -2,7 +2,8 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
+import { asRemoval, scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { pythonEnvironmentKind as kind } from "./python-environment.ts";
 
 const applied = {
@@ -55,11 +56,15 @@ test.each<[string, Record<string, string>, PlainObject, object[]]>([
   ],
 ])("%s", (_, sections, settings, operations) => {
   const { read } = host(sections);
-  const [prior] = read(applied);
-  expect(kind.operate(...read({ ...applied, ...settings }), prior)).toMatchObject(operations);
+  const { object: prior } = read(applied);
+  expect(buildApplyOperations(kind, { ...read({ ...applied, ...settings }), prior })).toMatchObject(
+    operations,
+  );
 });
 
 test("deletes only a directory that is an environment", () => {
-  expect(kind.remove(...host(working).read(applied))).toMatchObject([scriptContaining("rm -f pyvenv.cfg")]);
-  expect(kind.remove(...host({ occupied: "" }).read(applied))).toEqual([]);
+  expect(buildDeleteOperations(kind, asRemoval(host(working).read(applied)))).toMatchObject([
+    scriptContaining("rm -f pyvenv.cfg"),
+  ]);
+  expect(buildDeleteOperations(kind, asRemoval(host({ occupied: "" }).read(applied)))).toEqual([]);
 });

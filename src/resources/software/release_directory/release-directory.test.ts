@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import type { CompleteRelease } from "../shared/release-records.ts";
 import { releaseDirectoryKind } from "./release-directory.ts";
@@ -18,11 +19,12 @@ function listActions(settings: PlainObject, record: CompleteRelease | null): rea
     postponed: [],
     undeleted: [],
   };
-  return releaseDirectoryKind
-    .operate(testObject(releaseDirectoryKind, { path: "/srv/a", version: "1", ...settings }), present(facts))
-    .map((step) =>
-      step.do === "script" ? step.purpose.split(" ")[0]! : step.do === "refuse" ? step.code : step.do,
-    );
+  return buildApplyOperations(releaseDirectoryKind, {
+    object: testObject(releaseDirectoryKind, { path: "/srv/a", version: "1", ...settings }),
+    found: present(facts),
+  }).map((step) =>
+    step.do === "script" ? step.purpose.split(" ")[0]! : step.do === "refuse" ? step.code : step.do,
+  );
 }
 
 test("records an incomplete release as complete only after it was fetched, linked and built again", () => {

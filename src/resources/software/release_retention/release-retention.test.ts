@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import type { ReleaseFacts } from "../shared/release-records.ts";
 import { releaseRetentionKind } from "./release-retention.ts";
@@ -33,10 +34,10 @@ test.each([
   ["does not count a healthy release that was deleted", "aBc", "ab", "c", "c", "b"],
   ["keeps the release that the link leads to", "abc", "ab", "a", "c", ""],
 ])("%s", (_, onHost, healthy, current, version, deleted) => {
-  const operations = releaseRetentionKind.operate(
-    testObject(releaseRetentionKind, { path: "/srv/a", version, keep: 2, expired: [] }),
-    present(describeHost(onHost, healthy, current)),
-  );
+  const operations = buildApplyOperations(releaseRetentionKind, {
+    object: testObject(releaseRetentionKind, { path: "/srv/a", version, keep: 2, expired: [] }),
+    found: present(describeHost(onHost, healthy, current)),
+  });
   const purposes = operations.map((operation) => ("purpose" in operation ? operation.purpose : ""));
   expect(purposes.filter((purpose) => purpose.startsWith("delete"))).toEqual(
     [...deleted].map((old) => `delete the old release /srv/a/releases/${old}`),
@@ -49,10 +50,10 @@ test("keeps the record of a release whose deletion is refused", () => {
   const setup = "umask 022; mkdir -p releases/.conn3x releases/a/moved/data; chmod 777 releases/a";
   execFileSync("sh", ["-c", `${setup}; echo 1 >releases/.conn3x/a.release`], { cwd: path });
   const [input = ""] = describeOperations(
-    releaseRetentionKind.operate(
-      testObject(releaseRetentionKind, { path, version: "c", keep: 2, expired: [] }),
-      present(describeHost("abc", "abc", "c")),
-    ),
+    buildApplyOperations(releaseRetentionKind, {
+      object: testObject(releaseRetentionKind, { path, version: "c", keep: 2, expired: [] }),
+      found: present(describeHost("abc", "abc", "c")),
+    }),
   );
   const { stderr } = spawnSync("sh", { input, encoding: "utf8" });
   expect(stderr).toContain("Nothing was removed. Remove it manually.\n");

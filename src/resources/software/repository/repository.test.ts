@@ -1,6 +1,11 @@
 /** The definition follows "DEB822-STYLE FORMAT" in sources.list(5). */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { apt } from "../package/apt/apt.ts";
 import { scriptContaining } from "../shared/host-output.test-helper.ts";
@@ -19,8 +24,12 @@ const facts = (definition: string | null) => ({
 });
 
 test("reads the enabled flag separately from the definition, and reads the URL for an import", () => {
-  expect(kind.observe(facts(enabled), vendor({}))).toMatchObject({ manager: "apt", rendered, enabled: null });
-  expect(kind.observe(facts(disabled), vendor({ url: null }))).toMatchObject({
+  expect(observeObject(kind, vendor({}), facts(enabled))).toMatchObject({
+    manager: "apt",
+    rendered,
+    enabled: null,
+  });
+  expect(observeObject(kind, vendor({ url: null }), facts(disabled))).toMatchObject({
     url: "https://example.com/debian",
     rendered,
     enabled: false,
@@ -39,11 +48,17 @@ test.each<[string, PlainObject, string | null, readonly unknown[]]>([
   ],
   ["requires suites with apt", { suites: null }, null, [{ do: "refuse", summary: "Missing suites" }]],
 ])("%s", (_, settings, definition, operations) => {
-  expect(kind.operate(vendor(settings), present(facts(definition)))).toMatchObject(operations);
+  expect(
+    buildApplyOperations(kind, { object: vendor(settings), found: present(facts(definition)) }),
+  ).toMatchObject(operations);
 });
 
 test.each([true, false])("deletes the key only if the step created it: %s", (createdKey) => {
-  const operations = kind.remove(vendor({ key: "KEY" }), present(facts(enabled)), createdKey);
+  const operations = buildDeleteOperations(kind, {
+    prior: vendor({ key: "KEY" }),
+    found: present(facts(enabled)),
+    createdContainer: createdKey,
+  });
   expect(operations).toMatchObject([scriptContaining("/etc/apt/sources.list.d/vendor.sources")]);
   expect(JSON.stringify(operations).includes("/etc/apt/keyrings/vendor.asc")).toBe(createdKey);
 });

@@ -2,8 +2,10 @@
  * @module Calls a kind with the facts that it parses from a host's output, for table-driven tests.
  */
 import { expect } from "vitest";
-import type { Plain, PlainObject } from "../../../values/plain-data.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
+import { withDefaults } from "../../framework/hook-requests.ts";
 import type { StepKind } from "../../framework/kind.ts";
+import { observeObject } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 
 /**
@@ -11,19 +13,19 @@ import { testObject } from "../../framework/testing/test-object.ts";
  *
  * @param stdout the output of the kind's query for one object
  */
-export function withHostOutput(kind: StepKind<unknown, Plain>, stdout: Buffer) {
-  /** Returns the object and the result of its query, which are the first arguments of `operate` and `remove`. */
+export function withHostOutput(kind: StepKind, stdout: Buffer) {
+  /** Returns the object and the result of its query, which are the input of `buildApplyOperations`. */
   function read(settings: PlainObject) {
     const object = testObject(kind, settings);
-    const [found] = kind.facts.parse(stdout, [kind.facts.subject(object)]);
+    const [found] = kind.read.query.parse(stdout, [kind.read.query.subject(withDefaults(kind, object))]);
     if (found?.state !== "present") throw new Error("The output contains no facts about the object.");
-    return [object, found] as const;
+    return { object, found };
   }
 
   /** Returns the object as a refresh would store it. */
   function observe(settings: PlainObject): PlainObject {
-    const [object, { facts }] = read(settings);
-    return kind.observe(facts, object);
+    const { object, found } = read(settings);
+    return observeObject(kind, object, found.facts);
   }
 
   return { read, observe };
@@ -33,4 +35,10 @@ export function withHostOutput(kind: StepKind<unknown, Plain>, stdout: Buffer) {
 export const scriptContaining = (text: string) => ({
   do: "script",
   script: { text: expect.stringContaining(text) },
+});
+
+/** Converts the result of `read` into the input of `buildDeleteOperations`. */
+export const asRemoval = <F>({ object, found }: { object: PlainObject; found: F }) => ({
+  prior: object,
+  found,
 });

@@ -2,7 +2,9 @@
 
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { withDefaults } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import { observeObject } from "../../framework/step-lifecycle.ts";
 import { snapKind } from "./snap.ts";
 
 const list = `Name  Version  Rev  Tracking       Publisher    Notes
@@ -24,8 +26,10 @@ test.each<[PlainObject, PlainObject]>([
   [{ name: "d" }, { state: "absent" }],
 ])("reads the settings %j with the drift %j", (settings, drift) => {
   const object = { state: null, channel: null, hold: null, options: null, ...settings };
-  const [found] = snapKind.facts.parse(hostOutput, [snapKind.facts.subject(object)]);
-  expect(found?.state === "present" && snapKind.observe(found.facts, object)).toEqual({
+  const [found] = snapKind.read.query.parse(hostOutput, [
+    snapKind.read.query.subject(withDefaults(snapKind, object)),
+  ]);
+  expect(found?.state === "present" && observeObject(snapKind, object, found.facts)).toEqual({
     ...object,
     ...drift,
   });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { toConfigRequest } from "../../framework/hook-requests.ts";
 import type { FilesystemFacts } from "./facts.ts";
 import { filesystemKind } from "./filesystem.ts";
 
@@ -8,5 +9,10 @@ test.each<[FilesystemFacts["device"], string | null, boolean]>([
   [{ state: "blank", isFile: false }, "ext4", false],
 ])("for the device %j and overwrite = %s, a plan reports data loss: %s", (device, overwrite, expected) => {
   const facts = { device, available: [], hasRoom: false, fstab: [] };
-  expect(filesystemKind.dataLoss?.onApply?.({ type: "xfs", overwrite }, facts)).toBe(expected);
+  expect(
+    filesystemKind.removal?.dataLoss?.onApply?.({
+      ...toConfigRequest(filesystemKind, { type: "xfs", overwrite }),
+      facts,
+    }),
+  ).toBe(expected);
 });

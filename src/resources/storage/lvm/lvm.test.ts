@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
+import { withDefaults } from "../../framework/hook-requests.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { lvmKind } from "./lvm.ts";
 
@@ -18,7 +24,7 @@ const output = encodeResponse({
   "node /dev/sdd": "block",
   "probed /dev/sdd": "DEVNAME=/dev/sdd\nTYPE=xfs\n",
 });
-const found = lvmKind.facts.parse(output, [["/dev/sdb", "/dev/sdc", "/dev/sdd"]])[0]!;
+const found = lvmKind.read.query.parse(output, [["/dev/sdb", "/dev/sdc", "/dev/sdd"]])[0]!;
 const facts = found.state === "present" ? found.facts : undefined;
 
 const summarize = (operations: readonly Operation[]) =>
@@ -31,7 +37,7 @@ test.each([
   [{ devices: ["/dev/sdb", "/dev/sdc"] }, { devices: ["/dev/sdb"], device_uuids: { "/dev/sdb": "pv-1" } }],
   [{ devices: null }, { devices: null, volumes: null }],
 ])("reads %j as %j", (values, expected) => {
-  expect(lvmKind.observe(facts, group(values))).toMatchObject(expected);
+  expect(observeObject(lvmKind, group(values), facts)).toMatchObject(expected);
 });
 
 test.each([
@@ -47,7 +53,9 @@ test.each([
   ["refuses a device with a file system", { devices: ["/dev/sdd"] }, ["unusable-physical-volume"]],
   ["refuses volumes that do not fit", { volumes: { db: "11G" } }, ["insufficient-space"]],
 ])("%s", (_, values, expected) => {
-  expect(summarize(lvmKind.operate(group(values), found, group()))).toEqual(expected);
+  expect(summarize(buildApplyOperations(lvmKind, { object: group(values), found, prior: group() }))).toEqual(
+    expected,
+  );
 });
 
 const removesVolume = ["search /etc/fstab for /dev/data/db", "remove the logical volume data/db"];
@@ -67,12 +75,18 @@ test.each([
     ["device-identity-mismatch"],
   ],
 ])("on removal, %s", (_, values, expected) => {
-  expect(summarize(lvmKind.remove(group(values), found))).toEqual(expected);
+  expect(summarize(buildDeleteOperations(lvmKind, { prior: group(values), found }))).toEqual(expected);
 });
 
 test("names the unlisted volumes that a removal keeps", () => {
-  expect(lvmKind.describeRemoval!(group(), facts, false)).toEqual([
-    expect.stringMatching(/^keeps \/dev\/data\/db /),
-  ]);
-  expect(lvmKind.describeRemoval!(group({ volumes: { db: "2G" } }), facts, false)).toEqual([]);
+  expect(
+    lvmKind.removal!.describe!({ prior: withDefaults(lvmKind, group()), facts, createdContainer: false }),
+  ).toEqual([expect.stringMatching(/^keeps \/dev\/data\/db /)]);
+  expect(
+    lvmKind.removal!.describe!({
+      prior: withDefaults(lvmKind, group({ volumes: { db: "2G" } })),
+      facts,
+      createdContainer: false,
+    }),
+  ).toEqual([]);
 });

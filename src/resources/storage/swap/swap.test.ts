@@ -1,7 +1,13 @@
 import { expect, test } from "vitest";
 import type { ReadResult, SharedFactLookup } from "../../framework/fact-query.ts";
+import { toReadRequest } from "../../framework/hook-requests.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { swapKind } from "./swap.ts";
@@ -18,7 +24,7 @@ function host({ tags = "UUID=aa\nTYPE=swap", fstab = entry, priority = "5" } = {
     [`probed ${path}`]: tags === "" ? "STATUS=2\n" : `DEVNAME=${path}\n${tags}\n`,
     "/proc/swaps": ["Filename\tType\tSize\tUsed\tPriority", ...inUse],
   });
-  const { lookups, join } = swapKind.facts.split!(path);
+  const { lookups, join } = swapKind.read.query.split!(path);
   // The first lookup reads fstab, and the second one runs the kind's script.
   const found = join(<A>(lookup: SharedFactLookup<A>) =>
     lookup === lookups[0]
@@ -43,7 +49,7 @@ test.each([
   ["a live priority that differs from fstab", { priority: "9" }, { priority: 9 }],
   ["an entry with noauto", { fstab: "/dev/sdb none swap noauto,pri=5\n" }, { active: false }],
 ])("reads %s", (_, state, expected) => {
-  expect(swapKind.observe(host(state).facts, swap({ priority: 5 }))).toMatchObject(expected);
+  expect(observeObject(swapKind, swap({ priority: 5 }), host(state).facts)).toMatchObject(expected);
 });
 
 test.each([
@@ -75,22 +81,26 @@ test.each([
   ],
   ["does not format a file system", { tags: "UUID=bb\nTYPE=ext4" }, {}, ["unusable-swap-space"]],
 ])("%s", (_, state, values, expected) => {
-  expect(summarize(swapKind.operate(swap(values), host(state), swap()))).toEqual(expected);
+  expect(
+    summarize(buildApplyOperations(swapKind, { object: swap(values), found: host(state), prior: swap() })),
+  ).toEqual(expected);
 });
 
 test("reports an identity mismatch for a different disk with the same name, instead of advising to erase it", () => {
   const [found, prior] = [host({ tags: "UUID=bb\nTYPE=ext4" }), swap({ uuid: "aa" })];
-  expect(swapKind.observe(found.facts, prior)).toMatchObject({
+  expect(observeObject(swapKind, prior, found.facts)).toMatchObject({
     uuid: "aa",
     identity_error: expect.stringContaining("UUID bb"),
   });
-  expect(summarize(swapKind.operate(swap(), found, prior))).toEqual(["device-identity-mismatch"]);
-  expect(summarize(swapKind.remove(prior, found))).toEqual(["device-identity-mismatch"]);
+  expect(summarize(buildApplyOperations(swapKind, { object: swap(), found, prior }))).toEqual([
+    "device-identity-mismatch",
+  ]);
+  expect(summarize(buildDeleteOperations(swapKind, { prior, found }))).toEqual(["device-identity-mismatch"]);
 });
 
 test("deactivates the area and removes its fstab entry on removal", () => {
   const found = host({ fstab: `/dev/sda / ext4 defaults 0 1\n${entry}` });
-  expect(summarize(swapKind.remove(swap({ uuid: "aa" }), found))).toEqual([
+  expect(summarize(buildDeleteOperations(swapKind, { prior: swap({ uuid: "aa" }), found }))).toEqual([
     "deactivate",
     "/dev/sda / ext4 defaults 0 1\n",
   ]);
@@ -99,7 +109,9 @@ test("deactivates the area and removes its fstab entry on removal", () => {
 test("reports a deleted swap file as drift, so that a removal still deletes its entry", () => {
   const facts = { ...(host().facts as object), device: { state: "missing" }, livePriority: undefined };
   const file = swap({ path: "/swapfile", size: "1G" });
-  expect(swapKind.exists!(facts, file, true)).toBe(true);
-  expect(swapKind.exists!(facts, file, undefined)).toBe(false);
-  expect(swapKind.observe(facts, file).size).toBeNull();
+  expect(swapKind.read.exists!({ ...toReadRequest(swapKind, file, facts), wasCreated: true })).toBe(true);
+  expect(swapKind.read.exists!({ ...toReadRequest(swapKind, file, facts), wasCreated: undefined })).toBe(
+    false,
+  );
+  expect(observeObject(swapKind, file, facts).size).toBeNull();
 });

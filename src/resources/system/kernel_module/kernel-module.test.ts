@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { buildApplyOperations, observeObject } from "../../framework/step-lifecycle.ts";
 import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import type { KernelModuleFacts } from "./facts.ts";
@@ -19,7 +20,13 @@ const unloaded: KernelModuleFacts = {
 };
 const module = (settings: PlainObject) => testObject(kind, { name: "dummy", ...settings });
 const apply = (settings: PlainObject, facts: Partial<KernelModuleFacts> = {}, prior?: PlainObject) =>
-  describeOperations(kind.operate(module(settings), present({ ...unloaded, ...facts }), prior));
+  describeOperations(
+    buildApplyOperations(kind, {
+      object: module(settings),
+      found: present({ ...unloaded, ...facts }),
+      prior,
+    }),
+  );
 
 test("configures a module to load at boot only after it has loaded successfully", () => {
   expect(apply({}).slice(-2)).toEqual([
@@ -49,7 +56,7 @@ test("refuses a module that the kernel does not have", () => {
 });
 
 test("reports a module that was unloaded by hand as drift", () => {
-  expect(kind.observe({ ...unloaded, stored: { state: "loaded", options: {} } }, module({})).state).toBe(
-    "on_demand",
-  );
+  expect(
+    observeObject(kind, module({}), { ...unloaded, stored: { state: "loaded", options: {} } }).state,
+  ).toBe("on_demand");
 });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import type { SelinuxFacts } from "./facts.ts";
@@ -60,14 +61,24 @@ test.each<[string, PlainObject, Partial<SelinuxFacts>, string[]]>([
     [],
   ],
 ])("%s", (_, settings, facts, expected) => {
-  const operations = kind.operate(testObject(kind, settings), present({ ...enforcing, ...facts }));
+  const operations = buildApplyOperations(kind, {
+    object: testObject(kind, settings),
+    found: present({ ...enforcing, ...facts }),
+  });
   expect(describeOperations(operations)).toEqual(expected.map((text) => expect.stringContaining(text)));
 });
 
 test("deletes a port rule, but keeps the mode", () => {
   const rule = testObject(kind, { port: "8080/tcp", type: "http_port_t" });
-  expect(describeOperations(kind.remove(rule, present({ ...enforcing, type: "http_port_t" })))).toEqual([
-    "semanage port -d -p tcp 8080",
-  ]);
-  expect(kind.remove(testObject(kind, { mode: "enforcing" }), present(enforcing))).toEqual([]);
+  expect(
+    describeOperations(
+      buildDeleteOperations(kind, { prior: rule, found: present({ ...enforcing, type: "http_port_t" }) }),
+    ),
+  ).toEqual(["semanage port -d -p tcp 8080"]);
+  expect(
+    buildDeleteOperations(kind, {
+      prior: testObject(kind, { mode: "enforcing" }),
+      found: present(enforcing),
+    }),
+  ).toEqual([]);
 });

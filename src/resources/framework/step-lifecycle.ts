@@ -1,0 +1,196 @@
+/**
+ * @module The logic that all step kinds share around their main hooks. A failed read is reported instead of calling the
+ * hook, preconditions are checked in both the plan and the apply, and secrets are withheld from observed values.
+ */
+
+import { isDeepStrictEqual } from "node:util";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { withFailureCause } from "../../diagnostics/failure-cause.ts";
+import type { ChangeContext } from "../../revision/decide-instance-action.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { listSecretForms } from "../../values/schema/attribute-flags.ts";
+import { serializeClaimKey } from "./claim.ts";
+import type { ReadResult } from "./fact-query.ts";
+import { getFacts } from "./fact-query.ts";
+import {
+  createIsIgnored,
+  createIsSet,
+  mergeValues,
+  toDesired,
+  toObjectRequest,
+  toPlanRequest,
+  toReadRequest,
+  withDefaults,
+} from "./hook-requests.ts";
+import type { StepKind } from "./kind.ts";
+import type { Operation, Refusal } from "./operation.ts";
+import type { PlanContext, PlannedRemovals } from "./plan-context.ts";
+import { asRefusal, notKnownYet, readFailureRefusal } from "./setting-diagnostics.ts";
+import type { ReadFailureRequest } from "./step-definition.ts";
+import { withholdSecrets } from "./text/secret-form.ts";
+
+/** Returns an object with the values that the host has, apart from secrets. */
+export const observeObject = (kind: StepKind, object: PlainObject, facts: unknown): PlainObject =>
+  withholdSecrets(
+    listSecretForms(kind.settings),
+    object,
+    mergeValues(kind, object, kind.read.values(toReadRequest(kind, object, facts))),
+  );
+
+/** Checks whether {@link checkStep} can report anything. If not, planning an update need not read the host again. */
+export const hasPlanCheck = ({ preconditions, plan, read }: StepKind): boolean =>
+  plan?.checksHost !== false && (preconditions ?? plan?.check ?? read.onFailure) !== undefined;
+
+interface CheckInput {
+  /** The planned object, which may contain unknown values. */
+  readonly object: PlainObject;
+  readonly found: ReadResult<unknown>;
+  readonly context?: PlanContext | undefined;
+}
+
+/** Returns the problems that a plan reports for a step: a failed read, or those from `preconditions` and `plan.check`. */
+export function checkStep(kind: StepKind, { object, found, context }: CheckInput): readonly Diagnostic[] {
+  if (!hasPlanCheck(kind)) return [];
+  if (isFailure(kind, found))
+    return explainFailure(kind, object, { failure: found, phase: "plan", context, prior: undefined }).map(
+      asDiagnostic,
+    );
+  const request = {
+    ...toPlanRequest(kind, object),
+    ...toFactsRequest(kind, found),
+    prior: context?.prior && withDefaults(kind, context.prior),
+    isIgnored: createIsIgnored(object),
+  };
+  const unmet = kind.preconditions?.(request) ?? [];
+  return [
+    ...unmet,
+    ...(kind.plan?.check?.({ ...request, context, meetsPreconditions: unmet.length === 0 }) ?? []),
+  ];
+}
+
+interface ApplyInput {
+  /**
+   * The planned object, in which unknown values are null. In an update, its `drift.ignore` lists all externally managed
+   * settings, including those that drifted under `mode = "warn"`. They are null, even if they are required, unless they
+   * are declared with `inheritsHostValue`.
+   */
+  readonly object: PlainObject;
+  readonly found: ReadResult<unknown>;
+  /** The stored object, or undefined if the object is being created. */
+  readonly prior?: PlainObject | undefined;
+  readonly changing?: ChangeContext | undefined;
+  readonly removals?: PlannedRemovals | undefined;
+  readonly createdPriorContainer?: boolean | undefined;
+}
+
+/** Returns the operations that create or update an object. A failed read or an unmet precondition results in refusals. */
+export function buildApplyOperations(
+  kind: StepKind,
+  { object, found, prior: stored, changing, removals, createdPriorContainer = false }: ApplyInput,
+): readonly Operation[] {
+  const prior = stored && withDefaults(kind, stored);
+  if (isFailure(kind, found))
+    return explainFailure(kind, object, { failure: found, phase: "apply", context: undefined, prior }).map(
+      asRefusal,
+    );
+  const desired = toDesired(kind, object, stored !== undefined && found.state === "present");
+  const shared = removals?.shared;
+  const request = {
+    ...toFactsRequest(kind, found),
+    prior: shared?.isWhole ? undefined : prior,
+    isSet: createIsSet(object),
+    isIgnored: createIsIgnored(object),
+  };
+  const unmet = kind.preconditions?.({ ...request, planned: withDefaults(kind, object), known: desired });
+  if (unmet?.length) return unmet.map(asRefusal);
+  const wasSet = createIsSet(stored ?? {});
+  return kind.apply({ ...request, wasSet, desired, changing, removals, shared, createdPriorContainer });
+}
+
+interface DeleteInput {
+  /** The object as it was last applied. */
+  readonly prior: PlainObject;
+  readonly found: ReadResult<unknown>;
+  readonly removals?: PlannedRemovals | undefined;
+  readonly createdContainer?: boolean | undefined;
+  /** The serialized keys of the `occupies.parents` that Conn3x created. */
+  readonly createdParents?: readonly string[] | undefined;
+  readonly keepsDirectory?: boolean | undefined;
+}
+
+/** Returns the operations that delete an object. A failed read results in refusals. */
+export function buildDeleteOperations(
+  kind: StepKind,
+  {
+    prior,
+    found,
+    removals,
+    createdContainer = false,
+    createdParents = [],
+    keepsDirectory = false,
+  }: DeleteInput,
+): readonly Operation[] {
+  if (isFailure(kind, found))
+    return explainFailure(kind, prior, {
+      failure: found,
+      phase: "delete",
+      context: undefined,
+      prior: undefined,
+    }).map(asRefusal);
+  return (
+    kind.delete?.({
+      ...toFactsRequest(kind, found),
+      prior: withDefaults(kind, prior),
+      isSet: createIsSet(prior),
+      removals,
+      shared: removals?.shared,
+      createdContainer,
+      keepsDirectory,
+      isCreatedParent: (key) => createdParents.includes(serializeClaimKey(key)),
+    }) ?? []
+  );
+}
+
+/** Calls `occupies.createsContainer` for the result of a read. */
+export const createsContainer = ({ occupies }: StepKind, found: ReadResult<unknown>): boolean | undefined =>
+  occupies.createsContainer?.({ facts: getFacts(found), isAbsent: found.state === "absent" });
+
+/**
+ * Returns a `read.onFailure` hook that reports the reason for a failed read as an error.
+ *
+ * @param noun the name of the object in the message, such as `cron job`
+ */
+export const reportReadFailure =
+  (noun: string) =>
+  ({ failure, phase }: Pick<ReadFailureRequest<unknown>, "failure" | "phase">): readonly Refusal[] =>
+    // The comparison is by value, because each plug-in has its own copy of `notKnownYet`.
+    phase === "plan" && isDeepStrictEqual(failure, notKnownYet)
+      ? []
+      : [readFailureRefusal(`The ${noun}`, failure)];
+
+type ReadFailure = ReadFailureRequest<unknown>["failure"];
+
+const isFailure = ({ read }: StepKind, found: ReadResult<unknown>): found is ReadFailure =>
+  found.state === "unreadable" || (found.state === "absent" && read.absent === undefined);
+
+const toFactsRequest = ({ read }: StepKind, found: ReadResult<unknown>) => ({
+  facts: found.state === "present" ? found.facts : read.absent,
+  realNames: found.realNames,
+});
+
+function explainFailure(
+  kind: StepKind,
+  object: PlainObject,
+  request: Omit<ReadFailureRequest<StepKind["settings"]>, "settings" | "isSet">,
+): readonly (Diagnostic | Refusal)[] {
+  const onFailure = kind.read.onFailure ?? reportReadFailure(kind.name.replaceAll("_", " "));
+  const cause = request.failure.state === "unreadable" ? request.failure.cause : undefined;
+  return onFailure({ ...toObjectRequest(kind, object), ...request }).map((problem) =>
+    withFailureCause(problem, cause),
+  );
+}
+
+const asDiagnostic = (problem: Diagnostic | Refusal): Diagnostic =>
+  "severity" in problem
+    ? problem
+    : withFailureCause(errorDiagnostic(problem.code, problem.summary, problem.detail), problem.failureCause);
