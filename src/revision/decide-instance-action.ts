@@ -181,7 +181,7 @@ function decideSkipped(
     // The plugin protocol lets a provider plan the prior value of `when`, so the instance can stay as it is (rule L3).
     const edited = differingPaths(stored, proposeFields(schema, config, stored));
     if (edited.every((path) => getRootName(path) === "when"))
-      return { planned: prior, diagnostics: [], decision: noChangeDecision };
+      return { planned: prior, diagnostics: [], decision: { ...noChangeDecision, isSuspended: true } };
     planned.set("revision", stored.get("revision")!);
   }
   const paths = stored === undefined ? [] : differingPaths(stored, planned);

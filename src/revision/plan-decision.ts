@@ -180,6 +180,11 @@ export interface Decision {
   readonly removesNothing?: true;
   /** Set if the old object is a directory that is only deleted if it is empty. Lists some of the paths in it. */
   readonly removalObstacles?: readonly string[];
+  /**
+   * Set if a live condition is false, although the planned object keeps its prior `when` (rule L3). The instance then
+   * enforces nothing, but still owns its object.
+   */
+  readonly isSuspended?: true;
   /** The effect of `-adopt` on the instance, if it has one (rule C18). Only an engine sets it. */
   readonly adoption?: AdoptionDecision;
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */

@@ -140,7 +140,7 @@ function compareInstances(
   configured: readonly PlannedInstance[],
   isCompletePlan: boolean,
 ): readonly Diagnostic[] {
-  const instances = resolvePlannedLinks(configured.filter(({ wanted }) => !wanted?.has("skipped")));
+  const instances = resolvePlannedLinks(configured);
   const claims = instances.flatMap(getPathClaims);
   const direct = [
     ...findObjectConflicts(instances),

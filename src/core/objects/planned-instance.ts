@@ -6,7 +6,6 @@ import type { EditedFiles } from "../../resources/framework/text/file-diffs.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import type { Forecast } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { isKeptByLiveCondition } from "../../revision/skipped-instances.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -68,13 +67,10 @@ const getSettingSets = memoize((_: ResourceSchema) => new Map<string, ReadonlySe
 /**
  * Returns the names of the settings that an apply enforces on the host: those that are configured or have a default,
  * plus attributes derived from them. Settings whose drift is ignored are excluded.
- *
- * The result is only `skipped` if a live condition is false, because the planned object may not show that (rule L3).
  */
 export function enforcedSettings(schema: ResourceSchema, config: Value): ReadonlySet<string> {
   const fields = getFields(config);
   if (fields === undefined) return new Set();
-  if (isKeptByLiveCondition(fields)) return new Set(["skipped"]);
   const { mode, ignore } = parseDriftPolicy(fields);
   if (mode !== "enabled") return new Set();
   const sets = getSettingSets(schema);

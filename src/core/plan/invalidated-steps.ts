@@ -11,7 +11,7 @@ import type { PlannedValuesAndAction } from "../../revision/decide-instance-acti
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import type { InvalidatedAspect } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { isKeptByLiveCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
 import { getPathOccupant } from "../../values/schema/file-roles.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
@@ -111,12 +111,11 @@ export function recordInvalidations(
 export function findInvalidatedAspect(
   context: ProviderContext,
   kind: Kind,
-  { decision: { action }, planned }: PlannedValuesAndAction,
-  config: Value,
+  { decision: { action, isSuspended }, planned }: PlannedValuesAndAction,
 ): InvalidatedAspect | undefined {
   if (kind.role !== "step" || (action !== "none" && action !== "update")) return undefined;
   if (!context.plannedChanges.hasAltered() || !isEnabled(planned) || changesHost(planned)) return undefined;
-  if (isKeptByLiveCondition(getFields(config))) return undefined;
+  if (isSuspended) return undefined;
   // The repeated step could revert a change on the host that its drift policy tolerates.
   const { mode, ignore } = parseDriftPolicy(getFields(planned)!);
   const session = findSession(context, getSshBlock(planned));

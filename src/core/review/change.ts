@@ -51,8 +51,8 @@ export interface Change {
 }
 
 /** Checks whether a change has a planned object that must not conflict with the others. */
-export const isCompared = ({ type, after, outside, mayContradict }: Change): boolean =>
-  !mayContradict && outside !== "unselected" && !isNull(after) && kinds.has(type);
+export const isCompared = ({ type, decision, after, outside, mayContradict }: Change): boolean =>
+  !decision.isSuspended && !mayContradict && outside !== "unselected" && !isNull(after) && kinds.has(type);
 
 /** Combines the names from the refresh and from the plan of an instance, for `Change.realNames`. */
 export const mergeRealNames = (

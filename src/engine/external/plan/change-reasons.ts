@@ -4,6 +4,8 @@
  */
 
 import type { Decision, InstancePlanAction, Reason } from "../../../revision/plan-decision.ts";
+import { getFields } from "../../../revision/proposed-new-state.ts";
+import { hasLiveCondition } from "../../../revision/skipped-instances.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { BigFloat } from "../../../values/big-float.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
@@ -49,7 +51,12 @@ export interface ChangeExplanationContext {
  */
 export function explainChange(change: ExternalResourceChange, context: ChangeExplanationContext): Decision {
   const { action, type, before, after } = change;
-  if (action === "none") return noChangeDecision;
+  if (action === "none") {
+    const fields = getFields(before);
+    const stored = fields && hasLiveCondition(fields) ? unmarkDeep(before).value : undefined;
+    const recorded = stored && context.log.decision(type, stored, stored);
+    return recorded?.isSuspended ? recorded : noChangeDecision;
+  }
   const forced = action === "replace" ? findForcedReplacementReason(change.reason) : undefined;
   const prior = unmarkDeep(before).value;
   const planned = unmarkDeep(after).value;

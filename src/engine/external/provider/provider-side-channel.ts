@@ -248,7 +248,7 @@ export function createProviderLog(
           decision: response.decision,
         };
         if (affectsFileDiffs(change)) diffed.push(change);
-        if (response.decision.action === "none") return response;
+        if (response.decision.action === "none" && !response.decision.isSuspended) return response;
         addEntry(prior, {
           planned: valueKey(response.planned),
           decision: response.decision,
