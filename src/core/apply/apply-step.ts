@@ -8,12 +8,10 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
-import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { generateRevision } from "../../revision/revision.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
-import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
+import { isUnknown, type Value } from "../../values/value.ts";
 import { getAdoptionRole } from "../adoption/adoption-role.ts";
 import { recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
@@ -25,14 +23,13 @@ import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
-import { recordAppliedMembers, recordAttemptedMembers } from "../members/track-list-items.ts";
+import { recordAppliedMembers } from "../members/track-list-items.ts";
 import { recordPeer } from "../objects/object-peers.ts";
-import { getKeepReason } from "../objects/object-removal.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
-import { decodePlanned, encodePlanned, updatePrivate } from "../stored/planned-private-data.ts";
-import { decodePrivate, encodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { decodePlanned } from "../stored/planned-private-data.ts";
+import { encodePrivate } from "../stored/private-data.ts";
 import {
   hashAppliedSecrets,
   hasSecretForm,
@@ -41,14 +38,7 @@ import {
 } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
-import {
-  assignRevision,
-  createRevision,
-  failureResponse,
-  getSshBlock,
-  prependDiagnostics,
-  resolveId,
-} from "./apply-response.ts";
+import { assignRevision, createRevision, failureResponse, getSshBlock, resolveId } from "./apply-response.ts";
 import { createChangeLogger } from "./change-log.ts";
 import { acknowledgeRecords, recordChange, recordIndirectChange } from "./change-records.ts";
 import {
@@ -57,17 +47,15 @@ import {
   getIgnoredSettings,
   getStoredSettings,
   isCreate,
-  mayHaveConverged,
-  readAfterApply,
   type StepApplyContext,
 } from "./converge.ts";
 import { type InitialHostState, readInitialState } from "./initial-host-state.ts";
 import { dropPriorIfMoved, hasMoved, needsRecreation } from "./moved-instance.ts";
-import { applyDiagnostic, hasTouchedHost, hasUnfinishedRun, mayStillBeRunning } from "./partial-failure.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { listExplicitSettings, withAdvisorySettings } from "./resource-hook-inputs.ts";
 import { toOutputListener } from "./sample-output.ts";
-import { buildPrivateData, countsAsExisting, reportBegin, withDirectories } from "./step-private-data.ts";
+import { buildStepFailure } from "./step-failure.ts";
+import { buildPrivateData, reportBegin, withDirectories } from "./step-private-data.ts";
 import { getCommandOwner } from "./still-running-commands.ts";
 import { isUnchangedUpdate } from "./unchanged-update.ts";
 
@@ -257,96 +245,6 @@ export async function buildStepResponse(
 }
 
 /**
- * Builds the response for a failed step, including any partial change that must be recorded in the state.
- * @param before the initial state of the host, or undefined if the host could not be read
- */
-export async function buildStepFailure(
-  work: StepApplyContext,
-  error: unknown,
-  before?: InitialHostState,
-): Promise<ApplyResponse> {
-  const response = await describeFailure(work, error, before);
-  if (work.changeRecord.name === undefined || isNull(response.state)) return response;
-  const changeRecords = acknowledgeRecords(work, "failed");
-  return { ...response, private: updatePrivate(work.kind.schema, response.private, { changeRecords }) };
-}
-
-async function describeFailure(
-  work: StepApplyContext,
-  error: unknown,
-  before: InitialHostState | undefined,
-): Promise<ApplyResponse> {
-  const { context, kind, request, progress, warnings } = work;
-  const failure = prependDiagnostics(
-    warnings,
-    failureResponse(request, applyDiagnostic(kind, error, progress)),
-  );
-  const isTouched = hasTouchedHost(kind, error, progress);
-  if (!isCreate(dropPriorIfMoved(request, before?.recreate)))
-    return isTouched || hasUnfinishedRun(kind, progress)
-      ? partialUpdateResponse(work, before, failure)
-      : failure;
-  if (!isTouched) return failure;
-  const data = buildPrivateData(work, before);
-  if (data.existedBefore !== false)
-    return before !== undefined && (await mayHaveConverged(work, error))
-      ? { ...failure, mayBeComplete: true }
-      : failure;
-  if (!mayStillBeRunning(error) && !(await mayExistOnHost(work, data))) return failure;
-  if (kind.removal?.resumesFailedCreate && isCreate(request)) return { ...failure, mayBeComplete: true };
-  const recorded = withDirectories(work, request.planned, before, data);
-  const { ignore } = parseDriftPolicy(getFields(request.planned)!);
-  const isNew = isNull(request.prior);
-  // Replacing an object that stays on the host adopts it, and a newly enabled step is not replaced at all. In both cases,
-  // the ignored settings would never be written.
-  const keeps = getKeepReason(kind, work.desired, data);
-  if (ignore.size === 0 || (isNew && (keeps === undefined || keeps === "no_object")))
-    return partialCreateResponse(kind, request, recorded, failure);
-  if (isNew && context.engine === "embedded") return { ...failure, mayBeComplete: true };
-  return partialCreateResponse(kind, request, recorded, withIgnoredAdvice(failure, ignore));
-}
-
-/** Adds to the error of a failed create that no later apply will write the ignored settings. */
-function withIgnoredAdvice(failure: ApplyResponse, ignored: ReadonlySet<string>): ApplyResponse {
-  const advice = `The object was partly created, and later applies will not write its ignored settings (${[...ignored].join(", ")}). To write them, remove them from drift.ignore or ignore_changes for one apply.`;
-  const diagnostics = failure.diagnostics.map((one) =>
-    one.severity === "error" ? { ...one, detail: `${one.detail}\n\n${advice}` } : one,
-  );
-  return { ...failure, diagnostics };
-}
-
-/**
- * Returns the response for an update that failed after changing the host. It sets a flag in the private state so that
- * the next apply notifies handlers, even if the host is up to date by then.
- */
-function partialUpdateResponse(
-  { kind, request, desired }: StepApplyContext,
-  before: InitialHostState | undefined,
-  failure: ApplyResponse,
-): ApplyResponse {
-  const stored = decodePrivate(kind.schema, request.plannedPrivate);
-  const data = before
-    ? recordAttemptedMembers(kind, { prior: request.prior, desired }, before.found, stored)
-    : stored;
-  const planned = decodePlanned(request.plannedPrivate);
-  return { ...failure, private: encodePlanned(kind.schema, { ...data, unsettled: true }, planned) };
-}
-
-/**
- * Checks whether a failed create has left a file, package or other object on the host. Returns true if the host cannot
- * be queried. A tree exists as soon as the step has created its directory, even if the upload wrote no file.
- */
-async function mayExistOnHost(work: StepApplyContext, { holderMade }: PrivateData): Promise<boolean> {
-  const { kind, desired } = work;
-  const hasCreatedPath = kind.occupies.reach === "paths" && holderMade === true;
-  try {
-    return countsAsExisting(kind, await readAfterApply(work, desired), desired, hasCreatedPath);
-  } catch {
-    return true;
-  }
-}
-
-/**
  * Returns the desired settings of a step, which are its planned values with unknown values replaced by null. Write-only
  * settings and flags that only permit an operation are taken from the configuration instead.
  */
@@ -385,26 +283,4 @@ async function findRevisionToKeep(
   return typeof revision === "string" && (await isUnchangedUpdate(work, result, state))
     ? revision
     : undefined;
-}
-
-/**
- * Returns the response for a create that failed after changing the host. The resource is recorded in the state so that
- * it can be destroyed later.
- */
-function partialCreateResponse(
-  kind: AnyStepImplementation,
-  request: ApplyRequest,
-  data: PrivateData,
-  { diagnostics }: ApplyResponse,
-): ApplyResponse {
-  const entries = [...getFields(request.planned)!].map(([name, value]) => [
-    name,
-    isWhollyKnown(value) || name === "revision" ? value : nullValue(value.type),
-  ]);
-  const object = objectValue(Object.fromEntries(entries));
-  return {
-    state: assignRevision(object, generateRevision),
-    private: encodePrivate(kind.schema, data),
-    diagnostics,
-  };
 }

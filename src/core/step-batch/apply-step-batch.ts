@@ -5,10 +5,11 @@
 
 import { getHostIdentity } from "../../host/login/index.ts";
 import { lockKey } from "../apply/apply-lock.ts";
-import { buildStepFailure, buildStepResponse } from "../apply/apply-step.ts";
+import { buildStepResponse } from "../apply/apply-step.ts";
 import type { StepApplyContext } from "../apply/converge.ts";
 import { readInitialState } from "../apply/initial-host-state.ts";
 import { beginWriting } from "../apply/preflight-check.ts";
+import { buildStepFailure } from "../apply/step-failure.ts";
 import { reportBegin } from "../apply/step-private-data.ts";
 import { settle } from "../concurrency.ts";
 import type { ApplyRequest, StepBatchListener } from "../provider.ts";

@@ -1,0 +1,164 @@
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { generateRevision } from "../../revision/revision.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import { isNull, nullValue, objectValue } from "../../values/value.ts";
+import { recordAttemptedMembers } from "../members/track-list-items.ts";
+import { getKeepReason } from "../objects/object-removal.ts";
+import type { ApplyRequest, ApplyResponse } from "../provider.ts";
+import { decodePlanned, encodePlanned, updatePrivate } from "../stored/planned-private-data.ts";
+import { decodePrivate, encodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { assignRevision, failureResponse, prependDiagnostics } from "./apply-response.ts";
+import { acknowledgeRecords } from "./change-records.ts";
+import { isCreate, mayHaveConverged, readAfterApply, type StepApplyContext } from "./converge.ts";
+import { decideFailureOutcome, type FailedStep, type FailureOutcome } from "./failure-outcome.ts";
+import type { InitialHostState } from "./initial-host-state.ts";
+import { applyDiagnostic, hasTouchedHost, hasUnfinishedRun, mayStillBeRunning } from "./partial-failure.ts";
+import { buildPrivateData, countsAsExisting, withDirectories } from "./step-private-data.ts";
+
+/**
+ * Builds the response for a failed step, including any partial change that must be recorded in the state.
+ * @param before the initial state of the host, or undefined if the host could not be read
+ */
+export async function buildStepFailure(
+  work: StepApplyContext,
+  error: unknown,
+  before?: InitialHostState,
+): Promise<ApplyResponse> {
+  const { kind, request, progress, warnings } = work;
+  const failure = prependDiagnostics(
+    warnings,
+    failureResponse(request, applyDiagnostic(kind, error, progress)),
+  );
+  const step = await inspectFailure(work, error, before);
+  const response = recordOutcome(work, before, decideFailureOutcome(step), failure);
+  if (work.changeRecord.name === undefined || isNull(response.state)) return response;
+  const changeRecords = acknowledgeRecords(work, "failed");
+  return { ...response, private: updatePrivate(kind.schema, response.private, { changeRecords }) };
+}
+
+/** Determines what the step attempted and left behind. Only a create that has touched the host reads it again. */
+async function inspectFailure(
+  work: StepApplyContext,
+  error: unknown,
+  before: InitialHostState | undefined,
+): Promise<FailedStep> {
+  const { context, kind, request, progress } = work;
+  const step: FailedStep = {
+    attempt: isNull(request.prior)
+      ? "create"
+      : isCreate(request)
+        ? "enable"
+        : before?.recreate
+          ? "move"
+          : "update",
+    hasEffect: hasTouchedHost(kind, error, progress),
+    resumes: kind.removal?.resumesFailedCreate === true,
+    hasIgnored: listIgnored(request).size > 0,
+    isKept: false,
+    hasJournal: context.engine === "embedded",
+  };
+  if (step.attempt === "update")
+    return { ...step, hasEffect: step.hasEffect || hasUnfinishedRun(kind, progress) };
+  if (!step.hasEffect) return step;
+  const data = buildPrivateData(work, before);
+  // If operations remain on an adopted object, the next plan finds them and notifies the handlers anyway.
+  if (data.existedBefore !== false)
+    return {
+      ...step,
+      attempt: "adopt",
+      hasEffect: before !== undefined && (await mayHaveConverged(work, error)),
+    };
+  const keeps = getKeepReason(kind, work.desired, data);
+  return {
+    ...step,
+    hasEffect: mayStillBeRunning(error) || (await mayExistOnHost(work, data)),
+    isKept: keeps !== undefined && keeps !== "no_object",
+  };
+}
+
+function recordOutcome(
+  work: StepApplyContext,
+  before: InitialHostState | undefined,
+  outcome: FailureOutcome,
+  failure: ApplyResponse,
+): ApplyResponse {
+  switch (outcome) {
+    case "unchanged":
+      return failure;
+    case "unsettled":
+      return partialUpdateResponse(work, before, failure);
+    case "resumable":
+      return { ...failure, mayBeComplete: true };
+    case "partial":
+      return partialCreateResponse(work, before, failure);
+    case "partial_without_ignored":
+      return partialCreateResponse(work, before, withIgnoredAdvice(failure, listIgnored(work.request)));
+  }
+}
+
+const listIgnored = ({ planned }: ApplyRequest): ReadonlySet<string> =>
+  parseDriftPolicy(getFields(planned)!).ignore;
+
+/** Adds to the error of a failed create that no later apply will write the ignored settings. */
+function withIgnoredAdvice(failure: ApplyResponse, ignored: ReadonlySet<string>): ApplyResponse {
+  const advice = `The object was partly created, and later applies will not write its ignored settings (${[...ignored].join(", ")}). To write them, remove them from drift.ignore or ignore_changes for one apply.`;
+  const diagnostics = failure.diagnostics.map((one) =>
+    one.severity === "error" ? { ...one, detail: `${one.detail}\n\n${advice}` } : one,
+  );
+  return { ...failure, diagnostics };
+}
+
+/**
+ * Returns the response for an update that failed after changing the host. It sets a flag in the private state so that
+ * the next apply notifies handlers, even if the host is up to date by then.
+ */
+function partialUpdateResponse(
+  { kind, request, desired }: StepApplyContext,
+  before: InitialHostState | undefined,
+  failure: ApplyResponse,
+): ApplyResponse {
+  const stored = decodePrivate(kind.schema, request.plannedPrivate);
+  const data = before
+    ? recordAttemptedMembers(kind, { prior: request.prior, desired }, before.found, stored)
+    : stored;
+  const planned = decodePlanned(request.plannedPrivate);
+  return { ...failure, private: encodePlanned(kind.schema, { ...data, unsettled: true }, planned) };
+}
+
+/**
+ * Returns the response for a create that failed after changing the host. The resource is recorded in the state so that
+ * it can be destroyed later.
+ */
+function partialCreateResponse(
+  work: StepApplyContext,
+  before: InitialHostState | undefined,
+  { diagnostics }: ApplyResponse,
+): ApplyResponse {
+  const { kind, request } = work;
+  const data = withDirectories(work, request.planned, before, buildPrivateData(work, before));
+  const entries = [...getFields(request.planned)!].map(([name, value]) => [
+    name,
+    isWhollyKnown(value) || name === "revision" ? value : nullValue(value.type),
+  ]);
+  const object = objectValue(Object.fromEntries(entries));
+  return {
+    state: assignRevision(object, generateRevision),
+    private: encodePrivate(kind.schema, data),
+    diagnostics,
+  };
+}
+
+/**
+ * Checks whether a failed create has left a file, package or other object on the host. Returns true if the host cannot
+ * be queried. A tree exists as soon as the step has created its directory, even if the upload wrote no file.
+ */
+async function mayExistOnHost(work: StepApplyContext, { holderMade }: PrivateData): Promise<boolean> {
+  const { kind, desired } = work;
+  const hasCreatedPath = kind.occupies.reach === "paths" && holderMade === true;
+  try {
+    return countsAsExisting(kind, await readAfterApply(work, desired), desired, hasCreatedPath);
+  } catch {
+    return true;
+  }
+}
