@@ -17,7 +17,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
-import { readNeed } from "../plan/plan-check.ts";
+import { readNeed } from "../plan/check-against-host.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { noLocalFiles } from "../read/local-files.ts";

@@ -1,0 +1,299 @@
+/**
+ * @module Reads the object of a changing step, and derives four results: its problems, whether it has anything to do,
+ * the details that the plan shows, and the computed attributes that can be predicted.
+ */
+
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { getFacts } from "../../resources/framework/fact-query.ts";
+import { toObjectRequest, toPlanRequest, withoutUndefined } from "../../resources/framework/hook-requests.ts";
+import type { LocalFiles, Requirement } from "../../resources/framework/kind.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
+import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
+import { type RequirementFacts, requirementsQuery } from "../../resources/framework/requirements/facts.ts";
+import {
+  ensureUnsafePathReported,
+  selectPlanDiagnostics,
+} from "../../resources/framework/setting-diagnostics.ts";
+import { buildApplyOperations, checkStep } from "../../resources/framework/step-lifecycle.ts";
+import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
+import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
+import type { Forecast } from "../../revision/forecast.ts";
+import { upToDate } from "../../revision/forecast.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { toSettingChanges } from "../../revision/setting-change.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { pinnedAttributes } from "../../values/schema/attribute-flags.ts";
+import { isObservable } from "../../values/schema/schema.ts";
+import { isNull, Unknown, type Value } from "../../values/value.ts";
+import {
+  findIgnoredOnAdoption,
+  preserveIgnoredSettings,
+  withHostValues,
+} from "../adoption/ignored-settings.ts";
+import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
+import { getReleasedParts } from "../claims/shared-parts.ts";
+import {
+  deferError,
+  deferErrorsIfUsed,
+  deferTrustRequirements,
+  deferUnmetRequirement,
+  forecastOperations,
+  listExpectedErrors,
+} from "../forecast/forecast-apply.ts";
+import { forecastInvolvedPackages } from "../forecast/software-footprint.ts";
+import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
+import { getEditHistory, hasCompleteEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { withholdContents } from "../read/untrusted-reads.ts";
+import { decodePlanned, privateDataForCreate } from "../stored/planned-private-data.ts";
+import { decodePrivate } from "../stored/private-data.ts";
+import { plainObject, withPlain } from "../terraform-value-conversion.ts";
+import { describeExistingObject } from "./existing-object.ts";
+import { getRunContext, getSideEffects, type PlanCheckResult } from "./plan-check-result.ts";
+
+/** The planned change of an instance, together with the inputs from which it was decided. */
+export interface PlanCheckInput extends PlannedValuesAndAction {
+  /** The resource's configuration, as passed in the plan request. */
+  readonly config: Value;
+  readonly local: LocalFiles;
+  readonly prior: Value;
+  readonly priorPrivate: Uint8Array;
+  /** See `PlanRequest.followsOtherHosts`. */
+  readonly followsOtherHosts?: boolean;
+  /** See `PlanRequest.checksGuards`. */
+  readonly checksGuards?: boolean;
+}
+
+/** A step whose object is read for the plan checks. */
+interface CheckedStep extends PlanCheckInput {
+  readonly context: ProviderContext;
+  readonly kind: AnyStepImplementation;
+  readonly session: Session;
+  /** The planned settings, including the write-only and advisory ones. */
+  readonly object: PlainObject;
+  /** The key of the instance in `PlannedChanges`. */
+  readonly instance: string;
+  readonly needs: readonly Requirement[];
+  /** Whether the change starts to manage an object, which may already exist. */
+  readonly isNew: boolean;
+}
+
+/** A step together with the results of its reads. */
+type InspectedStep = Awaited<ReturnType<typeof inspectStep>>;
+
+/** The operations that an apply would perform on the host as it is now, or undefined if they cannot be determined. */
+type ExpectedOperations = readonly Operation[] | undefined;
+
+/**
+ * Checks the create, update or replacement of a step against its host.
+ * @throws HostError if the host cannot be queried
+ */
+export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckResult> {
+  const step = await inspectStep(checked);
+  const { context, kind, object, found } = step;
+  const operations = isObservable(kind.schema)
+    ? await forecastOperations(context, kind, step.change, found)
+    : undefined;
+  const details = describeChange(step);
+  return {
+    ...findProblems(step, operations),
+    ...details,
+    forecast: await getForecast(step, operations, details.besides?.pendingPaths),
+    ...predictAttributes(step),
+    involvedPackages: forecastInvolvedPackages(kind, object, found),
+    ...(found.state === "present" && { facts: found.facts }),
+    ...(found.realNames && { realNames: found.realNames }),
+  };
+}
+
+/** Reads the host in one round trip. Steps that are planned concurrently have recorded their changes when it ends. */
+async function inspectStep(step: CheckedStep) {
+  const { context, kind, session, object, isNew, planned, decision, config, prior, priorPrivate } = step;
+  const [found, machineWarning, ...needed] = await Promise.all([
+    context.facts.read(session, kind, object, isNew ? "plan_create" : "plan_check"),
+    context.machines.register(session),
+    ...step.needs.map((need) => readNeed(context, session, need)),
+  ]);
+  const host = getHostIdentity(session);
+  const created = isNew && privateDataForCreate(kind.schema, priorPrivate, String(object.id), undefined);
+  const isResumed = created !== false && decodePlanned(created).begun === true;
+  return {
+    ...step,
+    found,
+    machineWarning,
+    /** The facts for each of `needs`. */
+    needed,
+    /** Whether an interrupted run began to create the object, so that it is not adopted. */
+    isResumed,
+    /** The change as the apply will receive it. */
+    change: { planned, decision, config, prior, priorPrivate: isResumed ? created : priorPrivate },
+    stored: isNull(prior)
+      ? undefined
+      : withExplicitSettingsOnly(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate)),
+    changes: isNew ? [] : toSettingChanges(decision.edits, kind.schema),
+    removals: getPlannedRemovals(context, host, kind),
+    hasOthers: step.followsOtherHosts === true || context.plannedChanges.hasOthers(host, step.instance),
+    run: getRunContext(context, session),
+  };
+}
+
+/**
+ * Returns the problems in two forms. The diagnostics allow for other changes that may resolve a problem first. The
+ * deferred errors assume that none does, and the review of the whole plan decides which of them remain.
+ */
+function findProblems(
+  step: InspectedStep,
+  operations: ExpectedOperations,
+): Pick<PlanCheckResult, "diagnostics" | "deferredErrors"> {
+  const { kind, session, object, found, needs, needed, hasOthers, run } = step;
+  const own = runKindCheck(step, hasOthers);
+  const problems = [
+    ...(step.machineWarning ? [step.machineWarning] : []),
+    ...own,
+    ...needs.flatMap((need, i) => reportUnmetRequirement(need, needed[i]!, found, hasOthers, run.provided)),
+  ].map((one) => withPermissionAdvice(session.login, one));
+  const diagnostics = selectPlanDiagnostics(
+    ensureUnsafePathReported(problems, String(object.id), found),
+    hasOthers,
+  );
+  // No failure is certain if the step may be skipped.
+  if (object.when instanceof Unknown) return { diagnostics };
+  // A kind that only manages paths reports the same problems whether or not other steps change the host.
+  const alone = hasOthers && kind.occupies.reach !== "paths" ? runKindCheck(step, false) : own;
+  const unmet = needs.flatMap((need, i) => deferUnmetRequirement(need, needed[i]!, found, run.provided));
+  const expected = listExpectedErrors(alone, unmet.length > 0 ? [] : operations).map((error) =>
+    deferError(
+      withPermissionAdvice(session.login, error),
+      found,
+      session,
+      kind.occupies.claims?.({ ...toObjectRequest(kind, object), realNames: found.realNames }) ?? [],
+    ),
+  );
+  return {
+    diagnostics,
+    deferredErrors: [
+      ...expected,
+      ...unmet,
+      ...deferTrustRequirements(operations ?? [], session),
+      ...deferErrorsIfUsed(kind, object, found),
+    ],
+  };
+}
+
+function runKindCheck(
+  { kind, object, found, stored, priorPrivate, changes, removals, run }: InspectedStep,
+  hasOtherChanges: boolean,
+): readonly Diagnostic[] {
+  const prior = stored && {
+    prior: stored,
+    createdPriorContainer: decodePrivate(kind.schema, priorPrivate).holderMade === true,
+  };
+  const context = { ...prior, changes, removals, hasOtherChanges, ...run };
+  return withholdContents(kind, checkStep(kind, { object, found, context }));
+}
+
+/** Returns the circumstances in which the change has nothing to do, if there are any. */
+async function getForecast(
+  step: InspectedStep,
+  operations: ExpectedOperations,
+  paths: readonly string[] | undefined,
+): Promise<Forecast | undefined> {
+  // An empty list of pending paths is the stronger forecast, because it also holds after earlier changes.
+  if (paths?.length !== 0 && operations?.length === 0 && !(await lacksLaterEdits(step))) return upToDate;
+  if (paths !== undefined) return { outcome: "up_to_date_without", paths };
+  return operations?.length && (await onlyReleasesParts(step))
+    ? { outcome: "up_to_date_if_shared" }
+    : undefined;
+}
+
+/** The step that delivers a file also applies the later edits, which are not among its own operations. */
+const lacksLaterEdits = async ({ context, kind, session, prior, planned, priorPrivate }: InspectedStep) =>
+  hasLaterEdits(prior, planned) &&
+  !(await hasCompleteEdits(context, session, getEditHistory(context, kind, prior, planned, priorPrivate)));
+
+/** Checks whether all operations of an update remove parts that the step no longer declares. */
+async function onlyReleasesParts({
+  context,
+  kind,
+  change,
+  isNew,
+  stored,
+  object,
+  found,
+}: InspectedStep): Promise<boolean> {
+  if (change.decision.action !== "update" || isNew || stored === undefined) return false;
+  const shared = getReleasedParts(kind, [stored, object], found.realNames);
+  if (!shared?.isWhole && !shared?.keys.length) return false;
+  return (await forecastOperations(context, kind, { ...change, shared }, found))?.length === 0;
+}
+
+/** Returns the details that the plan shows: the object to adopt, the side effects and the diffs. */
+function describeChange(step: InspectedStep): Partial<PlanCheckResult> {
+  const { kind, config, planned, object, found, isNew, isResumed, removals } = step;
+  const existing = isNew ? describeExistingObject(kind, config, object, found, planned, isResumed) : {};
+  if (found.state !== "present") return existing;
+  const { facts } = found;
+  // An adopted object keeps the values of its ignored settings (rule D2), so they must not appear as changes.
+  const ignored =
+    isNew && !isResumed ? findIgnoredOnAdoption(kind, planned, object, found) : new Set<string>();
+  const effective = isWhollyKnown(config) ? withHostValues(kind, object, found, ignored) : object;
+  const getOperations = (known: PlainObject) =>
+    buildApplyOperations(kind, {
+      object: preserveIgnoredSettings(kind, known, facts, ignored),
+      found,
+      prior: isNew ? undefined : step.stored,
+      removals,
+    });
+  return {
+    ...getSideEffects(kind, found, effective, removals, step.changes),
+    contents: ignored.has("sha256")
+      ? undefined
+      : kind.plan?.contents?.({ ...toPlanRequest(kind, object), facts, localFiles: step.local }),
+    fileDiffs: kind.plan?.editedFiles && diffStepFiles(kind, { facts, object, getOperations }),
+    ...existing,
+  };
+}
+
+/**
+ * Fills in the unknown attributes of a new object, or of one that lacks a pinned value, from the host's current state.
+ * Attributes marked `volatile` stay "known after apply".
+ */
+function predictAttributes(step: InspectedStep): Pick<PlanCheckResult, "planned"> {
+  const { context, kind, session, instance, object, planned, found, run } = step;
+  if (kind.plan?.predict === undefined) return {};
+  const isEnabledNow = wasSkipped(getFields(step.prior)) && !(object.when instanceof Unknown);
+  const isCreated = step.isNew && (step.decision.action === "create" || isEnabledNow);
+  if (!isCreated && !pinnedAttributes(kind.schema).some((name) => object[name] instanceof Unknown)) return {};
+  // The final plan must repeat the first prediction, even if the host has changed since (rule A2).
+  const predicted = context.plannedChanges.predicted(
+    getHostIdentity(session),
+    isCreated ? instance : `${instance} ${JSON.stringify(step.stored?.revision)}`,
+    withoutUndefined(
+      kind.plan.predict({ ...toPlanRequest(kind, object), facts: getFacts(found), provided: run.provided }),
+    ),
+  );
+  const open = plainObject(planned);
+  const known = Object.entries(predicted).filter(
+    ([name]) => open[name] instanceof Unknown && !kind.schema.attributes[name]?.volatile,
+  );
+  return { planned: withPlain(kind.schema, planned, { ...open, ...Object.fromEntries(known) }) };
+}
+
+/** Reads whether the host has a user, a group or the disk space that a step needs. */
+export const readNeed = (
+  context: ProviderContext,
+  session: Session,
+  need: Requirement,
+): Promise<ReadResult<RequirementFacts>> =>
+  context.facts.read(
+    session,
+    { type: "needs", read: { query: requirementsQuery } },
+    need.type === "space" ? { type: need.type, name: need.path } : { type: need.type, name: need.name },
+    "plan_check",
+  );
