@@ -112,6 +112,7 @@ export function findInvalidatedAspect(
   context: ProviderContext,
   kind: Kind,
   { decision: { action, isSuspended }, planned }: PlannedValuesAndAction,
+  config: Value,
 ): InvalidatedAspect | undefined {
   if (kind.role !== "step" || (action !== "none" && action !== "update")) return undefined;
   if (!context.plannedChanges.hasAltered() || !isEnabled(planned) || changesHost(planned)) return undefined;

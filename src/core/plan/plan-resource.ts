@@ -52,7 +52,7 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
       : await inspectLocalFiles(kind, request.config, () => startLogin(context, request));
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);
-    const aspect = findInvalidatedAspect(context, kind, own);
+    const aspect = findInvalidatedAspect(context, kind, own, request.config);
     const decided = aspect
       ? withReason(await decideChange(context, kind, { ...request, unsettled: true }, data, local), {
           kind: "invalidated",
@@ -116,7 +116,8 @@ function planUnchanged(context: ProviderContext, kind: Kind, request: PlanReques
   const outcome = haveSameField("ssh", config, prior)
     ? decideAtOnce(context, kind, request, data)
     : undefined;
-  if (outcome?.decision.action !== "none" || findInvalidatedAspect(context, kind, outcome)) return undefined;
+  if (outcome?.decision.action !== "none" || findInvalidatedAspect(context, kind, outcome, config))
+    return undefined;
   const { planned, decision, diagnostics } = outcome;
   recordPlanned(context, kind, request, planned, data);
   recordInvalidations(context, kind, [prior, planned], undefined);
