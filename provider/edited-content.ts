@@ -5,16 +5,19 @@
 import type { Provider } from "../src/core/index.ts";
 import { isContentPlaceholder } from "../src/revision/content-placeholder.ts";
 import { getFields } from "../src/revision/proposed-new-state.ts";
-import { isNull, objectValue } from "../src/values/value.ts";
+import { listContentHashes } from "../src/values/schema/attribute-flags.ts";
+import { objectValue } from "../src/values/value.ts";
 
-/** Wraps a provider so that a refresh reports a change to an edited file only in its `sha256`, which is concealed. */
+/** Wraps a provider so that a refresh reports a change to an edited file only in its hash, which is concealed. */
 export const withoutEditedFileSizes = (provider: Provider): Provider => ({
   ...provider,
   async readResource(request) {
     const response = await provider.readResource(request);
     const [stored, read] = [getFields(request.current), getFields(response.state)];
-    if (request.type !== "conn3x_file" || stored === undefined || read === undefined) return response;
-    if (isNull(read.get("later_edits")!) || isNull(read.get("sha256")!)) return response;
+    if (stored === undefined || read === undefined) return response;
+    const isSet = (name: string) => (read.get(name)?.data ?? null) !== null;
+    if (!isSet("later_edits") || !listContentHashes(provider.schema.resources.get(request.type)!).some(isSet))
+      return response;
     const fields = [...read].map(
       ([name, value]) => [name, isContentPlaceholder(value) ? stored.get(name)! : value] as const,
     );

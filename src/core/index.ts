@@ -68,7 +68,7 @@ export { withProvisionalId } from "./objects/object-identity.ts";
 
 // Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete
 // data.
-export { getAdoptionRole, recordedResults } from "./adoption/adoption-role.ts";
+export { getAdoptionRole, runsOnce } from "./adoption/adoption-role.ts";
 export { hasUndeclaredSecrets, isUndeclaredSecret } from "./hosts/undeclared-secrets.ts";
 export { plansAdoption } from "./objects/verify-adopted-object.ts";
 export { configuredWithId } from "./objects/object-claims.ts";
@@ -104,3 +104,9 @@ export {
   ephemeralResourceSchemas,
 } from "./ephemeral/ephemeral-resource-provider.ts";
 export { isLiveReadType } from "./live-reads/is-live-read-type.ts";
+export { leavesHostUnchanged } from "./guards/kind-safeguards.ts";
+export {
+  isFileContent,
+  listWrittenFiles,
+  secretContentFlag,
+} from "../resources/framework/text/file-content.ts";

@@ -1,6 +1,6 @@
 /** @module Describes the planned action for an instance and its reasons in one line. */
 
-import { recordedResults } from "../../core/index.ts";
+import { runsOnce } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../engine/index.ts";
 import { classifyEffect } from "../../engine/json/index.ts";
@@ -61,7 +61,7 @@ export function describeChange(change: PlannedChange, names: ChangeReasonLookups
 
 /** Returns the clause for a command or reboot that an earlier apply has started, or an empty string. */
 export const describeEarlierRun = ({ type, decision }: PlannedChange): string =>
-  recordedResults.has(type) && decision.reasons.some(({ kind }) => kind === "last_apply_failed")
+  runsOnce(type) && decision.reasons.some(({ kind }) => kind === "last_apply_failed")
     ? "; it may already have run"
     : "";
 

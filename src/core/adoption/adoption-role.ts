@@ -3,8 +3,9 @@ import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import type { PlainObject } from "../../values/plain-data.ts";
+import { getRecordedResults, listRunConditions } from "../../values/schema/attribute-flags.ts";
 import type { Value } from "../../values/value.ts";
+import { leavesHostUnchanged, provesConfiguration } from "../guards/kind-safeguards.ts";
 
 /**
  * - `read`: the step never changes its host.
@@ -15,30 +16,23 @@ import type { Value } from "../../values/value.ts";
  */
 type AdoptionRole = "read" | "once" | "guarded" | "evidence" | "object";
 
-const toTypes = (kinds: string): ReadonlySet<string> =>
-  new Set(kinds.split(/\s+/).map((kind) => `conn3x_${kind}`));
-
-const readingTypes = toTypes("assert custom_facts facts wait_for");
-
-const evidenceTypes = toTypes(`archive block certificate container cron download fragments git http_request
-  mysql_database postgresql_database python_environment release_directory repository systemd_unit timer tree`);
-
-const fileContentSettings = ["content", "content_base64", "source", "secret_intact"];
-
-/** The attributes of the steps with the role `once` that only a run can produce, and the values that are recorded. */
-export const recordedResults: ReadonlyMap<string, PlainObject> = new Map<string, PlainObject>([
-  ["conn3x_command", { stdout: null, stderr: null, exit_code: null, ran: true }],
-  ["conn3x_reboot", { boot_id: null }],
-]);
+/** Checks whether the steps of a resource type run once, so that `-adopt` can record them without running them. */
+export function runsOnce(type: string): boolean {
+  const kind = kinds.get(type);
+  return kind?.role === "step" && Object.keys(getRecordedResults(kind.schema)).length > 0;
+}
 
 /** Returns the role of a step, given its planned object. */
 export function getAdoptionRole(type: string, planned: Value): AdoptionRole {
-  if (readingTypes.has(type) || isLiveRead(kinds.get(type))) return "read";
-  const read = (name: string) => getFields(planned)?.get(name)?.data ?? null;
-  if (recordedResults.has(type)) return (read("creates") ?? read("unless")) === null ? "once" : "guarded";
-  const isSpecific =
-    type === "conn3x_file" ? fileContentSettings.some((name) => read(name)) : evidenceTypes.has(type);
+  const kind = kinds.get(type);
+  if (kind?.role !== "step") return "object";
+  if (leavesHostUnchanged(type) || isLiveRead(kinds.get(type))) return "read";
+  const fields = getFields(planned) ?? new Map<string, Value>();
+  const read = (name: string) => fields.get(name)?.data ?? null;
+  const showsCompletion = (name: string) =>
+    kind.schema.attributes[name]!.runCondition === "done" && read(name) !== null;
+  if (runsOnce(type)) return listRunConditions(kind.schema).some(showsCompletion) ? "guarded" : "once";
   // An object with ignored settings is up to date even if it only has the content that a package has installed.
-  const isCompared = parseDriftPolicy(getFields(planned) ?? new Map()).ignore.size === 0;
-  return isSpecific && isCompared && read("state") !== "absent" ? "evidence" : "object";
+  const isCompared = parseDriftPolicy(fields).ignore.size === 0;
+  return isCompared && provesConfiguration(type, read) ? "evidence" : "object";
 }

@@ -1,6 +1,7 @@
 /** @module Keeps the externally managed settings of an object that already exists on the host (rules D2 and D3). */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
+import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -22,7 +23,7 @@ export function findIgnoredOnAdoption(
   const adopts =
     parseDriftPolicy(fields).ignore.size > 0 &&
     "on_remove" in kind.schema.attributes &&
-    desired.state !== "absent" &&
+    !isDeclaredAbsent(desired) &&
     found.state === "present" &&
     belongsToInstance(kind, found.facts, desired) &&
     (kind.read.isPresent?.({ facts: found.facts }) ?? true);

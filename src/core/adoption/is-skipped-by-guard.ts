@@ -1,13 +1,12 @@
-/** @module Evaluates the guards of a new command during a plan with `-adopt`. Other plans leave that to the apply. */
+/** @module Evaluates the run conditions of a new command during a plan with `-adopt`. Other plans leave that to the apply. */
 import type { Session } from "../../host/ssh/index.ts";
-import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { getRecordedResults, listRunConditions } from "../../values/schema/attribute-flags.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
 
 /**
- * Checks whether `creates`, `unless` or `only_if` would skip a command on the host as it is now. Returns false for any
- * other kind.
+ * Checks whether a run condition, such as `creates`, would skip a new step on the host as it is now.
  *
  * @throws HostError if the host cannot be read
  */
@@ -17,13 +16,14 @@ export async function isSkippedByGuard(
   kind: AnyStepImplementation,
   object: PlainObject,
 ): Promise<boolean> {
-  if (kind.name !== "command" || (object.creates ?? object.unless ?? object.only_if) === null) return false;
+  if (listRunConditions(kind.schema).every((name) => object[name] === null)) return false;
   const found = await facts.read(session, kind, object, "refresh");
+  const beforeFirstRun = Object.entries(getRecordedResults(kind.schema)).map(([name, value]) => [
+    name,
+    value === true ? false : null,
+  ]);
   return (
     found.state === "present" &&
-    kind.read.exists!({
-      ...toReadRequest(kind, { ...object, ran: false }, found.facts),
-      wasCreated: undefined,
-    })
+    belongsToInstance(kind, found.facts, { ...object, ...Object.fromEntries(beforeFirstRun) })
   );
 }

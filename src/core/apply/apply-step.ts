@@ -8,6 +8,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
+import { hidesValidationOutput } from "../../resources/framework/text/file-content.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
@@ -102,7 +103,7 @@ export function createStepApply(
       hasUndeclaredSecrets(kind.schema, request) ||
       setsWriteOnly(kind, request.config) ||
       hasSecretForm(kind, request.prior) ||
-      getFields(request.planned)?.get("hide_validation_output")?.data === true,
+      hidesValidationOutput(request.planned),
     instance: getCommandOwner(context, request),
     logChange(changed: Session) {
       logChange(changed);

@@ -6,14 +6,15 @@ import type { FileWrites, ReadResult } from "../../resources/framework/fact-quer
 import { withDefaults, withoutUndefined } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
+import { metadataSettingNames } from "../../resources/framework/paths/settings.ts";
 import { buildApplyOperations, observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
 import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
-import { recordedResults } from "../adoption/adoption-role.ts";
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
 import { isCreatedDirectory } from "../claims/created-directories.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
@@ -130,7 +131,7 @@ const recordedResult = ({ kind }: StepApplyContext, found: ReadResult<unknown>):
   facts: found.state === "present" ? found.facts : undefined,
   observed: {},
   exact: new Map(),
-  outcome: { attributes: recordedResults.get(kind.type)!, changed: true },
+  outcome: { attributes: getRecordedResults(kind.schema), changed: true },
   idle: true,
   wasUpToDate: true,
 });
@@ -325,7 +326,7 @@ function withCurrentMetadata(work: StepApplyContext, facts: unknown): StepApplyC
   const { kind, desired, request } = work;
   if (isCreate(request) || kind.occupies.reach !== "paths") return work;
   const [config, prior] = [getFields(request.config), plainObject(request.prior)];
-  const copied = ["mode", "owner", "group"].filter(
+  const copied = metadataSettingNames.filter(
     (name) =>
       kind.schema.attributes[name]?.observed &&
       config?.get(name)?.data === null &&

@@ -6,6 +6,7 @@ import { script } from "../../host/shell/script.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import { keptResponse, type Operation, type ScriptOperation } from "../../resources/framework/operation.ts";
+import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -81,7 +82,7 @@ async function removeObject(
   const restored = await restoreCredentials(context, kind, instance, "delete");
   const prior = plainObject(restored.object);
   if (restored.isIncomplete)
-    return restored.missing.length === 0 || prior.state === "absent"
+    return restored.missing.length === 0 || isDeclaredAbsent(prior)
       ? deletedResponse(request)
       : failureResponse(request, undeletableError(kind, restored));
   // The step that delivers the file has already restored it. Removing the edit again could delete delivered content.

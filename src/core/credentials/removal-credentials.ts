@@ -2,6 +2,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
+import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
@@ -36,7 +37,7 @@ export async function withRemovalCredentials(
   // The deletion that is part of a replacement is a separate request without a configuration.
   const instance = { prior, private: priorPrivate, ...(isSkipped && { config }) };
   const restored = await restoreCredentials(context, kind, instance, "delete");
-  const isRequired = restored.missing.length > 0 && getFields(prior)!.get("state")?.data !== "absent";
+  const isRequired = restored.missing.length > 0 && !isDeclaredAbsent(plainObject(prior));
   return {
     request: { ...request, prior: restored.object, ...(restored.isIncomplete && { forgets: true }) },
     errors: isRequired ? [undeletableError(kind, restored)] : [],

@@ -1,6 +1,7 @@
 /**
- * @module States how guards treat particular built-in kinds. The lists are not properties of the kinds, because a plug-in
- * must not be able to switch the guards off or to run its scripts during a plan.
+ * @module States how the safeguards treat particular built-in kinds. The lists are not properties of the kinds, because
+ * a plug-in must not be able to switch the guards off, to run its scripts during a plan, or to make `-adopt` skip the
+ * commands of other steps.
  */
 import type { Session } from "../../host/ssh/index.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -10,6 +11,12 @@ import type { AnyStepImplementation } from "../read/step-facts.ts";
 function isOneOf(names: string): (kind: AnyStepImplementation) => boolean {
   const set = new Set(names.split(" "));
   return ({ name, program }) => program === undefined && set.has(name);
+}
+
+/** Like {@link isOneOf}, for the name of a resource type. */
+function isTypeOf(names: string): (type: string) => boolean {
+  const set = new Set(names.split(/\s+/).map((name) => `conn3x_${name}`));
+  return (type) => set.has(type);
 }
 
 const isAuthorizedKey = isOneOf("authorized_key");
@@ -50,3 +57,37 @@ export function mayChangeOwnLogin(
   const users = isUser(kind) || isAuthorizedKey(kind) ? [object.name, object.user] : [];
   return users.some((user) => typeof user === "string" && access.actsAs(user));
 }
+
+/** Checks whether a resource type only checks its host or waits for it, although it is not a live read. */
+export const leavesHostUnchanged = isTypeOf("assert custom_facts facts wait_for wait_for_action");
+
+const hasSpecificObject =
+  isTypeOf(`archive block certificate container cron download fragments git http_request
+  mysql_database postgresql_database python_environment release_directory repository systemd_unit timer tree`);
+
+/** Checks whether a host on which a step is up to date must have been configured, which lets `-adopt` skip its commands. */
+export function provesConfiguration(type: string, read: (setting: string) => unknown): boolean {
+  if (read("state") === "absent") return false;
+  return type === "conn3x_file"
+    ? ["content", "content_base64", "source", "secret_intact"].some(read)
+    : hasSpecificObject(type);
+}
+
+/**
+ * Checks whether the follow-up query of a resource type is unsafe for an untrusted configuration. `git ls-remote` would
+ * use the host's credentials, and `sshd`, `ssh` and `visudo` could leak included files in their error messages.
+ */
+export const interpretsSettings = isTypeOf("git sshd ssh_config_option sudoers");
+
+/** Checks whether a step has scripts that run during a refresh and an apply, but not while a change is being planned. */
+export const hasConditionScript = (type: string, { unless, only_if }: PlainObject): boolean =>
+  type === "conn3x_command" && (typeof unless === "string" || typeof only_if === "string");
+
+/**
+ * Returns the name of the setting with which a step could log in to a database on another machine. libpq accepts a list
+ * of hosts, so a socket path with a comma counts as remote.
+ */
+export const findRemoteServerSetting = ({ login_host: host }: PlainObject): string | undefined =>
+  typeof host === "string" && !/^(?:localhost|127\.0\.0\.1|::1|\/[^,]*)$/.test(host)
+    ? "login_host"
+    : undefined;

@@ -27,7 +27,7 @@ import { toSettingChanges } from "../../revision/setting-change.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { pinnedAttributes } from "../../values/schema/attribute-flags.ts";
+import { listContentHashes, pinnedAttributes } from "../../values/schema/attribute-flags.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { isNull, Unknown, type Value } from "../../values/value.ts";
 import {
@@ -252,7 +252,7 @@ function describeChange(step: InspectedStep): Partial<PlanCheckResult> {
     });
   return {
     ...getSideEffects(kind, found, effective, removals, step.changes),
-    contents: ignored.has("sha256")
+    contents: listContentHashes(kind.schema).some((name) => ignored.has(name))
       ? undefined
       : kind.plan?.contents?.({ ...toPlanRequest(kind, object), facts, localFiles: step.local }),
     fileDiffs: kind.plan?.editedFiles && diffStepFiles(kind, { facts, object, getOperations }),

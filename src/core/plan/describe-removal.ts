@@ -1,6 +1,7 @@
 /** @module States in the plan which content a removal keeps on the host or loses (G3 and G4). */
 import type { Session } from "../../host/ssh/index.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
+import { wholeTextAttributes } from "../../resources/framework/text/file-content.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -8,9 +9,6 @@ import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-
-/** The attributes that hold or verify the whole text of a file that a kind writes, such as a systemd unit. */
-const textAttributes = ["content", "rendered", "assembled"];
 
 /**
  * Returns the plan lines for the content that a removal keeps or loses. If a kind neither describes its removal nor shows
@@ -41,4 +39,4 @@ export async function describeRemoval(
 
 /** Checks whether the refresh has found drift in the text of a file that the kind deletes without showing a diff. */
 const losesModifiedText = (kind: AnyStepImplementation, { applied }: PrivateData): boolean =>
-  kind.plan?.editedFiles === undefined && textAttributes.some((name) => applied.has(name));
+  kind.plan?.editedFiles === undefined && wholeTextAttributes.some((name) => applied.has(name));

@@ -11,6 +11,7 @@ import type { Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
+import { listRunConditions } from "../../values/schema/attribute-flags.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getAdoptionRole } from "../adoption/adoption-role.ts";
 import { recordPlannedProvenance } from "../claims/provenance.ts";
@@ -37,7 +38,7 @@ import { checkRemoval } from "./removal-check.ts";
 /** Plans the change of one instance. Failures are returned as diagnostics in the response. */
 export async function planResource(context: ProviderContext, given: PlanRequest): Promise<PlanResponse> {
   const kind = context.kinds.get(given.type)!;
-  const isRepeated = runsOnLiveCondition(given);
+  const isRepeated = runsOnLiveCondition(kind, given);
   const request = isRepeated ? { ...given, unsettled: true } : given;
   try {
     if (isLiveRead(kind) && !isNull(request.config)) {
@@ -172,12 +173,16 @@ function recordChangedPaths(
 }
 
 /** Checks whether a command that has already run must run again if its live condition is true (rule L3). */
-function runsOnLiveCondition({ type, config, prior }: PlanRequest): boolean {
-  if (type !== "conn3x_command" || isNull(config) || isNull(prior)) return false;
+function runsOnLiveCondition({ schema }: Kind, { config, prior }: PlanRequest): boolean {
+  const conditions = listRunConditions(schema);
+  if (conditions.length === 0 || isNull(config) || isNull(prior)) return false;
   const fields = getFields(config)!;
-  const hasGuard = ["creates", "unless", "only_if"].some((name) => !isNull(fields.get(name)!));
+  const hasCondition = conditions.some((name) => !isNull(fields.get(name)!));
   return (
-    hasLiveCondition(fields) && !hasGuard && !isSkippedByCondition(fields) && !wasSkipped(getFields(prior))
+    hasLiveCondition(fields) &&
+    !hasCondition &&
+    !isSkippedByCondition(fields) &&
+    !wasSkipped(getFields(prior))
   );
 }
 

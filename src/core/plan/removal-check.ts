@@ -8,6 +8,7 @@ import { HostError, type Session } from "../../host/ssh/index.ts";
 import { mergeValues, toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
+import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { buildDeleteOperations, checkStep, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
 import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
@@ -60,7 +61,7 @@ export async function checkRemoval(
   if (keeps === "no_object") return emptyCheckResult;
   if (keeps !== undefined && !editsDeliveredFile(context, kind, prior, "restoring")) return emptyCheckResult;
   // Removing a step that keeps an object absent does not bring the object back.
-  const unread = { ...emptyCheckResult, needsNoOperation: stored.state === "absent" && !kind.program };
+  const unread = { ...emptyCheckResult, needsNoOperation: isDeclaredAbsent(stored) && !kind.program };
   try {
     const session = getSession(context, login ?? getSshBlock(prior));
     if (context.machines.hasFailed(session)) return unread;

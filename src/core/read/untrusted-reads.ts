@@ -8,15 +8,14 @@ import { type Diagnostic, errorDiagnostic, withoutFailureCause } from "../../dia
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { ReadableResourceType, SideEffects } from "../../resources/framework/kind.ts";
-import type { Plain, PlainObject } from "../../values/plain-data.ts";
+import type { Plain } from "../../values/plain-data.ts";
+import {
+  findRemoteServerSetting,
+  hasConditionScript,
+  interpretsSettings,
+} from "../guards/kind-safeguards.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { FactReader } from "./fact-reader.ts";
-
-/**
- * The resource types whose plan-time validation is unsafe for an untrusted configuration. `git ls-remote` would use the
- * host's credentials, and `sshd`, `ssh` and `visudo` could leak included files in their error messages.
- */
-const interpretingKinds = ["conn3x_git", "conn3x_sshd", "conn3x_ssh_config_option", "conn3x_sudoers"];
 
 /**
  * Creates the error for an operation that `-untrusted` forbids.
@@ -38,20 +37,19 @@ export const untrustedFailure = (reason: string): InstanceFailure =>
 export const restrictReads = (reader: FactReader): FactReader => ({
   async read(session, kind, object, look) {
     if (look === "refresh")
-      return runsScript(kind) || hasGuardScript(kind, object)
+      return runsScript(kind) || hasConditionScript(kind.type, object)
         ? forbiddenRead
         : reader.read(session, kind, object, look);
     if (runsScript(kind))
       throw untrustedFailure(
         `Planning ${kind.type} would make the host run a script or send a request specified by the untrusted configuration`,
       );
-    if (isRemoteServer(object.login_host))
+    const remote = findRemoteServerSetting(object);
+    if (remote !== undefined)
       throw untrustedFailure(
-        "login_host would send the host's database credentials to a server specified by the untrusted configuration",
+        `${remote} would send the host's database credentials to a server specified by the untrusted configuration`,
       );
-    const allowed = interpretingKinds.includes(kind.type)
-      ? { ...kind, read: { query: kind.read.query } }
-      : kind;
+    const allowed = interpretsSettings(kind.type) ? { ...kind, read: { query: kind.read.query } } : kind;
     return reader.read(session, allowed, object, look);
   },
 });
@@ -90,17 +88,3 @@ const forbiddenRead: ReadResult<never> = {
  */
 const runsScript = <F, S extends Plain>({ read }: ReadableResourceType<F, S>): boolean =>
   read.query.ownChannel !== undefined;
-
-/**
- * Checks whether a command has an `unless` or `only_if` script. These scripts run during refresh and apply, but not
- * while a change is being planned.
- */
-const hasGuardScript = ({ type }: { readonly type: string }, { unless, only_if }: PlainObject): boolean =>
-  type === "conn3x_command" && (typeof unless === "string" || typeof only_if === "string");
-
-/**
- * Checks whether a database host setting could refer to another machine. libpq accepts a list of hosts, so a socket
- * path with a comma counts as remote.
- */
-const isRemoteServer = (host: Plain | undefined): boolean =>
-  typeof host === "string" && !/^(?:localhost|127\.0\.0\.1|::1|\/[^,]*)$/.test(host);

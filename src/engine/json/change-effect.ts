@@ -74,12 +74,12 @@ function classifyProcedureStep({ decision, type, after, condition }: PlannedChan
   if (isSkipped(after)) return "left_out";
   if (isIdle(decision)) return "none";
   if (!hasReadableObject(type)) return "runs";
-  const isNew = decision.found === undefined && condition !== "outdated" && !typesWithoutCreation.has(type);
+  const isNew = decision.found === undefined && condition !== "outdated" && hasOwnObject(type);
   return isNew ? "new" : "updated";
 }
 
-/** The types whose first apply changes existing objects on the host instead of creating one. */
-const typesWithoutCreation: ReadonlySet<string> = new Set(["conn3x_absent", "conn3x_package_upgrade"]);
+/** A kind without `on_remove` changes existing objects on the host instead of creating one. */
+const hasOwnObject = (type: string): boolean => kinds.get(type)?.schema.attributes.on_remove !== undefined;
 
 /**
  * Classifies a step that is deleted or disabled by `when`. Its object is either removed from the host, kept there, or

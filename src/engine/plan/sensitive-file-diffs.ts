@@ -3,7 +3,13 @@
  * because it plans one instance at a time and OpenTofu does not tell it which values are sensitive.
  */
 
-import { providerSchema, type RealNames } from "../../core/index.ts";
+import {
+  isFileContent,
+  listWrittenFiles,
+  providerSchema,
+  type RealNames,
+  secretContentFlag,
+} from "../../core/index.ts";
 import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isEntries } from "../../values/compact-entries.ts";
@@ -11,7 +17,6 @@ import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isElements, rebuild } from "../../values/nested-values.ts";
-import { fillPath } from "../../values/schema/attribute-flags.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import type { PlannedChange, SelectedStepAndHostCounts } from "../plan.ts";
 
@@ -81,9 +86,6 @@ function createPathResolver(realNames: readonly (RealNames | undefined)[]): Path
   return (path) => [path, ...(targets.get(path) ?? [])];
 }
 
-/** The attributes in which a step reports the content of its file, a part of that content or its hash. */
-const contentAttributes = new Set(["content", "content_base64", "sha256", "line", "value", "values"]);
-
 /** Checks whether a change includes content that the plan has read from the host, apart from its diffs. */
 export const quotesExistingContent = ({ decision }: Pick<DiffedChange, "decision">): boolean =>
   decision.existing !== undefined || decision.contents !== undefined;
@@ -107,7 +109,7 @@ function withholdExistingContent<C extends DiffedChange>(
     const withheld =
       existing &&
       rebuild(existing, (value, step) =>
-        "attribute" in step && contentAttributes.has(step.attribute) && value.data !== null
+        "attribute" in step && isFileContent(step.attribute) && value.data !== null
           ? withMark(nullValue(value.type), "sensitive")
           : value,
       );
@@ -117,7 +119,7 @@ function withholdExistingContent<C extends DiffedChange>(
 
 /** Checks whether a planned or stored object has write-only content. */
 const hasWriteOnlyContent = (object: Value): boolean =>
-  (getFields(object)?.get("secret_intact")?.data ?? null) !== null;
+  (getFields(object)?.get(secretContentFlag)?.data ?? null) !== null;
 
 /** Returns the sensitive values of a step. The flag `secret_intact` stands for write-only content. */
 function listSecrets({ before, after }: DiffedChange): readonly Value[] {
@@ -125,24 +127,14 @@ function listSecrets({ before, after }: DiffedChange): readonly Value[] {
   for (const object of [before, after])
     getFields(object)?.forEach((value, name) => {
       if (value.data === null) return;
-      if (name === "secret_intact" || (isContentAttribute(name) && containsAnyMark(value)))
+      if (name === secretContentFlag || (isContentAttribute(name) && containsAnyMark(value)))
         secrets.push(value);
     });
   return secrets;
 }
 
-/** Returns the files that a step may write: its `path`, and files such as `/etc/fstab` that its kind declares. */
-function listPaths(change: DiffedChange): readonly string[] {
-  const schema = providerSchema.resources.get(change.type);
-  return [change.before, change.after].flatMap((object) => {
-    const read = (name: string) => {
-      const data = getFields(object)?.get(name)?.data;
-      return typeof data === "string" ? data : null;
-    };
-    const derived = (schema?.paths ?? []).map((path) => fillPath(schema!, path, read)?.join(""));
-    return [read("path"), ...derived].flatMap((path) => (path ? [removeExtraSlashes(path)] : []));
-  });
-}
+const listPaths = ({ type, before, after }: DiffedChange): readonly string[] =>
+  [before, after].flatMap((object) => listWrittenFiles(providerSchema.resources.get(type), object));
 
 /** Shorter strings occur in unrelated lines too often. */
 const minSecretLength = 4;

@@ -1,6 +1,6 @@
 /** @module Adds to the plan of a procedure the conditions under which its steps act. */
 
-import { isLiveReadType } from "../../core/index.ts";
+import { isLiveReadType, leavesHostUnchanged } from "../../core/index.ts";
 import { isIdle, isUpToDate, markIdle, unmarkIdle } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
@@ -48,8 +48,6 @@ function getCondition(instance: PlannedInstance): ProcedureCondition {
   return isUpToDate(instance.decision) ? "outdated" : "always";
 }
 
-const isWait = ({ type }: PlannedInstance): boolean => /^conn3x_wait_for(_action)?$/.test(type.name);
-
 function findIdleInstances(
   instances: readonly PlannedInstance[],
   foreignSteps: readonly PlannedInstance[],
@@ -62,14 +60,16 @@ function findIdleInstances(
     if (subject.role === "handler" || getPhase(instance) === "before" || isSkipped(instance)) continue;
     const onlyReads = type.name === "conn3x_facts" || isLiveReadType(type.name);
     if (onlyReads || (isUpToDate(decision) && !changingHosts.has(subject.host))) idle.add(instance);
-    else if (!isWait(instance)) {
+    else if (!leavesHostUnchanged(type.name)) {
       changing.push(instance);
       changingHosts.add(subject.host);
     }
   }
-  const waits = instances.filter(isWait);
+  const checks = instances.filter(
+    (one) => leavesHostUnchanged(one.type.name) && !idle.has(one) && !isSkipped(one),
+  );
   const foreign = foreignSteps.filter((step) => !isIdle(step.decision) && !isSkipped(step));
-  const notifiers = indexByResource([...changing, ...waits, ...foreign]);
+  const notifiers = indexByResource([...changing, ...checks, ...foreign]);
   for (const handler of instances.filter(({ subject }) => subject.role === "handler")) {
     if (findReferencedInstances(handler, notifiers).length === 0) idle.add(handler);
     else changing.push(handler);

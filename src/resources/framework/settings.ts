@@ -152,3 +152,6 @@ export const presence = (absent?: string) =>
 
 /** The `import` hooks for resource types whose import ID has the form `HOST/NAME`. */
 export const nameImport = { parse: ({ id }: { readonly id: string }) => ({ name: id.slice(1) }) };
+
+/** Checks whether a step's {@link presence} setting requires its object not to exist. */
+export const isDeclaredAbsent = ({ state }: { readonly state?: unknown }): boolean => state === "absent";

@@ -128,3 +128,23 @@ export const linkTargetSeparator = "/./->";
 /** Returns the names of the attributes that record a choice of the plan. See `AttributeOptions.pinned`. */
 export const pinnedAttributes = (schema: BlockSchema): readonly string[] =>
   Object.entries(schema.attributes).flatMap(([name, { pinned }]) => (pinned ? [name] : []));
+
+/** Returns the names of the settings that decide whether a step runs. See `AttributeOptions.runCondition`. */
+export const listRunConditions = memoize(({ attributes }: BlockSchema): readonly string[] =>
+  Object.keys(attributes).filter((name) => attributes[name]!.runCondition !== undefined),
+);
+
+/** Returns the values that `-adopt` stores for the results of a step that runs once. It is empty for any other step. */
+export const getRecordedResults = memoize(
+  ({ attributes }: BlockSchema): Readonly<Record<string, null | true>> =>
+    Object.fromEntries(
+      Object.entries(attributes).flatMap(([name, { recordedAs }]) =>
+        recordedAs === undefined ? [] : [[name, recordedAs]],
+      ),
+    ),
+);
+
+/** Returns the names of the attributes that hold a hash of the object's whole content. See `AttributeOptions.twin`. */
+export const listContentHashes = memoize(({ attributes }: BlockSchema): readonly string[] =>
+  Object.values(attributes).flatMap(({ twin }) => twin ?? []),
+);

@@ -137,6 +137,16 @@ export interface AttributeOptions<P extends Plain = Plain> {
    * detect conflicts between steps.
    */
   readonly occupies?: Occupies;
+  /**
+   * For a result of a step that runs once, the value to store if `-adopt` records the step without running it (rule C18).
+   * Use null for output, and true for a flag that shows that the step has run.
+   */
+  readonly recordedAs?: null | true;
+  /**
+   * Declares a run condition of a step that runs once. `done` shows whether its work is already done, and `ready` shows
+   * whether it can run now. Without any, a step of such a kind runs whenever its live `when` is true (rule L3).
+   */
+  readonly runCondition?: "done" | "ready";
   /** The name of a group of mutually exclusive attributes and blocks. At most one member of the group may be set. */
   readonly oneOf?: string;
   /**

@@ -3,7 +3,7 @@
  * the finished plan of any engine.
  */
 
-import { amendsFile, getAdoptionRole, recordedResults } from "../../../core/index.ts";
+import { amendsFile, getAdoptionRole, runsOnce } from "../../../core/index.ts";
 import { hasOnlyAdoptedRevisions, isAdoptedRevision } from "../../../revision/adopted-revision.ts";
 import type { AdoptionDecision, AdoptionObstacle } from "../../../revision/adoption-decision.ts";
 import { mayCause } from "../../../revision/changes-caused-by-dependencies.ts";
@@ -162,7 +162,7 @@ class AdoptionPlanner {
   #awaitsOutput({ resource, after }: AdoptionInput): boolean {
     const { resources } = this.#loaded;
     const isUsedCommand = (used: string) =>
-      this.#usedResults.has(used) && recordedResults.has(resources.get(used)?.resource.type ?? "");
+      this.#usedResults.has(used) && runsOnce(resources.get(used)?.resource.type ?? "");
     return hasUnknownCondition(after) && resources.get(resource)?.uses.some(isUsedCommand) === true;
   }
 

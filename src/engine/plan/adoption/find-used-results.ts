@@ -1,15 +1,9 @@
 /** @module Finds the commands that `-adopt` cannot record, because the configuration needs their output. */
 import { visitExpression } from "../../../compiler/index.ts";
-import { recordedResults } from "../../../core/index.ts";
+import { providerSchema } from "../../../core/index.ts";
 import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
-
-const resultNames: ReadonlySet<string> = new Set(
-  [...recordedResults.values()].flatMap((results) =>
-    Object.keys(results).filter((name) => results[name] === null),
-  ),
-);
 
 /**
  * Returns the addresses of the resources whose results, such as `stdout`, may be used. An object can pass through
@@ -20,6 +14,13 @@ export function findUsedResults({
   modules,
   references,
 }: LoadedConfiguration): ReadonlySet<string> {
+  const resultNames = new Set(
+    [...providerSchema.resources.values()].flatMap(({ attributes }) =>
+      Object.keys(attributes).filter((name) => attributes[name]!.recordedAs === null),
+    ),
+  );
+  const readsResult = (expression: Expression) =>
+    listReadNames(expression).some((name) => resultNames.has(name));
   const used = new Set<string>();
   const search = (module: ModuleInstance, expressions: readonly Expression[], forEach?: Expression): void => {
     const reading = expressions.filter(readsResult);
@@ -47,8 +48,8 @@ export function findUsedResults({
   return used;
 }
 
-/** Checks whether an expression has the name of a result as an attribute or as a string, as in `lookup(x, "stdout")`. */
-function readsResult(expression: Expression): boolean {
+/** Returns the names that an expression has as an attribute or as a string, as in `lookup(x, "stdout")`. */
+function listReadNames(expression: Expression): readonly string[] {
   const names: string[] = [];
   visitExpression(expression, (node) => {
     if (node.kind === "attributeAccess") names.push(node.name);
@@ -56,5 +57,5 @@ function readsResult(expression: Expression): boolean {
     if (node.kind === "template" && node.parts.length === 1 && node.parts[0]!.kind === "literal")
       names.push(node.parts[0]!.value);
   });
-  return names.some((name) => resultNames.has(name));
+  return names;
 }

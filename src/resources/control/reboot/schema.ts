@@ -24,6 +24,7 @@ export const rebootSettings = {
   }),
   boot_id: string({
     computed: true,
+    recordedAs: null,
     description:
       "The kernel's boot ID after the last reboot. It is null if the step has never rebooted the host.",
   }),

@@ -310,3 +310,6 @@ export function changeOwner(
   if (user === undefined) return script`chgrp -- ${groupName ?? ""} ${path}`;
   return script`chown -- ${groupName === undefined ? user : `${user}:${groupName}`} ${path}`;
 }
+
+/** The names under which kinds declare the metadata of a path. */
+export const metadataSettingNames = ["mode", "owner", "group"];

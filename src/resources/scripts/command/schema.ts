@@ -13,7 +13,8 @@ import {
 } from "../../framework/index.ts";
 import { commandSettings, writeOnlyEnvironment, writeOnlyStdin } from "./settings.ts";
 
-const guardSetting = (description: string) => string({ optional: true, hostEffect: false, description });
+const guardSetting = (runCondition: "done" | "ready", description: string) =>
+  string({ optional: true, hostEffect: false, runCondition, description });
 
 /**
  * The settings whose values can appear unmasked in a command's output. If one of them is sensitive, so are `stdout` and
@@ -34,6 +35,7 @@ export const commandStepSettings = {
   triggers: stepTriggers,
   creates: string({
     optional: true,
+    runCondition: "done",
     occupies: () => ({ fileType: "anything", followsLinks: true }),
     hostEffect: false,
     description:
@@ -41,9 +43,11 @@ export const commandStepSettings = {
     check: checkAbsolutePath,
   }),
   unless: guardSetting(
+    "done",
     "A `/bin/sh` script that checks whether the command's work is already done. If it exits with status 0, the command is skipped. The script must not change anything, because it also runs during plans. Conn3x runs it again after the command, and the step fails if its exit status is still not 0.",
   ),
   only_if: guardSetting(
+    "ready",
     "A `/bin/sh` script that checks whether the command can run now. If it exits with a non-zero status, the command is postponed until the script succeeds in a later apply. The script must not change anything, because any plan may run it.",
   ),
   changed_when: string({
@@ -55,22 +59,26 @@ export const commandStepSettings = {
   }),
   stdout: string({
     computed: true,
+    recordedAs: null,
     follows: invocationSettingNames,
     description:
       "The standard output of the last run, limited to the last 256 KiB. It is null if the command has not run or if `sensitive` is set.",
   }),
   stderr: string({
     computed: true,
+    recordedAs: null,
     follows: invocationSettingNames,
     description: "The standard error of the last run, with the same limits as `stdout`.",
   }),
   exit_code: number({
     computed: true,
+    recordedAs: null,
     description:
       "The exit status of the last run, or 128 + N if signal N ended the command. It is null if the command has not run.",
   }),
   ran: bool({
     computed: true,
+    recordedAs: true,
     hostEffect: false,
     description:
       "Whether the command has run. It is false if `creates`, `unless` or `only_if` caused the command to be skipped. It becomes true if you remove a `creates` or `unless` that showed the work to be done.",
