@@ -16,6 +16,8 @@ import { isRepeatable, resumeApply, saveApplyMemory } from "./apply/resume-apply
 import { wouldChangeHost } from "./apply/would-change-host.ts";
 import { createWriteGuard } from "./apply/write-guard.ts";
 import { createWrittenObjects } from "./apply/written-objects.ts";
+import { createCachedResults } from "./caching/cached-results.ts";
+import { validateOnce } from "./caching/cached-validation.ts";
 import { recordPlannedProvenance } from "./claims/provenance.ts";
 import { createKeyedMutex } from "./concurrency.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
@@ -42,8 +44,6 @@ import { createMachineRegistry } from "./read/machine-registry.ts";
 import { createPreflightFacts } from "./read/preflight-facts.ts";
 import { readData } from "./read/read-data-source.ts";
 import { restrictReads } from "./read/untrusted-reads.ts";
-import { createSharedResults } from "./sharing/shared-results.ts";
-import { validateOnce } from "./sharing/shared-validation.ts";
 import { applyStepBatch } from "./step-batch/apply-step-batch.ts";
 import { decodePrivate } from "./stored/private-data.ts";
 import { createSlowHasher } from "./stored/secret-hash.ts";
@@ -113,7 +113,7 @@ export function createProvider({
     sessions,
     facts: isCheckoutUntrusted() ? restrictReads(facts) : facts,
     names,
-    shared: createSharedResults(),
+    cache: createCachedResults(),
     machines: createMachineRegistry(),
     locks: createKeyedMutex(),
     hashes: createSlowHasher(),
@@ -197,7 +197,7 @@ export function createProvider({
     validateResourceConfig(type, config) {
       const kind = getKind(type);
       return secrets.hide(
-        validateOnce(context.shared(kind).validations, kind, config),
+        validateOnce(context.cache(kind).validations, kind, config),
         secrets.register(kind.schema, config),
       );
     },

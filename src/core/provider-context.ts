@@ -13,6 +13,7 @@ import type { Value } from "../values/value.ts";
 import type { RestartTracker } from "./apply/restart-tracker.ts";
 import type { HostWriteGuard } from "./apply/write-guard.ts";
 import type { WrittenObjectTracker } from "./apply/written-objects.ts";
+import type { CachedResults } from "./caching/cached-results.ts";
 import type { KeyedMutex } from "./concurrency.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
@@ -25,7 +26,6 @@ import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
 import type { MachineRegistry } from "./read/machine-registry.ts";
 import type { LocalTreeScans } from "./read/scan-local-directory.ts";
-import type { SharedResults } from "./sharing/shared-results.ts";
 import type { ObjectPeer } from "./stored/object-peer.ts";
 import type { SecretHasher } from "./stored/secret-hash.ts";
 
@@ -37,7 +37,7 @@ export interface ProviderContext {
   /** The original context, if `facts` hides the later edits of delivered files. */
   readonly unconcealed?: ProviderContext;
   readonly names: CanonicalNameCache;
-  readonly shared: SharedResults;
+  readonly cache: CachedResults;
   /** The registry that identifies the machine behind each host address. */
   readonly machines: MachineRegistry;
   /** Serialises work that must not run at the same time on a host. */

@@ -14,7 +14,7 @@ const root = join(import.meta.dirname, "../..");
  */
 const forTests = [
   "openOutput",
-  "withoutSharing",
+  "withoutCaching",
   "foldWarnings",
   "areTriggersEquivalent",
   "temporaryFamily",

@@ -17,12 +17,12 @@ import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
+import { cachesResults } from "../caching/same-settings.ts";
 import { canonicalId } from "../objects/object-identity.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
-import { sharesResults } from "../sharing/same-settings.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, noPrivateData, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -206,7 +206,7 @@ const isApplied = (object: Value): boolean => !isNull(object) && !wasSkipped(get
 
 /** The hooks of a plug-in run at once, so that their failures are reported for the right instance. */
 function recordWhenNeeded({ context, session, kind }: ProvenanceScope, record: () => void): void {
-  if (sharesResults(kind)) context.plannedChanges.defer(getHostIdentity(session), record);
+  if (cachesResults(kind)) context.plannedChanges.defer(getHostIdentity(session), record);
   else record();
 }
 

@@ -18,12 +18,12 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
+import { decideOnce } from "../caching/cached-decision.ts";
 import { getPlanSchema } from "../later-edits/plan-edits.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { noLocalFiles } from "../read/local-files.ts";
 import { readLocalTree } from "../read/scan-local-directory.ts";
-import { decideOnce } from "../sharing/shared-decision.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { findUnchangedSecrets, planIntactFlags, writeOnlyEdits } from "../stored/write-only-settings.ts";
 
@@ -82,7 +82,7 @@ function decideWith(
   const schema = getPlanSchema(kind, input.prior, input.config, data);
   const compute = () => decide({ ...toPlannable(kind, local, tree), schema }, input);
   return schema === kind.schema
-    ? decideOnce(context.shared(kind).decisions, kind, { input, local, tree }, compute)
+    ? decideOnce(context.cache(kind).decisions, kind, { input, local, tree }, compute)
     : compute();
 }
 

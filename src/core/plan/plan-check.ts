@@ -18,8 +18,10 @@ import { upToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+
 import { isObservable } from "../../values/schema/schema.ts";
 import { nullValue, Unknown, type Value } from "../../values/value.ts";
+
 import { isSkippedByGuard } from "../adoption/is-skipped-by-guard.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { prefetchRunningCommands } from "../apply/still-running-commands.ts";

@@ -14,6 +14,8 @@ import { isWhollyKnown } from "../../values/nested-values.ts";
 import { listRunConditions } from "../../values/schema/attribute-flags.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getAdoptionRole } from "../adoption/adoption-role.ts";
+import { haveSameField } from "../caching/cached-decision.ts";
+import { cachesResults } from "../caching/same-settings.ts";
 import { recordPlannedProvenance } from "../claims/provenance.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
 import { mayModifyHost } from "../forecast/planned-sequence.ts";
@@ -26,8 +28,6 @@ import { inheritComputedValues } from "../objects/object-peers.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { inspectLocalFiles, noLocalFiles } from "../read/local-files.ts";
-import { sharesResults } from "../sharing/same-settings.ts";
-import { haveSameField } from "../sharing/shared-decision.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { decideAtOnce, decideChange } from "./decide-change.ts";
 import { findInvalidatedAspect, recordInvalidations } from "./invalidated-steps.ts";
@@ -112,7 +112,7 @@ function startLogin(context: ProviderContext, { prior, config }: PlanRequest): v
  */
 function planUnchanged(context: ProviderContext, kind: Kind, request: PlanRequest): PlanResponse | undefined {
   const { config, prior, priorPrivate } = request;
-  if (isNull(prior) || isNull(config) || !sharesResults(kind)) return undefined;
+  if (isNull(prior) || isNull(config) || !cachesResults(kind)) return undefined;
   const data = decodePrivate(kind.schema, priorPrivate);
   const outcome = haveSameField("ssh", config, prior)
     ? decideAtOnce(context, kind, request, data)

@@ -21,6 +21,7 @@ import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
+import { type CachedRead, findCachedRead } from "../caching/cached-read.ts";
 import { shareDirectories } from "../claims/created-directories.ts";
 import { restoreCredentials, unrefreshedWarning } from "../credentials/restore-credentials.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
@@ -35,7 +36,6 @@ import {
   toDiagnostic,
   UnknownSshSettingsFailure,
 } from "../provider-context.ts";
-import { findSharedRead, type SharedRead } from "../sharing/shared-read.ts";
 import { isAnotherMachine, type MachineId } from "../stored/machine-id.ts";
 import {
   decodePlanned,
@@ -141,18 +141,18 @@ function startRead(
   const session = getSession(context, request.login ?? getSshBlock(request.current));
   if (why === "refresh") context.writes.startOver(getHostIdentity(session));
   if (why === "refresh") recordRefresh({ context, session, kind });
-  const shared = findSharedRead(context.shared(kind).reads, kind, applied);
+  const cached = findCachedRead(context.cache(kind).reads, kind, applied);
   const pending = Promise.all([
-    context.facts.read(session, kind, shared.object, "refresh"),
+    context.facts.read(session, kind, cached.object, "refresh"),
     context.machines.identify(session),
   ]);
-  return { context, kind, request, why, data, applied, session, shared, pending };
+  return { context, kind, request, why, data, applied, session, cached, pending };
 }
 
 type StartedRead = ReturnType<typeof startRead>;
 
 function compareWithState(
-  { context, kind, request, data, applied, session, shared }: StartedRead,
+  { context, kind, request, data, applied, session, cached }: StartedRead,
   found: ReadResult<unknown>,
   machine: MachineId | undefined,
 ): ReadResponse | Promise<ReadResponse> {
@@ -162,7 +162,7 @@ function compareWithState(
     return replacedMachineResponse(request, [machineChangedWarning(session)]);
   const host = { machine, loginFiles, readAt: getReadEndpoint(request) };
   return (
-    buildUnchangedResponse(request, kind, shared, host, found) ??
+    buildUnchangedResponse(request, kind, cached, host, found) ??
     buildConfirmedResponse(
       context,
       request,
@@ -203,13 +203,13 @@ function getReadEndpoint({ login, current }: ReadRequest): string | undefined {
 function buildUnchangedResponse(
   request: ReadRequest,
   kind: AnyStepImplementation,
-  shared: SharedRead,
+  cached: CachedRead,
   host: RefreshedFields,
   found: ReadResult<unknown>,
 ): ReadResponse | undefined {
   const { applied, secrets, editedFiles, existedBefore } = decodePrivate(kind.schema, request.private);
   if (isLiveRead(kind) || applied.size > 0 || secrets.size > 0 || editedFiles !== undefined) return undefined;
-  const exact = shared.match(withholdSecretEdits(kind, shared.object, found), existedBefore === false);
+  const exact = cached.match(withholdSecretEdits(kind, cached.object, found), existedBefore === false);
   if (exact === undefined) return undefined;
   const bytes = encodeRefreshed(kind.schema, request.private, host, exact);
   const response = { state: request.current, private: bytes, diagnostics: [] };

@@ -5,6 +5,7 @@
 
 import { sshSettingsName } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { isCachingEnabled } from "../../values/caching/caching-switch.ts";
 import { CompactEntries, compactObject } from "../../values/compact-entries.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
@@ -13,7 +14,6 @@ import { memoize } from "../../values/memoize.ts";
 import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../../values/schema/schema.ts";
-import { isSharingEnabled } from "../../values/sharing/sharing-switch.ts";
 import type { Value } from "../../values/value.ts";
 import { findValueError } from "../validate/validate-values.ts";
 import { upgradeState } from "./upgrade-state.ts";
@@ -44,7 +44,7 @@ export function createStateUpgrader(): typeof upgradeState {
   const latest = new Map<ResourceSchema, DecodedObject>();
   return (type, schema, version, text) => {
     const { ssh } = schema.blocks;
-    if (ssh === undefined || version !== schema.version || !isSharingEnabled())
+    if (ssh === undefined || version !== schema.version || !isCachingEnabled())
       return upgradeState(type, schema, version, text);
     const previous = latest.get(schema);
     let decoded = previous && decodeDifferences(schema, previous, text, getLogins(ssh));

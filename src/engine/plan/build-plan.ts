@@ -11,7 +11,7 @@ import { isNull } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
-import { SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
+import { CachingEvaluator } from "../evaluate/resources/cached-evaluation.ts";
 import { withMaintenanceReasons } from "../maintenance/hosts-in-maintenance.ts";
 import type { Plan } from "../plan.ts";
 import { registerConfiguredInstances } from "../select/selection.ts";
@@ -228,7 +228,7 @@ function createPlanningState(
     replace: resolveReplaceOption(options, found.refreshed, problems),
     values,
     scopes,
-    evaluator: new SharedEvaluator(scopes),
+    evaluator: new CachingEvaluator(scopes),
     unapplied: new NeverAppliedInstances(),
     expansions: new Map(),
     planned: new Map(),

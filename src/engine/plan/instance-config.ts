@@ -6,9 +6,9 @@ import { isNull, type Value } from "../../values/value.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { type CachingEvaluator, hasMarkedSetting } from "../evaluate/resources/cached-evaluation.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
-import { hasMarkedSetting, type SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
 import { applyIgnoreChanges } from "./ignored-changes.ts";
 import type { ValueInterner } from "./objects/value-interner.ts";
 import { loginKey } from "./objects/value-interner.ts";
@@ -47,7 +47,7 @@ export function evaluateInstanceConfig(
 }
 
 /** Returns the result of {@link evaluateInstanceConfig}, but reuses the values of the other instances in the plan. */
-export function evaluateSharedConfig(
+export function evaluateCachedConfig(
   {
     loaded,
     self,
@@ -55,7 +55,7 @@ export function evaluateSharedConfig(
     subject,
     share,
   }: InstanceToEvaluate & { readonly subject: InstanceIdentity; readonly share: ValueInterner },
-  evaluator: SharedEvaluator,
+  evaluator: CachingEvaluator,
   accesses: RecordedResourceReference[],
   report: (diagnostics: readonly Diagnostic[]) => boolean,
 ): EvaluatedInstanceConfig | undefined {

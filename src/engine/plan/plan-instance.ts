@@ -24,9 +24,9 @@ import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load-configur
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
+import type { CachingEvaluator } from "../evaluate/resources/cached-evaluation.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
-import type { SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
 import {
   conditionErrors,
   plannedCheckResult,
@@ -35,7 +35,7 @@ import {
 } from "./checks/instance-conditions.ts";
 import { chooseAction, forcedReplacement } from "./choose-action.ts";
 import { blameHost } from "./failed-hosts.ts";
-import { type EvaluatedInstanceConfig, evaluateSharedConfig } from "./instance-config.ts";
+import { type EvaluatedInstanceConfig, evaluateCachedConfig } from "./instance-config.ts";
 import { createInstanceReporter, instanceLocation } from "./instance-diagnostics.ts";
 import { internLogin, type ValueInterner } from "./objects/value-interner.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
@@ -81,7 +81,7 @@ export interface InstanceToPlan {
 /** The objects that all instances of a plan share. */
 interface InstancePlanner {
   readonly scopes: ScopeFactory;
-  readonly evaluator: SharedEvaluator;
+  readonly evaluator: CachingEvaluator;
   readonly provider: Provider;
 }
 
@@ -110,7 +110,7 @@ export async function planInstance(
   const before = unmetPreconditions(loaded, self, scopes);
   if (!report(withLocation(conditionErrors(before)))) return undefined;
   const accesses: RecordedResourceReference[] = [];
-  const configured = instance.validated ?? evaluateSharedConfig(instance, evaluator, accesses, report);
+  const configured = instance.validated ?? evaluateCachedConfig(instance, evaluator, accesses, report);
   if (configured === undefined) return undefined;
   const { marks } = configured;
   const existing = refreshed === undefined || isNull(refreshed.object) ? undefined : refreshed;

@@ -6,8 +6,8 @@ import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
+import type { CachingEvaluator } from "../evaluate/resources/cached-evaluation.ts";
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
-import type { SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
 import type { EventSink } from "../event.ts";
 import type { Plan, StreamedResourceChanges } from "../plan.ts";
 import type { InstanceSelection } from "../select/selection.ts";
@@ -74,7 +74,7 @@ export interface PlannerWorkingState extends Omit<PlanningOptions, "interruptedC
   readonly share: ValueInterner;
   readonly values: ResourceValueStore;
   readonly scopes: ScopeFactory;
-  readonly evaluator: SharedEvaluator;
+  readonly evaluator: CachingEvaluator;
   readonly reads: PlannedDataSourceRead[];
   readonly unapplied: NeverAppliedInstances;
   readonly expansions: Map<string, InstanceExpansion>;

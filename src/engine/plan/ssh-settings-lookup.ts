@@ -14,6 +14,7 @@ import { markedStrings, registerSensitiveSettings } from "../../values/secrets/s
 import { objectValue, type Value } from "../../values/value.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load-configuration.ts";
 import { getEarlyScopes } from "../evaluate/names/early-scopes.ts";
+import { CachingEvaluator } from "../evaluate/resources/cached-evaluation.ts";
 import {
   expandResource,
   getInstanceBindings,
@@ -26,7 +27,6 @@ import {
   getInstanceSubject,
   type InstanceIdentity,
 } from "../evaluate/resources/instance-identity.ts";
-import { SharedEvaluator } from "../evaluate/resources/shared-evaluation.ts";
 
 /** Looks up the `ssh` settings in the current configuration. */
 export interface SshSettingsLookup {
@@ -55,7 +55,7 @@ interface InstanceRef {
 
 export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLookup {
   const scopes = getEarlyScopes(loaded.evalContext);
-  const evaluator = new SharedEvaluator(scopes);
+  const evaluator = new CachingEvaluator(scopes);
   const expansions = new Map<string, InstanceExpansion | undefined>();
   const getExpansion = ({ resource, module }: LoadedResource): InstanceExpansion | undefined => {
     const { address } = resource;

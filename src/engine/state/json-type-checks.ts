@@ -57,14 +57,14 @@ export interface SharedFieldReaders {
 
 /** Creates the readers for the instances of one resource. `address` is used in error messages. */
 export const createSharedFieldReaders = (address: string): SharedFieldReaders => ({
-  sensitivePaths: createSharingReader(({ text }) =>
+  sensitivePaths: createCachingReader(({ text }) =>
     text === "null" ? "[]" : detachString(toSingleLine(text)),
   ),
-  private: createSharingReader((scanner) => {
+  private: createCachingReader((scanner) => {
     expect(scanner, "string", "private");
     return new Uint8Array(Buffer.from(scanner.string(), "base64"));
   }),
-  dependencies: createSharingReader((scanner) => {
+  dependencies: createCachingReader((scanner) => {
     const list = scanner.plain();
     if (Array.isArray(list) && list.every((item): item is string => typeof item === "string")) return list;
     throw corruptStateError(`An instance of ${address} has dependencies that are not a list of addresses.`);
@@ -75,7 +75,7 @@ export const createSharedFieldReaders = (address: string): SharedFieldReaders =>
  * Returns a function that reads the next value, but calls `read` only once for each distinct source text. A value that
  * repeats the previous one is not even scanned. Such values make up more than half of a large state.
  */
-function createSharingReader<T>(read: (scanner: JsonScanner) => T): (scanner: JsonScanner) => T {
+function createCachingReader<T>(read: (scanner: JsonScanner) => T): (scanner: JsonScanner) => T {
   const results = new Map<string, T>();
   let previous: { readonly source: string; readonly result: T } | undefined;
   return (scanner) => {

@@ -4,9 +4,9 @@ import { providerSource as defaultSource } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { type InstanceKey, inModule, instanceAddress, parseModule } from "../../values/address.ts";
+import { isCachingEnabled } from "../../values/caching/caching-switch.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
-import { isSharingEnabled } from "../../values/sharing/sharing-switch.ts";
 import { createInstancePattern, type InstancePattern, readMatchingInstance } from "./instance-pattern.ts";
 import {
   corruptStateError,
@@ -281,7 +281,7 @@ function createInstanceReader(scanner: JsonScanner, address: string): () => Stat
     if (matching !== undefined) return matching;
     const start = scanner.position;
     const instance = readInstance(scanner, address, shared);
-    if (++unmatched === nextModel && isSharingEnabled()) {
+    if (++unmatched === nextModel && isCachingEnabled()) {
       pattern = createInstancePattern(scanner.text.slice(start, scanner.end), instance);
       nextModel *= 2;
     }

@@ -8,7 +8,7 @@ import { loadConfiguration } from "../../../src/compiler/source/load-configurati
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { describeRun, readStateText } from "../../../src/engine/testing/describe-run.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import { withoutSharing } from "../../../src/values/sharing/sharing-switch.ts";
+import { withoutCaching } from "../../../src/values/caching/caching-switch.ts";
 import { simulatedHosts } from "../../bench/simulated-hosts.ts";
 
 const addresses = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
@@ -49,7 +49,7 @@ test("plans and applies files in the same way with and without shared results", 
         const provider = createProvider({ sessions });
         return describeRun({ configuration, provider, statePath });
       };
-      const expected = await withoutSharing(run);
+      const expected = await withoutCaching(run);
       expect(await run()).toEqual(expected);
       for (const action of expected.actions ?? ["error"]) seen.add(action);
     }

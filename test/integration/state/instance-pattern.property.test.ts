@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { readState } from "../../../src/engine/state/read-state.ts";
-import { withoutSharing } from "../../../src/values/sharing/sharing-switch.ts";
+import { withoutCaching } from "../../../src/values/caching/caching-switch.ts";
 
 const createInstance = (i: number, changes: object = {}) => ({
   index_key: `web${i}`,
@@ -68,7 +68,7 @@ test("reads valid and damaged states exactly as it does without patterns", async
           const at = Math.floor((edit.permille * text.length) / 1000);
           text = text.slice(0, at) + edit.inserted + text.slice(at + edit.removed);
         }
-        expect(readState(text, "state")).toEqual(await withoutSharing(async () => readState(text, "state")));
+        expect(readState(text, "state")).toEqual(await withoutCaching(async () => readState(text, "state")));
       },
     ),
     { numRuns: 300 },

@@ -14,6 +14,7 @@ import {
   scanString,
 } from "../../../lang/jinja/index.ts";
 import { Unknown } from "../../../values/value.ts";
+import { CachedResults, type Reads } from "./cached-results.ts";
 import type { InventoryHost } from "./inventory-host.ts";
 import {
   containsSecret,
@@ -28,7 +29,6 @@ import {
   splitLocation,
   type ValueTree,
 } from "./inventory-value.ts";
-import { type Reads, SharedResults } from "./shared-results.ts";
 
 /** A template that cannot be evaluated while the inventory is read. */
 export class UnevaluatedTemplate {
@@ -90,8 +90,8 @@ const needsEvaluation = createSearch((value) => value instanceof InventoryTempla
 export class VariableEvaluator {
   readonly #hosts: ReadonlyMap<string, InventoryHost>;
   readonly #options: EvaluatorOptions;
-  readonly #templateResults = new Map<object, SharedResults<Outcome<JinjaData | Failure>>>();
-  readonly #valueResults = new Map<object, SharedResults<Outcome<EvaluatedValue>>>();
+  readonly #templateResults = new Map<object, CachedResults<Outcome<JinjaData | Failure>>>();
+  readonly #valueResults = new Map<object, CachedResults<Outcome<EvaluatedValue>>>();
   readonly #constants = new WeakMap<object, JinjaValue>();
   /** The templates that have exceeded a limit. They are not tried on further hosts, which could take hours. */
   readonly #tooExpensive = new Map<InventoryTemplate, Failure>();
@@ -259,14 +259,14 @@ const createTrace = (): Trace => ({ reads: new Map(), isSecret: false });
 
 /** Returns the shared outcome for a host, or computes it. In both cases, its inputs are added to `trace`. */
 function share<T>(
-  cache: Map<object, SharedResults<Outcome<T>>>,
+  cache: Map<object, CachedResults<Outcome<T>>>,
   key: object,
   host: InventoryHost,
   trace: Trace | undefined,
   compute: (trace: Trace) => T,
   isReusable: (result: T) => boolean = () => true,
 ): Outcome<T> {
-  const results = cache.get(key) ?? cache.set(key, new SharedResults()).get(key)!;
+  const results = cache.get(key) ?? cache.set(key, new CachedResults()).get(key)!;
   let outcome = results.find((name) => host.getDefinition(name));
   if (outcome === undefined) {
     const own = createTrace();

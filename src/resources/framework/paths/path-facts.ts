@@ -13,9 +13,9 @@ import { lines, raw, type Script, script, tidy } from "../../../host/shell/scrip
 import { registerLibrary } from "../../../host/shell/shared-script-fragments.ts";
 import { walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
+import { RecentResults } from "../../../values/caching/recent-results.ts";
+import { isSameData } from "../../../values/caching/same-data.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
-import { RecentResults } from "../../../values/sharing/recent-results.ts";
-import { isSameData } from "../../../values/sharing/same-data.ts";
 import {
   type ReadResult,
   type RealNames,

@@ -3,13 +3,13 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
+import { isCachingEnabled } from "../../values/caching/caching-switch.ts";
+import { RecentResults } from "../../values/caching/recent-results.ts";
+import { isSameData } from "../../values/caching/same-data.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { RecentResults } from "../../values/sharing/recent-results.ts";
-import { isSameData } from "../../values/sharing/same-data.ts";
-import { isSharingEnabled } from "../../values/sharing/sharing-switch.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import type { PlannedInstance } from "../objects/planned-instance.ts";
-import { haveSameSettings, sharesResults } from "./same-settings.ts";
+import { cachesResults, haveSameSettings } from "./same-settings.ts";
 
 /**
  * Returns the instances on the hosts that have a conflict, in their original order. Instances can only conflict if they
@@ -22,7 +22,7 @@ export function omitConflictFreeHosts(
   findConflicts: (instances: readonly PlannedInstance[]) => readonly Diagnostic[],
 ): readonly PlannedInstance[] {
   const hosts = groupBy(instances, ({ planned }) => getHostIdentity(getSshBlock(planned)));
-  if (hosts.size < 2 || !isSharingEnabled()) return instances;
+  if (hosts.size < 2 || !isCachingEnabled()) return instances;
   const searches = new RecentResults<readonly PlannedInstance[], boolean>(areEquivalent);
   const kept = new Set(
     [...hosts].flatMap(([host, here]) =>
@@ -44,7 +44,7 @@ type FieldCheck = (a: PlannedInstance, b: PlannedInstance) => boolean;
 const checksByField: Record<keyof PlannedInstance, FieldCheck> = {
   type: (a, b) => {
     const kind = kinds.get(a.type.name);
-    return a.type === b.type && (kind === undefined || sharesResults(kind));
+    return a.type === b.type && (kind === undefined || cachesResults(kind));
   },
   loaded: (a, b) => a.loaded === b.loaded,
   planned: (a, b) => haveSameSettings(a.planned, b.planned),

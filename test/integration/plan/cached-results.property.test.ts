@@ -7,7 +7,7 @@ import { loadConfiguration } from "../../../src/compiler/source/load-configurati
 import { describeRun, readStateText } from "../../../src/engine/testing/describe-run.ts";
 import { memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
 import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
-import { withoutSharing } from "../../../src/values/sharing/sharing-switch.ts";
+import { withoutCaching } from "../../../src/values/caching/caching-switch.ts";
 
 const machines = ["m0", "m1", "m2", "m3"];
 
@@ -106,7 +106,7 @@ async function compareRuns({ directory, hosts, provider }: Project, { options }:
     const result = await describeRun({ configuration, provider: provider(), statePath, ...options });
     return { ...result, hosts: things.map(([host]) => Object.fromEntries(host.things)) };
   };
-  const expected = await withoutSharing(run);
+  const expected = await withoutCaching(run);
   expect(await run()).toEqual(expected);
   if (state === "") expect(expected.diagnostics).toEqual([[], []]);
   return expected.actions ?? ["error"];

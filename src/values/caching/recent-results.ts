@@ -1,5 +1,5 @@
 /** @module Caches the latest results of a pure function whose inputs are cheaper to compare than to serialise. */
-import { isSharingEnabled } from "./sharing-switch.ts";
+import { isCachingEnabled } from "./caching-switch.ts";
 
 /** The number of results per group. It covers a few variants of a step, and limits the comparisons for a miss. */
 const maxResults = 4;
@@ -22,7 +22,7 @@ export class RecentResults<I, R> {
    * @param group a string that equal inputs have in common. It affects the speed, but never the result.
    */
   get(group: string, input: I, compute: () => R): R {
-    if (!isSharingEnabled()) return compute();
+    if (!isCachingEnabled()) return compute();
     const entries = this.#groups.get(group) ?? [];
     for (const entry of entries) if (this.#isEqual(entry.input, input)) return entry.result;
     const result = compute();

@@ -8,9 +8,9 @@
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
+import { isCachingEnabled } from "../../../values/caching/caching-switch.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
 import { memoize } from "../../../values/memoize.ts";
-import { isSharingEnabled } from "../../../values/sharing/sharing-switch.ts";
 import type { Value } from "../../../values/value.ts";
 import type { LoadedResource } from "../load-configuration.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
@@ -29,7 +29,7 @@ interface Evaluation {
 /** The logins that one expression has in one module, by `each.value`. */
 type Logins = WeakMap<Value, { readonly key: Value["data"]; readonly login: Value }>;
 
-/** The results that the instances of one resource share. */
+/** The cached results of one resource. */
 interface SharedFields {
   /** The evaluation of each field by its position, or `varies` if it has to be evaluated for each instance. */
   readonly fields: (Evaluation | "varies" | undefined)[];
@@ -39,7 +39,7 @@ interface SharedFields {
 /** The reference prefixes whose values differ between the instances of a resource. */
 const instanceRoots = new Set(["each", "count", "self"]);
 
-/** Checks whether a shared value contains a mark. */
+/** Checks whether a cached value contains a mark. */
 const isMarked = memoize(containsAnyMark);
 
 /** Checks whether an evaluated configuration contains a mark, without searching its login again. */
@@ -52,7 +52,7 @@ export function hasMarkedSetting(config: Value): boolean {
 }
 
 /** Evaluates the bodies of resources in the scopes of one plan. */
-export class SharedEvaluator {
+export class CachingEvaluator {
   readonly #scopes: ScopeFactory;
   readonly #getLogins = memoize((_: ModuleInstance) => new Map<string, Logins>());
   readonly #getShared = memoize(({ decoder, module }: LoadedResource): SharedFields => {
@@ -80,7 +80,7 @@ export class SharedEvaluator {
     internLogin: (login: Value) => Value,
   ): Value {
     const scope = this.#scopes.scope(self, accesses, loaded.module);
-    if (!isSharingEnabled()) return loaded.decoder.decode(scope, report);
+    if (!isCachingEnabled()) return loaded.decoder.decode(scope, report);
     const { fields, logins } = this.#getShared(loaded);
     return loaded.decoder.decodeFields((name, read, position) => {
       if (name === "ssh" && logins !== undefined) {
@@ -94,8 +94,8 @@ export class SharedEvaluator {
         return known.value;
       }
       const start = accesses.length;
-      const { value, isShareable } = readTracked(read, scope, report);
-      fields[position] = isShareable ? { value, accesses: accesses.slice(start) } : "varies";
+      const { value, isCacheable } = readTracked(read, scope, report);
+      fields[position] = isCacheable ? { value, accesses: accesses.slice(start) } : "varies";
       return value;
     });
   }
@@ -108,7 +108,7 @@ export class SharedEvaluator {
     report: DiagnosticCallback,
   ): Value {
     const { each } = self;
-    const logins = each && isSharingEnabled() ? this.#getShared(loaded).logins : undefined;
+    const logins = each && isCachingEnabled() ? this.#getShared(loaded).logins : undefined;
     const known = each && logins?.get(each.value);
     if (known !== undefined && known.key === each?.key.data) return known.login;
     const start = accesses.length;
@@ -125,16 +125,16 @@ export class SharedEvaluator {
 
 /** Evaluates a field. An evaluation that has not read the instance takes the same course for every other instance. */
 function readTracked(read: AttributeEvaluator, scope: Scope, report: DiagnosticCallback) {
-  let isShareable = true;
+  let isCacheable = true;
   const resolve: Scope["resolve"] = (root, steps) => {
-    isShareable &&= !instanceRoots.has(root);
+    isCacheable &&= !instanceRoots.has(root);
     return scope.resolve?.(root, steps);
   };
   const value = read({ ...scope, resolve }, (diagnostic) => {
-    isShareable = false;
+    isCacheable = false;
     report(diagnostic);
   });
-  return { value, isShareable };
+  return { value, isCacheable };
 }
 
 /** Serialises the syntax of a block without its source positions. */

@@ -9,7 +9,7 @@ type Node<T> = { result?: T; name?: string; readonly branches: Map<unknown, Node
  * A decision tree over the variables that a deterministic computation reads. The next name that it reads depends only on
  * the definitions of the earlier names, so a lookup takes one step for each name, however many hosts there are.
  */
-export class SharedResults<T> {
+export class CachedResults<T> {
   readonly #root: Node<T> = { branches: new Map() };
 
   /** @param getDefinition returns the identity of a name's definition for the current host */

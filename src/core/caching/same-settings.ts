@@ -9,14 +9,14 @@ import { getIdHooks } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { isFromPlugin } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { isCachingEnabled } from "../../values/caching/caching-switch.ts";
 import { CompactEntries } from "../../values/compact-entries.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
-import { isSharingEnabled } from "../../values/sharing/sharing-switch.ts";
 import type { Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 
-/** Checks whether the instances of a kind may share results. The hooks of a plug-in may have side effects. */
-export const sharesResults = (kind: Kind): boolean => isSharingEnabled() && !isFromPlugin(kind);
+/** Checks whether the instances of a kind may use cached results. The hooks of a plug-in may have side effects. */
+export const cachesResults = (kind: Kind): boolean => isCachingEnabled() && !isFromPlugin(kind);
 
 /** Checks whether two unmarked objects are equal, apart from their `ssh` blocks and their known revisions. */
 export function haveSameSettings(a: Value, b: Value): boolean {

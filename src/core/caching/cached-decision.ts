@@ -4,13 +4,13 @@ import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import type { InstancePlanInput, PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { RecentResults } from "../../values/caching/recent-results.ts";
+import { isSameData } from "../../values/caching/same-data.ts";
 import { withEntry } from "../../values/compact-entries.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
-import { RecentResults } from "../../values/sharing/recent-results.ts";
-import { isSameData } from "../../values/sharing/same-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { getSettingsGroup, haveSameSettings, sharesResults } from "./same-settings.ts";
+import { cachesResults, getSettingsGroup, haveSameSettings } from "./same-settings.ts";
 
 interface DecisionKey {
   readonly input: InstancePlanInput;
@@ -61,10 +61,10 @@ export function decideOnce(
 ): PlannedValuesAndAction {
   const { config, prior, lastApplied } = key.input;
   // A changed login or revision is part of the decision.
-  const isShareable =
-    sharesResults(kind) &&
+  const isCacheable =
+    cachesResults(kind) &&
     (isNull(prior) || (haveSameField("ssh", config, prior) && haveSameField("revision", prior, lastApplied)));
-  if (!isShareable) return decide();
+  if (!isCacheable) return decide();
   let own: PlannedValuesAndAction | undefined;
   const outcome = cache.get(getSettingsGroup(kind, config), key, () => (own = decide()));
   if (own !== undefined) return own;

@@ -2,19 +2,19 @@
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
+import { RecentResults } from "../../values/caching/recent-results.ts";
+import { isSameData } from "../../values/caching/same-data.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { RecentResults } from "../../values/sharing/recent-results.ts";
-import { isSameData } from "../../values/sharing/same-data.ts";
 import type { Value } from "../../values/value.ts";
 import { type AnyStepImplementation, belongsToInstance, exactNames } from "../read/step-facts.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
-import { getSettingsGroup, haveSameSettings, sharesResults } from "./same-settings.ts";
+import { cachesResults, getSettingsGroup, haveSameSettings } from "./same-settings.ts";
 
 /** See `PrivateData.exact`. */
 type ExactNames = ReadonlyMap<string, string>;
 
 /** The part of a refresh that does not depend on the host. */
-export class SharedRead {
+export class CachedRead {
   /** The settings as a plain object. Its `ssh` block and `revision` may be those of another instance. */
   readonly object: PlainObject;
   readonly #kind: AnyStepImplementation;
@@ -35,7 +35,7 @@ export class SharedRead {
    */
   match(found: ReadResult<unknown>, wasCreated: boolean): ExactNames | undefined {
     const kind = this.#kind;
-    if (found.state !== "present" || !sharesResults(kind)) return undefined;
+    if (found.state !== "present" || !cachesResults(kind)) return undefined;
     const { facts } = found;
     if (this.#match?.wasCreated === wasCreated && isSameData(this.#match.facts, facts))
       return this.#match.exact;
@@ -49,12 +49,12 @@ export class SharedRead {
   }
 }
 
-export type ReadCache = RecentResults<Value, SharedRead>;
+export type ReadCache = RecentResults<Value, CachedRead>;
 
 export const createReadCache = (): ReadCache => new RecentResults(haveSameSettings);
 
-/** Returns the read that all instances with the same last applied settings share. */
-export const findSharedRead = (cache: ReadCache, kind: AnyStepImplementation, applied: Value): SharedRead =>
-  sharesResults(kind)
-    ? cache.get(getSettingsGroup(kind, applied), applied, () => new SharedRead(kind, applied))
-    : new SharedRead(kind, applied);
+/** Returns the cached read of all instances with the same last applied settings. */
+export const findCachedRead = (cache: ReadCache, kind: AnyStepImplementation, applied: Value): CachedRead =>
+  cachesResults(kind)
+    ? cache.get(getSettingsGroup(kind, applied), applied, () => new CachedRead(kind, applied))
+    : new CachedRead(kind, applied);
