@@ -28,7 +28,7 @@ void runProviderProcess({
       import("./side-effect-warnings.ts"),
       import("./adoption-warnings.ts"),
       import("./deferred-facts.ts"),
-      import("./embedded-run-guard.ts"),
+      import("./embedded-run-check.ts"),
       import("./edited-content.ts"),
       import("./local-file-changes.ts"),
       import("./saved-plan-changes.ts"),

@@ -12,7 +12,7 @@ import * as ephemeralCalls from "./rpc/ephemeral-calls.ts";
 import * as providerCalls from "./rpc/provider-calls.ts";
 import * as resourceCalls from "./rpc/resource-calls.ts";
 import { type AnyRpcHandler, handleRpc, type RpcContext } from "./rpc/rpc.ts";
-import { createUncaughtErrorGuard, type UncaughtErrorGuard } from "./uncaught-error-guard.ts";
+import { createUncaughtErrorHandler, type UncaughtErrorHandler } from "./uncaught-error-handler.ts";
 import type { SchemaVariant } from "./wire/schemas.ts";
 
 /** The options for serving the plugin protocol on one connection. */
@@ -25,7 +25,7 @@ export interface PluginConnectionOptions {
   readonly log: LogWriter;
   /** Defaults to `documented`. */
   readonly schemaVariant?: SchemaVariant;
-  readonly faults?: UncaughtErrorGuard;
+  readonly faults?: UncaughtErrorHandler;
   /**
    * Called when OpenTofu sends a shutdown request. OpenTofu does not send one if it connected through
    * `TF_REATTACH_PROVIDERS`.
@@ -47,7 +47,7 @@ const closeTimeoutMs = 500;
 
 /** Starts to serve the plugin protocol on a socket. The caller has already authenticated the client. */
 export function openConnection(socket: Socket, options: PluginConnectionOptions): PluginConnection {
-  const { log, faults = createUncaughtErrorGuard(), onShutdown = () => undefined } = options;
+  const { log, faults = createUncaughtErrorHandler(), onShutdown = () => undefined } = options;
   let context: Promise<RpcContext> | undefined;
   const open = (): Promise<RpcContext> => {
     context ??= Promise.resolve(options.openProvider()).then((provider) => ({

@@ -10,7 +10,7 @@ import { createSocketDirectory, type SocketDirectory } from "../src/platform/grp
 import { handshakeLine, type PluginHandshake, protocolVersion, readHandshake } from "./handshake.ts";
 import { createLog } from "./log.ts";
 import { type ProviderServer, serve } from "./serve.ts";
-import { createUncaughtErrorGuard } from "./uncaught-error-guard.ts";
+import { createUncaughtErrorHandler } from "./uncaught-error-handler.ts";
 
 export interface ProviderProcessOptions {
   /** Creates the provider. It is called after the handshake, so it does not delay startup. */
@@ -56,7 +56,7 @@ export async function runProviderProcess({
     () => serving,
   );
   exitOnSignalOrParentExit(end);
-  const faults = createUncaughtErrorGuard();
+  const faults = createUncaughtErrorHandler();
   const onFault = (error: unknown): void => {
     log("error", "uncaught error", { error: formatStackTrace(error) });
     faults.raise(error);

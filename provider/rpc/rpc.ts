@@ -15,7 +15,7 @@ import { createMethod, type GrpcMethod, type GrpcMethodSchema } from "../../src/
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import type { Type } from "../../src/values/type.ts";
 import type { LogWriter } from "../log.ts";
-import type { UncaughtErrorGuard } from "../uncaught-error-guard.ts";
+import type { UncaughtErrorHandler } from "../uncaught-error-handler.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import type { SchemaVariant } from "../wire/schemas.ts";
 import { WireValueError } from "../wire/values.ts";
@@ -59,7 +59,7 @@ export async function handleRpc(
   call: AnyRpcHandler,
   request: Uint8Array,
   open: () => Promise<RpcContext>,
-  { log, faults }: { readonly log: LogWriter; readonly faults: UncaughtErrorGuard },
+  { log, faults }: { readonly log: LogWriter; readonly faults: UncaughtErrorHandler },
 ): Promise<Buffer> {
   const start = performance.now();
   const handle = async (): Promise<Buffer> =>

@@ -14,7 +14,7 @@ import { isNull } from "../values/value.ts";
 import { createRestartTracker } from "./apply/restart-tracker.ts";
 import { isRepeatable, resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
 import { wouldChangeHost } from "./apply/would-change-host.ts";
-import { createWriteGuard } from "./apply/write-guard.ts";
+import { createWriteGate } from "./apply/write-gate.ts";
 import { createWrittenObjects } from "./apply/written-objects.ts";
 import { createCachedResults } from "./caching/cached-results.ts";
 import { validateOnce } from "./caching/cached-validation.ts";
@@ -106,7 +106,7 @@ export function createProvider({
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
   setMaxListeners(0, stopping.signal);
   const names = createCanonicalNames(plannedChanges.runDeferred);
-  const writes = createWriteGuard();
+  const writes = createWriteGate();
   const facts = createFactReader(names, createPreflightFacts(writes.hasBegunAnywhere));
   const context: ProviderContext = {
     kinds,

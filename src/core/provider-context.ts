@@ -11,7 +11,7 @@ import type { GuardedPaths } from "../resources/index.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { RestartTracker } from "./apply/restart-tracker.ts";
-import type { HostWriteGuard } from "./apply/write-guard.ts";
+import type { HostWriteGate } from "./apply/write-gate.ts";
 import type { WrittenObjectTracker } from "./apply/written-objects.ts";
 import type { CachedResults } from "./caching/cached-results.ts";
 import type { KeyedMutex } from "./concurrency.ts";
@@ -54,7 +54,7 @@ export interface ProviderContext {
   readonly rewrittenFiles: Map<string, Buffer>;
   /** The locations of the guarded objects on each host. They are discarded whenever a step may have moved them. */
   readonly guardedPaths: Map<string, Map<Session, Promise<GuardedPaths>>>;
-  readonly writes: HostWriteGuard;
+  readonly writes: HostWriteGate;
   readonly restarts: RestartTracker;
   /** The hasher for write-only values, which are never stored in plain text. */
   readonly hashes: SecretHasher;

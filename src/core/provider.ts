@@ -145,8 +145,8 @@ export interface PlanRequest {
   readonly mayFollow?: boolean;
   /** Whether the configured machine lacks the prior object, so that an update creates it. Only the core sets this. */
   readonly isMissing?: boolean;
-  /** Whether the plan evaluates the guards of a new command, as `-adopt` requires. Defaults to false. */
-  readonly checksGuards?: boolean;
+  /** Whether the plan evaluates the run conditions of a new command, as `-adopt` requires. Defaults to false. */
+  readonly checksRunConditions?: boolean;
   /** The role of a new instance that `-adopt` may record without running it. Later reads then ignore it (rule L2). */
   readonly recordableAs?: "handler" | "step" | undefined;
 }

@@ -54,7 +54,7 @@ export { messageNames, workflowIdPrefix, workflowQueue } from "./temporal/workfl
 export { WorkflowRunHandle } from "./temporal/workflow-run-handle.ts";
 export { signApproval, verifyApproval } from "./trust/approval.ts";
 export { type BundledInputs, type OpenedBundle, openBundle, readBundledRequest } from "./trust/bundle.ts";
-export { guardBundleReads } from "./trust/bundle-coverage.ts";
+export { filterBundleReads } from "./trust/bundle-coverage.ts";
 export type { BundledVariable } from "./trust/bundled-variables.ts";
 export { loadSigner, type Signer } from "./trust/signer.ts";
 export { TrustError } from "./trust/trust-error.ts";

@@ -21,7 +21,7 @@ export type AdoptionDecision =
   | { readonly outcome: "unchanged" }
   /** The step is up to date, and recorded commands rely on that. The apply fails instead of changing the host. */
   | { readonly outcome: "required" }
-  /** The instance is a command that one of its guards skips. It is applied like an `unchanged` one. */
+  /** The instance is a command that one of its run conditions skips. It is applied like an `unchanged` one. */
   | { readonly outcome: "guarded" }
   /** The handler or command is recorded without running. It still runs if a step in `unless` makes a change. */
   | { readonly outcome: "recorded"; readonly unless?: readonly string[] }

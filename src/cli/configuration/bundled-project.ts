@@ -6,7 +6,7 @@ import { type Configuration, loadConfiguration } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import type { Project, VariableInput } from "../../engine/index.ts";
-import { type BundledInputs, type BundledVariable, guardBundleReads } from "../../fleet/index.ts";
+import { type BundledInputs, type BundledVariable, filterBundleReads } from "../../fleet/index.ts";
 import { writeFileSync } from "../../platform/files/write.ts";
 import { settingsFile } from "../../plugins/settings-file.ts";
 import { kinds } from "../../resources/index.ts";
@@ -27,7 +27,7 @@ export async function loadBundledProject(
   environment: NodeJS.ProcessEnv = process.env,
   pluginRefusal?: string,
 ): Promise<{ readonly project: Project; readonly diagnostics: readonly Diagnostic[] }> {
-  guardBundleReads(files);
+  filterBundleReads(files);
   const pluginProblems = existsSync(settingsFile)
     ? (await (await import("../../plugins/load-plugins.ts")).loadPlugins(".", environment, pluginRefusal))
         .problems

@@ -4,7 +4,7 @@ import { evaluate } from "../../lang/eval/evaluate.ts";
 import type { Scope } from "../../lang/eval/scope.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
 import type { HclEvaluator } from "../../migrate/index.ts";
-import { guardReads } from "../../platform/files/file-access-boundary.ts";
+import { setReadFilter } from "../../platform/files/file-access-boundary.ts";
 import { containsAnyMark } from "../../values/marks.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { toPlain } from "../../values/plain-data.ts";
@@ -20,11 +20,11 @@ function isSensitiveAt(value: Value, [first, ...rest]: readonly string[]): boole
 
 /** Reports the paths that an action reads. The translator cannot do this itself, because it is in another bundle. */
 function observeReads<T>(onRead: ((path: string) => void) | undefined, action: () => T): T {
-  guardReads(onRead);
+  setReadFilter(onRead);
   try {
     return action();
   } finally {
-    guardReads(undefined);
+    setReadFilter(undefined);
   }
 }
 

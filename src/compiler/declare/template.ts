@@ -26,7 +26,7 @@ export function convertTemplateToFile(block: Block, report: DiagnosticCallback):
   const source = findAttribute(body, "source")!;
   const build = buildAt(source);
   const variables = getSetting(block, "vars") ?? build.object({});
-  const path = syntax === undefined ? buildJinjaGuard(source.expression) : source.expression;
+  const path = syntax === undefined ? buildJinjaCheck(source.expression) : source.expression;
   const content = build.attribute(
     isSecret(findAttribute(body, "secret"), report) ? "secret_content" : "content",
     syntax === "jinja"
@@ -45,7 +45,7 @@ export function convertTemplateToFile(block: Block, report: DiagnosticCallback):
  * Makes a computed path fail if it ends in `.j2`, because `templatefile` would copy the Jinja tags to the host. An
  * expression cannot have an error message, so the message is passed to `tobool`, which quotes it.
  */
-function buildJinjaGuard(path: Expression): Expression {
+function buildJinjaCheck(path: Expression): Expression {
   const build = buildAt(path);
   const message =
     "The computed path of this template ends in .j2. Set the syntax argument of the template block to jinja.";

@@ -54,7 +54,7 @@ export const needsCompiling = ({ type }: Block): boolean =>
  * calls and moves. An `analyzer` or `procedure` block compiles to nothing, and a `fleet` block to an error.
  */
 export function listCompiledBlocks(block: Block, configuration: Configuration): readonly CompiledBlock[] {
-  if (block.type === "fleet") return [{ block: buildFleetGuard(block), origin: formatOrigin(block) }];
+  if (block.type === "fleet") return [{ block: buildFleetCheck(block), origin: formatOrigin(block) }];
   const circuit = configuration.circuits.find((one) => one.range === block.header);
   if (circuit === undefined) return [];
   const hosts = configuration.locals.get(hostsLocalName(circuit.name))!;
@@ -76,7 +76,7 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
  * Builds a local value that fails every plan of OpenTofu and Terraform, which would see none of the instances in the
  * shards. A local value cannot have an error message, so it passes its message to `tobool`, which quotes it.
  */
-function buildFleetGuard({ header }: Block): Block {
+function buildFleetCheck({ header }: Block): Block {
   const build = buildAt(header);
   const message =
     "The state of this configuration is sharded, so only Conn3x can plan it. To use OpenTofu or Terraform, run 'conn3x shards merge', remove the fleet block and run 'conn3x compile'.";

@@ -14,7 +14,7 @@ import type {
   VariableBlock,
 } from "../model.ts";
 import { toCompiledSource } from "../source/module-source.ts";
-import { guardSettings } from "./guard-settings.ts";
+import { addSettingFallbacks } from "./setting-fallbacks.ts";
 
 /** Builds a `resource` block, with `for_each` and `count` first and `depends_on` last. */
 export function resourceBlock(resource: Resource): Block {
@@ -23,7 +23,7 @@ export function resourceBlock(resource: Resource): Block {
   const items: (Attribute | Block)[] = [];
   if (forEach !== undefined) items.push(build.attribute("for_each", forEach));
   if (count !== undefined) items.push(build.attribute("count", count));
-  items.push(...guardSettings(resource).items);
+  items.push(...addSettingFallbacks(resource).items);
   if (lifecycle !== undefined) items.push(build.block("lifecycle", getLifecycleItems(lifecycle, body)));
   return withLabels(build.block("resource", [...items, ...buildDependsOn(dependsOn, build)]), [type, name]);
 }

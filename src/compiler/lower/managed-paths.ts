@@ -13,7 +13,7 @@ import type { Occupies } from "../../values/schema/schema.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
-import { guardCopiedList } from "./guard-for-each.ts";
+import { addListFallback } from "./for-each-fallback.ts";
 import { resolveExpression } from "./resolve-references.ts";
 import { type CircuitNameScope, findMembersBefore, generatedHostVariable } from "./scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
@@ -183,7 +183,7 @@ function collectSameCircuitPaths(
   const isDelegated = other.runOn !== undefined;
   const pathScope = { ...(isDelegated ? withHostVariable(scope) : scope), where: `step "${other.name}"` };
   const found = resolveStepPaths(other, pathScope, build, report(pathScope)).map((paths) =>
-    guardPaths(other, paths),
+    omitInvalidPaths(other, paths),
   );
   return isDelegated ? found.map((paths) => repeatForHosts(scope.circuit, paths, build)) : found;
 }
@@ -211,17 +211,17 @@ function collectOtherCircuitPaths(
     };
     // Ignore errors in these paths here. They are reported when the step that declares the path is compiled.
     const found = resolveStepPaths(step, pathScope, build, () => undefined);
-    return found.map((paths) => repeatForHosts(circuit, guardPaths(step, paths), build, isSameHost));
+    return found.map((paths) => repeatForHosts(circuit, omitInvalidPaths(step, paths), build, isSameHost));
   });
 }
 
 /** Omits the paths of a conditional step that are invalid or null. */
-function guardPaths(step: StepDeclaration, paths: PathExpression): PathExpression {
+function omitInvalidPaths(step: StepDeclaration, paths: PathExpression): PathExpression {
   const { form, expression } = paths;
   if (step.when === undefined || literalString(expression) !== undefined) return paths;
   const build = buildAt(expression);
   const list = build.call("compact", form === "one" ? build.tuple([expression]) : expression);
-  return { form: "list", expression: guardCopiedList(step, list) };
+  return { form: "list", expression: addListFallback(step, list) };
 }
 
 const withHostVariable = (scope: CircuitNameScope): CircuitNameScope => ({

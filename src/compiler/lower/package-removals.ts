@@ -8,7 +8,7 @@
 import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
-import { guardCopiedList } from "./guard-for-each.ts";
+import { addListFallback } from "./for-each-fallback.ts";
 import { bindLaterStepEach, repeatForLaterStep } from "./later-step-each.ts";
 import { resolveExpression } from "./resolve-references.ts";
 import type { CircuitNameScope } from "./scope.ts";
@@ -129,5 +129,5 @@ function buildNames(
     resolve(list),
   );
   const all = repeatForLaterStep(forEach && resolve(forEach), selected, build);
-  return problems.length === 0 ? guardCopiedList(other, all) : undefined;
+  return problems.length === 0 ? addListFallback(other, all) : undefined;
 }

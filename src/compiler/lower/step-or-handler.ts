@@ -19,7 +19,7 @@ import type { Resource, ResourceOrigin } from "../model.ts";
 import { buildRunCondition } from "../per-host/run-condition.ts";
 import { buildLaterEdits } from "./edits/later-edits.ts";
 import { buildHiddenValidation } from "./edits/secret-edits.ts";
-import { buildForEachGuard } from "./guard-for-each.ts";
+import { buildForEachFallback } from "./for-each-fallback.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildManagedPaths } from "./managed-paths.ts";
@@ -206,7 +206,7 @@ function buildForEach(
   const scope = createForEachScope(setting);
   const own = resolveExpression(step.forEach, scope, report);
   const isIncluded = buildRunCondition([step.forEach], scope, buildAt(step.forEach));
-  const guard = buildForEachGuard(step, own, scope);
+  const guard = buildForEachFallback(step, own, scope);
   const both = isIncluded && guard && build.conditional(isIncluded, guard, build.keyword(false));
   return buildHostKeyPairs(hosts, own, both ?? isIncluded ?? guard);
 }

@@ -7,7 +7,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { playHostVariables } from "../../host/inventory/ansible-context/variable-names.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { templateStep } from "../../resources/index.ts";
-import { usesEach } from "../lower/guard-for-each.ts";
+import { usesEach } from "../lower/for-each-fallback.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { ParsedFile } from "../model.ts";
 import { readCircuitName } from "../per-host/circuit-hosts-references.ts";

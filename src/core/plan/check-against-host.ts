@@ -66,8 +66,8 @@ export interface PlanCheckInput extends PlannedValuesAndAction {
   readonly priorPrivate: Uint8Array;
   /** See `PlanRequest.followsOtherHosts`. */
   readonly followsOtherHosts?: boolean;
-  /** See `PlanRequest.checksGuards`. */
-  readonly checksGuards?: boolean;
+  /** See `PlanRequest.checksRunConditions`. */
+  readonly checksRunConditions?: boolean;
 }
 
 /** A step whose object is read for the plan checks. */

@@ -22,7 +22,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { nullValue, Unknown, type Value } from "../../values/value.ts";
 
-import { isSkippedByGuard } from "../adoption/is-skipped-by-guard.ts";
+import { isSkippedByRunCondition } from "../adoption/is-skipped-by-run-condition.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { prefetchRunningCommands } from "../apply/still-running-commands.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
@@ -79,8 +79,8 @@ export async function checkPlan(
   const isNew = isObservable(kind.schema) && isNewObject(decision.action, prior, object);
   const needs = kind.plan?.needs?.({ ...toPlanRequest(kind, object), localFiles: local }) ?? [];
   try {
-    const checksGuards = input.checksGuards === true && decision.action === "create";
-    if (checksGuards && (await isSkippedByGuard(context, session, kind, object)))
+    const checksRunConditions = input.checksRunConditions === true && decision.action === "create";
+    if (checksRunConditions && (await isSkippedByRunCondition(context, session, kind, object)))
       return { diagnostics: [], forecast: upToDate };
     if (!hasPlanCheck(kind) && kind.plan?.editedFiles === undefined && needs.length === 0 && !isNew)
       return await checkPrivilegeEscalation(context, session);

@@ -63,8 +63,8 @@ export interface InstanceToPlan {
   /** Whether the configuration refers to a live read, such as `read_file`. */
   readonly usesReads?: boolean;
   readonly removals?: PlanRequest["removals"];
-  /** See `PlanRequest.checksGuards`. */
-  readonly checksGuards?: boolean;
+  /** See `PlanRequest.checksRunConditions`. */
+  readonly checksRunConditions?: boolean;
   readonly recordableAs?: PlanRequest["recordableAs"];
   /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
   readonly replacing: Reason | undefined;
@@ -309,7 +309,7 @@ async function requestPlans(
     sensitivePaths: marks.map(({ path }) => path),
     ...(instance.followsOtherHosts && { followsOtherHosts: true }),
     ...(instance.removals?.length && { removals: instance.removals }),
-    ...(instance.checksGuards && { checksGuards: true }),
+    ...(instance.checksRunConditions && { checksRunConditions: true }),
     ...(instance.recordableAs && { recordableAs: instance.recordableAs }),
     ...(forced === undefined && { mayInherit: true }),
   };

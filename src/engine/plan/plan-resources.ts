@@ -244,7 +244,7 @@ function expandInstances(
       followsOtherHosts,
       usesReads,
       ...(listRemovals && { removals: listRemovals(subject.host) }),
-      ...(planning.adopts && { checksGuards: true }),
+      ...(planning.adopts && { checksRunConditions: true }),
       ...(isRecordable &&
         refreshed === undefined &&
         !subject.isShared && { recordableAs: subject.role === "handler" ? "handler" : "step" }),

@@ -3,7 +3,7 @@
  * `fileset` would take the path for deleted, and the plan would differ from a local one.
  */
 import { dirname, join } from "node:path";
-import { guardReads, notBundledCode } from "../../platform/files/file-access-boundary.ts";
+import { notBundledCode, setReadFilter } from "../../platform/files/file-access-boundary.ts";
 import { isInside, resolvePath, systemError } from "../../platform/files/resolve-path.ts";
 import { ignoreFile } from "./ignore-rules.ts";
 
@@ -39,7 +39,7 @@ const outsideExplanation = `it is outside the configuration directory and its mo
  * Makes this process refuse to read the client's paths that are not in the bundle. The worker's own files stay readable.
  * It replaces the guard of an earlier bundle.
  */
-export function guardBundleReads({ top, base, roots, omitted }: ExtractedFiles): void {
+export function filterBundleReads({ top, base, roots, omitted }: ExtractedFiles): void {
   const reasons = new Map<string, string | undefined>([
     [top, outsideExplanation],
     ...roots.map((path) => [join(base, path), undefined] as const),
@@ -47,7 +47,7 @@ export function guardBundleReads({ top, base, roots, omitted }: ExtractedFiles):
   ]);
   const explain = (path: string): string | undefined =>
     reasons.has(path) ? reasons.get(path) : explain(dirname(path));
-  guardReads((path) => {
+  setReadFilter((path) => {
     const { target, links } = resolvePath(path);
     const leavesThroughLink = !isInside(target, top) && links.some((link) => isInside(link, top));
     const linkExplanation = leavesThroughLink ? "a symbolic link leads to a file on the client" : undefined;

@@ -4,7 +4,7 @@ import { Marker } from "./python/marker.ts";
 import { toText } from "./python/to-text.ts";
 import { omit, type PythonObject, type Scalar, type Value } from "./python/value.ts";
 import { finalize, type JinjaData } from "./runtime/output.ts";
-import { guardEvaluation, render, type VariableResolver } from "./runtime/render.ts";
+import { limitEvaluation, render, type VariableResolver } from "./runtime/render.ts";
 import { type FileReader, SearchPath } from "./runtime/search-path.ts";
 import { unknownOrigin } from "./syntax/parse-string.ts";
 import { defaultSyntax, type SyntaxOptions } from "./syntax/syntax-options.ts";
@@ -58,7 +58,7 @@ function renderString(source: string, options: JinjaOptions): Value {
  */
 export function renderTemplateFile(path: string, options: JinjaOptions): string {
   const origin = { file: path, line: 1 };
-  return guardEvaluation(origin, () => {
+  return limitEvaluation(origin, () => {
     const searchPath = SearchPath.forTemplate(path, options.searchPath, options.readFile);
     const source = searchPath.readMain(path).text;
     const syntax = getSyntax(options, origin);
@@ -75,7 +75,7 @@ export function renderTemplateFile(path: string, options: JinjaOptions): string 
  * @throws {JinjaError} if the string cannot be evaluated
  */
 export function evaluateString(source: string, options: JinjaOptions): JinjaData | PythonObject {
-  return guardEvaluation(options.origin ?? unknownOrigin, () => {
+  return limitEvaluation(options.origin ?? unknownOrigin, () => {
     const value = renderString(source, options);
     return value === omit ? omit : finalize(value);
   });
@@ -88,7 +88,7 @@ export function evaluateString(source: string, options: JinjaOptions): JinjaData
  */
 export function evaluateVariable(source: string, options: JinjaOptions): Value {
   const origin = options.origin ?? unknownOrigin;
-  return guardEvaluation(origin, () => {
+  return limitEvaluation(origin, () => {
     try {
       return renderString(source, options);
     } catch (error) {
@@ -105,7 +105,7 @@ function scan(
   run: (scanner: TemplateScanner) => void,
 ): TemplateScan {
   const scanner = new TemplateScanner(searchPath);
-  guardEvaluation(origin, () => run(scanner));
+  limitEvaluation(origin, () => run(scanner));
   return scanner.result;
 }
 

@@ -17,7 +17,7 @@ import {
   takeRequired,
 } from "./parameters/choices.ts";
 import { takePath } from "./parameters/file-attributes.ts";
-import { guardedCommand, sh } from "./parameters/shell-words.ts";
+import { conditionalCommand, sh } from "./parameters/shell-words.ts";
 import {
   editOutline,
   joinList,
@@ -74,7 +74,7 @@ function sshKeySteps(task: ModuleTask, name: Expr, isPresent: Expr): readonly St
   };
   const run = sh`mkdir -p -m 700 "$(dirname ${file})" && ssh-keygen -q -t ${type}${bits} -C ${comment} -N '' -f ${file}`;
   return branch(and(isPresent, isTrue(task.takeBool("generate_ssh_key"))), () => [
-    { ...guardedCommand(run, sh`test -e ${file}`, name, { user: name }), suffix: "ssh_key" },
+    { ...conditionalCommand(run, sh`test -e ${file}`, name, { user: name }), suffix: "ssh_key" },
   ]);
 }
 

@@ -11,7 +11,7 @@ import {
   takeRequired,
   takeState,
 } from "./parameters/choices.ts";
-import { guardedCommand, sh } from "./parameters/shell-words.ts";
+import { conditionalCommand, sh } from "./parameters/shell-words.ts";
 import { outline } from "./parameters/strings.ts";
 
 /** Returns the step for a Docker object, or the command that removes it. */
@@ -23,7 +23,7 @@ function objectSteps(
   settings: Settings,
 ): readonly StepDraft[] {
   const isAbsent = equals(state, "absent");
-  const remove = guardedCommand(
+  const remove = conditionalCommand(
     sh`docker ${object} rm -f ${name}`,
     sh`! docker ${object} inspect ${name}`,
     name,

@@ -10,7 +10,7 @@ import {
   takeRequired,
   takeState,
 } from "./parameters/choices.ts";
-import { guardedCommand, sh } from "./parameters/shell-words.ts";
+import { conditionalCommand, sh } from "./parameters/shell-words.ts";
 import { baseName, editOutline, outline, quoteRegExp } from "./parameters/strings.ts";
 
 /** The crontab that a task edits. */
@@ -66,13 +66,17 @@ function variableSteps(task: ModuleTask, name: Expr, line: Expr): readonly StepD
   return [
     ...branch(equals(state, "present"), () => [
       {
-        ...guardedCommand(editTable(table, set, prefix, line), sh`${listed} | grep -qxF -e ${line}`, name),
+        ...conditionalCommand(
+          editTable(table, set, prefix, line),
+          sh`${listed} | grep -qxF -e ${line}`,
+          name,
+        ),
         isOrdered: true,
       },
     ]),
     ...branch(equals(state, "absent"), () => [
       {
-        ...guardedCommand(
+        ...conditionalCommand(
           editTable(table, "index($0, a) != 1", prefix),
           sh`! ${listed} | grep -q -e ${template("^", prefix)}`,
           name,
@@ -125,7 +129,7 @@ const cron: ModuleTranslator = {
         const unless = sh`! ${{ raw: listTable(table) }} | grep -qxF ${marker}`;
         return [
           {
-            ...guardedCommand(run, unless, name),
+            ...conditionalCommand(run, unless, name),
             suffix: isPossible(isPresent) ? "absent" : undefined,
             isOrdered: true,
           },

@@ -29,7 +29,7 @@ import {
   takePath,
   takeWriteSettings,
 } from "./parameters/file-attributes.ts";
-import { guardedCommand, sh } from "./parameters/shell-words.ts";
+import { conditionalCommand, sh } from "./parameters/shell-words.ts";
 import { baseName, editOutline, matches, outline } from "./parameters/strings.ts";
 
 /** Takes the parameters that `copy` and `template` share, and returns a function that builds the steps for a file. */
@@ -116,7 +116,7 @@ function copyOnHost(task: ModuleTask, dest: Expr, attributes: FileAttributes): r
   );
   // Like Ansible, replace the file instead of writing into it, which also works for a running program.
   const run = sh`t=$(mktemp ${template(path, ".XXXXXX")}) && cat ${src} >"$t" && if [ -f ${path} ]; then chown --reference=${path} "$t" && chmod --reference=${path} "$t"; else chmod ${attributes.mode ?? "0644"} "$t"; fi && mv -T "$t" ${path}`;
-  return [guardedCommand(run, unless, path), ...permissionsStep(path, attributes)];
+  return [conditionalCommand(run, unless, path), ...permissionsStep(path, attributes)];
 }
 
 const templateModule: ModuleTranslator = {
@@ -175,12 +175,12 @@ const fileStates: Readonly<Record<string, (file: FileTask) => readonly StepDraft
   file({ task, path, attributes, follow }) {
     restrict(task, "follow", follow, [true]);
     const steps = permissionsStep(path, attributes).map((step) => ({ ...step, suffix: undefined }));
-    return steps.length > 0 ? steps : [guardedCommand(sh`ls -d ${path}`, sh`test -e ${path}`, path)];
+    return steps.length > 0 ? steps : [conditionalCommand(sh`ls -d ${path}`, sh`test -e ${path}`, path)];
   },
   absent({ path }) {
     const shell = sh`rm -rf -- ${path}`;
     return outline(path).startsWith("~")
-      ? [guardedCommand(shell, sh`! ls -d ${path}`, path)]
+      ? [conditionalCommand(shell, sh`! ls -d ${path}`, path)]
       : [{ kind: "absent", settings: { path, recurse: true }, shell }];
   },
 };

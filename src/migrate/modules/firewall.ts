@@ -3,7 +3,7 @@ import { type Expr, template } from "../expression/expr.ts";
 import { conditional, equals, mapValue, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator, StepDraft } from "./module-translator.ts";
 import { branch, isSet, isTrue, translateValue } from "./parameters/choices.ts";
-import { guardedCommand, sh } from "./parameters/shell-words.ts";
+import { conditionalCommand, sh } from "./parameters/shell-words.ts";
 import { replaceAll, textIfSet } from "./parameters/strings.ts";
 
 function ruleStep(task: ModuleTask, rule: Expr, direction: Expr | undefined): StepDraft {
@@ -29,7 +29,7 @@ function ruleStep(task: ModuleTask, rule: Expr, direction: Expr | undefined): St
   );
   // A dry run prints the new rule set, or one message for each IP version that needs no change.
   const unless = sh`out=$(LC_ALL=C ufw --dry-run${{ raw: words }}) && ! printf '%s\n' "$out" | grep -qvE '^(Skipping|Could not delete)'`;
-  return { ...guardedCommand(template("ufw", words), unless), isOrdered: true };
+  return { ...conditionalCommand(template("ufw", words), unless), isOrdered: true };
 }
 
 function policyStep(task: ModuleTask, policy: Expr, given: Expr | undefined): StepDraft {
@@ -41,7 +41,7 @@ function policyStep(task: ModuleTask, policy: Expr, given: Expr | undefined): St
   });
   const target = translateValue(task, "default", policy, { allow: "ACCEPT", deny: "DROP", reject: "REJECT" });
   const unless = sh`grep -qx ${template("DEFAULT_", chain, '_POLICY="', target, '"')} /etc/default/ufw`;
-  return guardedCommand(sh`ufw default ${policy} ${direction}`, unless, direction);
+  return conditionalCommand(sh`ufw default ${policy} ${direction}`, unless, direction);
 }
 
 function stateStep(task: ModuleTask, state: Expr): StepDraft {
@@ -63,7 +63,7 @@ function stateStep(task: ModuleTask, state: Expr): StepDraft {
 
 function loggingStep(level: Expr): StepDraft {
   const expected = conditional(equals(level, "on"), "(low|medium|high|full)", level);
-  return guardedCommand(
+  return conditionalCommand(
     sh`ufw logging ${level}`,
     sh`grep -qxE ${template("LOGLEVEL=", expected)} /etc/ufw/ufw.conf`,
   );

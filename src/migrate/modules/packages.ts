@@ -21,7 +21,7 @@ import {
   translateValue,
 } from "./parameters/choices.ts";
 import { takePath } from "./parameters/file-attributes.ts";
-import { escapeCommandLine, guardedCommand, quoteWords, sh } from "./parameters/shell-words.ts";
+import { conditionalCommand, escapeCommandLine, quoteWords, sh } from "./parameters/shell-words.ts";
 import { baseName, foldString, joinList, matchParts, outline, textIfSet } from "./parameters/strings.ts";
 
 const aptGet =
@@ -193,7 +193,7 @@ function debSteps(task: ModuleTask, state: Expr): readonly StepDraft[] {
     ...(isUrl
       ? [{ kind: "download", suffix: "download", isAuxiliary: true, settings: { path, url: deb } }]
       : []),
-    guardedCommand(sh`${aptGet} install ${path}`, installed, deb),
+    conditionalCommand(sh`${aptGet} install ${path}`, installed, deb),
   ];
 }
 
@@ -202,12 +202,12 @@ function cleanupSteps(task: ModuleTask, state: Expr): readonly StepDraft[] {
   const purge =
     literalValue(state) === "purged" || literalValue(task.takeBool("purge")) === true ? " --purge" : "";
   const commands = {
-    autoremove: guardedCommand(
+    autoremove: conditionalCommand(
       sh`${aptGet}${purge} autoremove`,
       sh`! apt-get -s autoremove | grep -q '^Remv '`,
     ),
-    autoclean: guardedCommand(sh`apt-get -q autoclean`, sh`! apt-get -s autoclean | grep -q '^Del '`),
-    clean: guardedCommand(sh`apt-get clean`, sh`! ls /var/cache/apt/archives/*.deb`),
+    autoclean: conditionalCommand(sh`apt-get -q autoclean`, sh`! apt-get -s autoclean | grep -q '^Del '`),
+    clean: conditionalCommand(sh`apt-get clean`, sh`! ls /var/cache/apt/archives/*.deb`),
   };
   return Object.entries(commands).flatMap(([name, draft]) =>
     branch(isTrue(task.takeBool(name)), () => [{ ...draft, suffix: name }]),
@@ -253,7 +253,7 @@ const dpkgSelections: ModuleTranslator = {
     const [name, selection] = [takeRequired(task, "name"), takeRequired(task, "selection")];
     const run = sh`echo ${name} ${selection} | dpkg --set-selections`;
     return [
-      guardedCommand(
+      conditionalCommand(
         run,
         sh`[ "$(dpkg --get-selections ${name} | awk '{ print $2; exit }')" = ${selection} ]`,
         name,
@@ -325,7 +325,7 @@ const installOrRemove = (
 ): readonly StepDraft[] => {
   const isPresent = equals(takeState(task), "present");
   return [
-    guardedCommand(
+    conditionalCommand(
       conditional(isPresent, install, remove),
       conditional(isPresent, isInstalled, template("! ", isInstalled)),
       name,

@@ -15,7 +15,7 @@ import {
   takeState,
 } from "./parameters/choices.ts";
 import { ownershipSettings, permissionsStep, takeFileAttributes } from "./parameters/file-attributes.ts";
-import { guardedCommand, sh } from "./parameters/shell-words.ts";
+import { conditionalCommand, sh } from "./parameters/shell-words.ts";
 import { editOutline, joinList, matchParts, outline, replaceAll, textIfSet } from "./parameters/strings.ts";
 
 /** Matches a one-line source. The group is its URL without the scheme and the login. */
@@ -37,7 +37,7 @@ function ppaStep(task: ModuleTask, repo: Expr): StepDraft {
   const isListed = sh`grep -rqsE --include=*.list --include=*.sources ${pattern} /etc/apt`;
   const isPresent = equals(takeState(task), "present");
   const run = sh`add-apt-repository -y${{ raw: conditional(isPresent, "", " --remove") }} ${repo}`;
-  return guardedCommand(run, template(conditional(isPresent, "", "! "), isListed), repo);
+  return conditionalCommand(run, template(conditional(isPresent, "", "! "), isListed), repo);
 }
 
 const aptRepository: ModuleTranslator = {
@@ -96,7 +96,9 @@ const aptKey: ModuleTranslator = {
       }),
       ...branch(equals(state, "absent"), () => {
         if (!id || !isKnown) return task.manual("Removing a key needs its id. Write the step by hand.");
-        return [{ ...guardedCommand(sh`${tool} del ${id}`, template("! ", isKnown), key), suffix: "absent" }];
+        return [
+          { ...conditionalCommand(sh`${tool} del ${id}`, template("! ", isKnown), key), suffix: "absent" },
+        ];
       }),
     ];
   },

@@ -16,7 +16,7 @@ import {
   translateValue,
 } from "./parameters/choices.ts";
 import { takeRegExp } from "./parameters/python-regexp.ts";
-import { guardedCommand, sh } from "./parameters/shell-words.ts";
+import { conditionalCommand, sh } from "./parameters/shell-words.ts";
 import { editOutline, outline, textIfSet } from "./parameters/strings.ts";
 
 const runningStates = { started: true, stopped: false };
@@ -116,7 +116,7 @@ const apache2Module: ModuleTranslator = {
     const force = { raw: conditional(isTrue(task.takeBool("force")), " -f", "") };
     const run = sh`${{ raw: conditional(isPresent, "a2enmod", template("a2dismod", force.raw)) }} ${name}`;
     const unless = sh`test ${{ raw: conditional(isPresent, "-e", "! -e") }} ${template("/etc/apache2/mods-enabled/", name, ".load")}`;
-    return [guardedCommand(run, unless, name)];
+    return [conditionalCommand(run, unless, name)];
   },
 };
 

@@ -17,7 +17,7 @@ import {
   takeState,
 } from "./parameters/choices.ts";
 import { takePath } from "./parameters/file-attributes.ts";
-import { escapeCommandLine, guardedCommand, sh } from "./parameters/shell-words.ts";
+import { conditionalCommand, escapeCommandLine, sh } from "./parameters/shell-words.ts";
 import { quoteRegExp, replaceAll, textIfSet } from "./parameters/strings.ts";
 
 /** Defines the translation of a module whose parameters only have to be renamed. */
@@ -191,7 +191,7 @@ const modprobe: ModuleTranslator = {
       settings: { path: template(directory, name, ".conf"), content },
     });
     return [
-      guardedCommand(
+      conditionalCommand(
         conditional(isPresent, load, sh`modprobe -r ${name}`),
         conditional(isPresent, isLoaded, isUnloaded),
         name,
@@ -262,7 +262,7 @@ const gitConfig: ModuleTranslator = {
     const unless = sh`[ "$(${config} --get-all ${name})" = ${value} ]`;
     return [
       {
-        ...guardedCommand(sh`${config} --replace-all ${name} ${value}`, unless, name, {
+        ...conditionalCommand(sh`${config} --replace-all ${name} ${value}`, unless, name, {
           cwd: task.takeString("repo"),
         }),
         isOrdered: true,

@@ -10,7 +10,7 @@ import { moduleTranslators } from "../modules/module-translators.ts";
 import { listMemberValues } from "../output/print-directory.ts";
 import { claimName, type Member, toIdentifier } from "../output/unit.ts";
 import type { Task } from "../project/task.ts";
-import { computeGuard, convertFlag } from "../tasks/conditions.ts";
+import { computeRunCondition, convertFlag } from "../tasks/conditions.ts";
 import { expandLoop, getLoopVariable } from "../tasks/loops.ts";
 import { findOptInName } from "../tasks/tags.ts";
 import { bind, choose } from "../variables/binding.ts";
@@ -41,7 +41,7 @@ const maximumOrderedSteps = 12;
 const signal: StepDraft = { kind: "command", settings: { run: "true" } };
 
 function draftTask(frame: Frame, task: Task): DraftedTask {
-  const context = new TaskContext(frame, task, computeGuard(frame));
+  const context = new TaskContext(frame, task, computeRunCondition(frame));
   const optIn = findOptInName(frame);
   if (optIn) context.differ("never-tag", `It is ${optIn}.`);
   if (literalValue(context.guard) === false) return { context, drafts: [] };

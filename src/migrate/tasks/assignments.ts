@@ -16,7 +16,7 @@ import { requirePath } from "../variables/controller-files.ts";
 import { convertValue, requireValue } from "../variables/convert-value.ts";
 import { callJinja } from "../variables/jinja-call.ts";
 import { adoptInputType, createScope } from "../variables/variable-scope.ts";
-import { computeGuard, computeSharedGuard, convertFlag } from "./conditions.ts";
+import { computeNamedRunCondition, computeRunCondition, convertFlag } from "./conditions.ts";
 import { expandLoop, getLoopVariable } from "./loops.ts";
 import { type FileSelection, findFirstFoundTerms, selectFile, testSelection } from "./select-file.ts";
 
@@ -55,7 +55,7 @@ export function translateSetFact(frame: Frame, task: Task): void {
   const { pendingComments } = frame.body.unit;
   pendingComments.length = Math.max(0, pendingComments.length - comments.length);
   for (const one of loop ? (loop.unrolled ?? []) : [frame]) {
-    const guard = computeSharedGuard(one, nameTask(task.node));
+    const guard = computeNamedRunCondition(one, nameTask(task.node));
     if (literalValue(guard) === false) continue;
     const values = new Map(
       entries.map(([name, node]) => [
@@ -98,7 +98,7 @@ function accumulate(
     ...frame,
     conditions: frame.conditions.slice(0, frame.conditions.length - conditions.length),
   };
-  const guard = computeGuard(outer);
+  const guard = computeRunCondition(outer);
   const body = `{% set ${name} = state.value %}{% if ${conditions.join(" and ") || "true"} %}{% set state.value = ${expression.trim()} %}{% endif %}`;
   const source = `{% set state = namespace() %}{% if ${name} is defined %}{% set state.value = ${name} %}{% endif %}{% for ${getLoopVariable(task)} in loop_items %}${body}{% endfor %}{{ state.value | default(none) }}`;
   const { value } = callJinja(
@@ -208,7 +208,7 @@ export function translateIncludeVars(frame: Frame, task: Task): void {
   const loop = terms ? undefined : expandLoop(frame, task);
   if (loop && !loop.unrolled) abandon("The task includes variables in a computed loop.");
   for (const one of loop?.unrolled ?? [frame]) {
-    const guard = computeSharedGuard(one, nameTask(task.node));
+    const guard = computeNamedRunCondition(one, nameTask(task.node));
     if (literalValue(guard) === false) continue;
     const isTolerant =
       literalValue(convertFlag(frame, "ignore_errors")) === true ||

@@ -26,7 +26,7 @@ import { type Folder, findPath } from "../variables/controller-files.ts";
 import { convertValue } from "../variables/convert-value.ts";
 import { isSecret, usesVariables } from "../variables/secret-values.ts";
 import { createScope, getInput, lookupPlayDefault } from "../variables/variable-scope.ts";
-import { computeGuard, isNeverRun } from "./conditions.ts";
+import { computeRunCondition, isNeverRun } from "./conditions.ts";
 import { countTask } from "./count-task.ts";
 import { addRoleHandlers, describeValue, type TaskListTranslator } from "./handlers.ts";
 import { getRoleModule, readEntry } from "./role-module.ts";
@@ -94,7 +94,7 @@ function skipRepeatedInclude(
   const { run, play, body } = caller;
   const key = `${role.directory} ${identity}`;
   const earlier = play.includes.get(key) ?? [];
-  const guard = attempt(() => computeGuard(caller));
+  const guard = attempt(() => computeRunCondition(caller));
   const isPlain =
     !(guard instanceof MigrationError || dependsOnChange(guard)) &&
     !(body.role || caller.loop || caller.notifiers) &&
@@ -126,7 +126,7 @@ function skipRepeatedCall(caller: Frame, role: Role, call: RoleCall): Frame | un
     .filter((one) => one.body === body || literalValue(one.guard) === true)
     .map(({ guard }) => guard);
   if (guards.some((one) => literalValue(one) === true)) return undefined;
-  const guard = attempt(() => computeGuard(caller));
+  const guard = attempt(() => computeRunCondition(caller));
   if (!(guard instanceof MigrationError)) {
     if (guards.some((one) => implies(guard, one))) return undefined;
     if (!dependsOnItem(guard) && !dependsOnChange(guard))
@@ -168,7 +168,7 @@ function findObstacle(frame: Frame): string | undefined {
   if (frame.body.role) return "Another role includes it.";
   if (frame.loop || frame.notifiers || frame.section !== "step" || findKeyword(frame, "notify"))
     return "It runs in a loop, in a handler or after an error, or its caller sets notify.";
-  const guard = attempt(() => computeGuard(frame));
+  const guard = attempt(() => computeRunCondition(frame));
   if (guard instanceof MigrationError) return "Its condition has no translation.";
   if (dependsOnChange(guard) || frame.body.unit.dependsOnSteps(guard))
     return "Its condition uses the result of a task.";
@@ -194,7 +194,7 @@ function exportVariables({ run }: Frame, role: Role, layers: readonly Layer[], e
 
 function callModule(frame: Frame, role: Role, call: RoleCall, translate: TaskListTranslator): void {
   const { run, body } = frame;
-  const when = computeGuard(frame);
+  const when = computeRunCondition(frame);
   if (literalValue(when) !== true) run.decisions.conditional.add(role);
   const module = getRoleModule(frame, role, call.entry, translate);
   const { unit } = module.body;

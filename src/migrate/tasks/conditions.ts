@@ -18,7 +18,7 @@ const listContinuations = ({ body, notifiers }: Frame): readonly Expr[] =>
   body.continues.filter(({ skipsHandlers }) => skipsHandlers || !notifiers).map(({ condition }) => condition);
 
 /** Returns the condition under which Ansible runs a task. */
-export function computeGuard(frame: Frame): Expr {
+export function computeRunCondition(frame: Frame): Expr {
   let guard = and(declareOptIn(frame), ...listContinuations(frame));
   for (const condition of frame.conditions) {
     if (literalValue(guard) === false) break;
@@ -28,9 +28,9 @@ export function computeGuard(frame: Frame): Expr {
   return guard;
 }
 
-/** Like {@link computeGuard}, for a condition that is repeated in several places. One that needs Jinja gets a name. */
-export function computeSharedGuard(frame: Frame, name: string): Expr {
-  const guard = computeGuard(frame);
+/** Like {@link computeRunCondition}, for a condition that is repeated in several places. One that needs Jinja gets a name. */
+export function computeNamedRunCondition(frame: Frame, name: string): Expr {
+  const guard = computeRunCondition(frame);
   if (!guard.source.includes("jinja_value(")) return guard;
   const isNegated = guard.source.startsWith("!") && guard.shape?.kind === "negatable";
   const { unit } = frame.body;

@@ -31,7 +31,13 @@ import { requireValue } from "../variables/convert-value.ts";
 import { createScope } from "../variables/variable-scope.ts";
 import { translateIncludeVars, translateSetFact } from "./assignments.ts";
 import { callRole } from "./call-role.ts";
-import { computeGuard, computeSharedGuard, convertFlag, isNeverRun, skippedResult } from "./conditions.ts";
+import {
+  computeNamedRunCondition,
+  computeRunCondition,
+  convertFlag,
+  isNeverRun,
+  skippedResult,
+} from "./conditions.ts";
 import { countTask } from "./count-task.ts";
 import { describeValue, flushHandlers } from "./handlers.ts";
 import { expandLoop, findLoopKeyword, getLoopVariable } from "./loops.ts";
@@ -226,7 +232,7 @@ function enterInclude(frame: Frame, task: Task, outer: Frame, ignoresLoop: boole
       ...one,
       vars: isStatic ? one.vars : outer.vars,
       parameters: isStatic ? one.parameters : [getEntries(task.keywords.get("vars")), ...one.parameters],
-      conditions: isStatic ? one.conditions : [computeSharedGuard(one, nameTask(task.node))],
+      conditions: isStatic ? one.conditions : [computeNamedRunCondition(one, nameTask(task.node))],
       keywords: [own, ...outer.keywords],
       differences:
         one.loop === outer.loop
@@ -260,7 +266,7 @@ function includeTasks(frame: Frame, task: Task, outer: Frame): void {
     const exists =
       selection.isOptional || selection.isCertain
         ? literal(true)
-        : or(not(computeGuard(inner)), testSelection(selection));
+        : or(not(computeRunCondition(inner)), testSelection(selection));
     if (dependsOnItem(exists) || dependsOnChange(exists))
       abandon("The name of the included file depends on a loop or on a change.");
     addAssertion(inner, task.node, exists, template("There is no file of tasks named ", selection.name, "."));
@@ -323,7 +329,7 @@ function includeRole(frame: Frame, task: Task, outer: Frame): void {
 function translateMeta(frame: Frame, task: Task): void {
   const action = String(getScalar(task.parameters.get("_raw_params")));
   const { outcomes } = frame.run;
-  const guard = computeGuard(frame);
+  const guard = computeRunCondition(frame);
   const differ = (...difference: [Parameters<typeof outcomes.differ>[1], string?]) => {
     outcomes.record(task.node, getOwner(frame), "translated");
     outcomes.differ(task.node, ...difference);

@@ -55,15 +55,15 @@ export function confineFiles({ isUntrusted, writesInCheckout }: FileConfinementO
 /** The code of the error for a path that a worker cannot read because the run's bundle omits it. */
 export const notBundledCode = "ERR_CHECKOUT_NOT_BUNDLED";
 
-let readGuard: ((path: string) => void) | undefined;
+let readFilter: ((path: string) => void) | undefined;
 
 /** Sets or removes a function that is called before each checked read, and that throws to refuse it. */
-export function guardReads(guard: typeof readGuard): void {
-  readGuard = guard;
+export function setReadFilter(filter: typeof readFilter): void {
+  readFilter = filter;
 }
 
-/** Applies only the function of {@link guardReads} to a path. */
-export const checkReadGuard = (path: string): void => readGuard?.(path);
+/** Applies only the function of {@link setReadFilter} to a path. */
+export const applyReadFilter = (path: string): void => readFilter?.(path);
 
 /** Returns whether `-untrusted` is in effect. */
 export const isCheckoutUntrusted = (): boolean => boundary?.roots.read !== undefined;
@@ -94,7 +94,7 @@ export function checkAccess(
   access: FileAccessMode,
   subject: "entry" | "target" = "target",
 ): void {
-  if (access === "read") checkReadGuard(path);
+  if (access === "read") applyReadFilter(path);
   const root = boundary?.roots[access];
   if (boundary === undefined || root === undefined) return;
   const resolved = resolvePath(path);
@@ -109,7 +109,7 @@ export function checkAccess(
  * ignores the exceptions made with {@link grantAccess}.
  */
 export function checkConfiguredPath(path: string, access: FileAccessMode): void {
-  if (access === "read") checkReadGuard(path);
+  if (access === "read") applyReadFilter(path);
   const root = boundary?.roots[access];
   if (root === undefined) return;
   const resolved = resolvePath(path);

@@ -16,7 +16,7 @@ import {
 } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import { devNull } from "node:os";
-import { checkAccess, checkReadGuard } from "./file-access-boundary.ts";
+import { applyReadFilter, checkAccess } from "./file-access-boundary.ts";
 
 /** The flags for opening a file. `O_NONBLOCK` prevents `open` from waiting for a writer if the path is a pipe. */
 const flags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
@@ -43,7 +43,7 @@ export async function readRegular(path: string): Promise<Buffer> {
  * configuration files, whose paths are validated in `src/host/ssh`.
  */
 export async function readLoginFile(path: string): Promise<Buffer> {
-  checkReadGuard(path);
+  applyReadFilter(path);
   const file = await open(path, flags);
   try {
     return isNullDevice(await file.stat()) ? Buffer.alloc(0) : await file.readFile();
@@ -115,7 +115,7 @@ export function readSmallFileSync(
 
 /** Synchronously reads a file such as an SSH key, which may be outside the repository. See {@link readLoginFile}. */
 export function readLoginFileSync(path: string, { pipes = false }: ReadRegularOptions = {}): Buffer {
-  checkReadGuard(path);
+  applyReadFilter(path);
   const file = openSync(path, pipes ? constants.O_RDONLY : flags);
   try {
     const stats = fstatSync(file);

@@ -88,7 +88,7 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
   if (condition !== undefined && effect !== "left_out") {
     const action = effect === "runs" ? run : `${be} ${effect === "new" ? "created" : "updated"}`;
     if (context.tense === "past") return action;
-    return describeProcedureAction(action, condition, describeGuards(change));
+    return describeProcedureAction(action, condition, describeRunConditions(change));
   }
   const why = joinReasonClauses(selectUserFacingReasons(change), context);
   const kept =
@@ -154,11 +154,11 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
     why === ""
       ? run + (doubt || " for the first time")
       : withReason(role === "handler" ? run : `${run} again`, why);
-  const condition = describeGuards(change);
+  const condition = describeRunConditions(change);
   return `${text}${condition && `, ${condition}`}${tense === "past" ? "" : describeEarlierRun(change)}`;
 }
 
-const describeGuards = ({ role, type, after }: PlannedChange): string =>
+const describeRunConditions = ({ role, type, after }: PlannedChange): string =>
   role === "handler" ? "" : (getKindPhrase(type, "condition", after) ?? "");
 
 const describeDrift = ({ type, before }: PlannedChange, be: string): string =>

@@ -17,7 +17,7 @@ import { isAvailableToProvider, listEphemeralInputs } from "../../check/provider
 import type { KindRegistry } from "../../declare/declaration.ts";
 import type { Configuration, ModuleCall, Resource, VariableBlock } from "../../model.ts";
 import { readNamedReference } from "../../per-host/host-values.ts";
-import { usesEach } from "../guard-for-each.ts";
+import { usesEach } from "../for-each-fallback.ts";
 import { buildCallPath } from "../removal-settings.ts";
 import { rewriteExpression, visitExpression } from "../rewrite-expression.ts";
 import { withAttribute } from "../step-or-handler.ts";

@@ -10,7 +10,7 @@ import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { getDeliveredName, getPathOccupant, secretEditMarker } from "../../../values/schema/file-roles.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../../declare/declaration.ts";
 import { literalString } from "../../hosts/literal-expressions.ts";
-import { guardCopiedList } from "../guard-for-each.ts";
+import { addListFallback } from "../for-each-fallback.ts";
 import { buildFirstHost } from "../host-order.ts";
 import { bindLaterStepEach, repeatForLaterStep } from "../later-step-each.ts";
 import { resolveExpression } from "../resolve-references.ts";
@@ -146,7 +146,7 @@ function buildEdits(other: StepDeclaration, delivering: DeliveringStep): Express
           value: edit,
         });
   const all = repeatForLaterStep(forEach && resolve(forEach), selected, build);
-  const guarded = forEach === undefined ? all : guardCopiedList(other, all);
+  const guarded = forEach === undefined ? all : addListFallback(other, all);
   return problems.length === 0 ? guarded : undefined;
 }
 

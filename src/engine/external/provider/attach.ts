@@ -3,7 +3,7 @@
  * connections open between commands, and lets Conn3x see why the provider planned each change.
  */
 
-import { checkEmbeddedLock, withConfigureDiagnostics } from "../../../../provider/embedded-run-guard.ts";
+import { checkEmbeddedLock, withConfigureDiagnostics } from "../../../../provider/embedded-run-check.ts";
 import { reattachVariable } from "../../../../provider/handshake.ts";
 import { withLocalFileChecks } from "../../../../provider/local-file-changes.ts";
 import { createLog } from "../../../../provider/log.ts";

@@ -170,7 +170,7 @@ export function createProviderLog(
   const removalErrors = new Map<string, readonly Diagnostic[]>();
   const differences = new Map(saved.differences);
   let hasUnknown = false;
-  let checksGuards = false;
+  let checksRunConditions = false;
   let planner: Provider | undefined;
   const diffed: DiffedChange[] = [];
   const listRealNames = () => [...realNames.values(), ...[...wants.values()].map((one) => one.realNames)];
@@ -200,7 +200,7 @@ export function createProviderLog(
   return {
     approved,
     checkGuards() {
-      checksGuards = true;
+      checksRunConditions = true;
     },
     listDeliveredFiles: async (type, planned) => planner?.listDeliveredFiles?.(type, planned),
     watch: (provider) => ({
@@ -226,7 +226,9 @@ export function createProviderLog(
       },
       async planResource(request) {
         planner = provider;
-        const response = await provider.planResource(checksGuards ? { ...request, checksGuards } : request);
+        const response = await provider.planResource(
+          checksRunConditions ? { ...request, checksRunConditions } : request,
+        );
         const prior = objectKey(request.type, request.prior);
         if (response.removalErrors !== undefined) removalErrors.set(prior, response.removalErrors);
         const schema = provider.schema.resources.get(request.type);

@@ -14,8 +14,8 @@ import { describeReservation } from "../../../engine/state/backend/reservation.t
 import { requestFailures } from "../../../engine/state/state-backend.ts";
 import { createPgObjects, objectTable } from "./pg-objects.ts";
 import { createMissingTables, createPgPool, ignoreMissingTables, waitOutOutages } from "./pg-pool.ts";
+import { createRunExclusion, type GuardRow, type RunExclusion } from "./pg-run-exclusion.ts";
 import { createPgShardState } from "./pg-shard-state.ts";
-import { createStateGuard, type GuardRow, type StateGuard } from "./pg-state-guard.ts";
 import type { LeaseClaim, ShardLayout, ShardServer } from "./shard-driver.ts";
 
 const tables = [journalTable, leaseTable, objectTable];
@@ -38,7 +38,7 @@ export function createPgShardServer(settings: PgSettings, layout: ShardLayout): 
 
   const tryAcquire: ShardServer["tryAcquire"] = async (shard, claim, info) => {
     const workspace = layout.getStateWorkspace(shard);
-    const guard = createStateGuard(settings, workspace, workspace === layout.workspace);
+    const guard = createRunExclusion(settings, workspace, workspace === layout.workspace);
     const holder = randomUUID();
     // The own holder is accepted, because the session repeats a statement whose response was lost.
     const statement = `WITH guard AS (${guard.acquisition}), taken AS (
@@ -83,7 +83,7 @@ export function createPgShardServer(settings: PgSettings, layout: ShardLayout): 
   async function explainRefusal(
     workspace: string,
     claim: LeaseClaim,
-    guard: StateGuard,
+    guard: RunExclusion,
     lock: GuardRow,
   ): ReturnType<ShardServer["tryAcquire"]> {
     await control.query(`SELECT ${guard.formatRelease(lock)}`, [], requestFailures.lock);
@@ -104,7 +104,7 @@ export function createPgShardServer(settings: PgSettings, layout: ShardLayout): 
     workspace: string,
     token: string,
     claim: LeaseClaim & { readonly start: number },
-    guard: StateGuard,
+    guard: RunExclusion,
     first: GuardRow,
   ) {
     const isHeld = "workspace = $1 AND token = $2 AND holder IS NOT NULL";

@@ -34,7 +34,7 @@ export const skippedStatus = 1000;
  * Wraps a command so that it only runs if all earlier requests in its pipeline have succeeded.
  * @param command a command that stores its exit status in `conn3x_r`
  */
-export function guardWithPipeline(command: string, link: RequestPipelinePosition | undefined): string {
+export function skipAfterFailure(command: string, link: RequestPipelinePosition | undefined): string {
   if (link === undefined) return command;
   const done = `conn3x_c${link.chain}`;
   const run = `${command}; [ $conn3x_r != 0 ] || ${done}=${link.position + 1}`;

@@ -8,7 +8,7 @@ import { quote } from "../../shell/script.ts";
 import { slowReadFunction } from "../../shell/slow-command-signal.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { markVariable } from "./command-marker.ts";
-import { guardWithPipeline, type RequestPipelinePosition } from "./request-pipeline.ts";
+import { type RequestPipelinePosition, skipAfterFailure } from "./request-pipeline.ts";
 import { slowLabel } from "./result-collector.ts";
 import { shellOptions, unsetInterferingVariables } from "./shell-environment.ts";
 
@@ -88,7 +88,7 @@ export function requestLine(
   after: "" | "; exit" = "",
   link?: RequestPipelinePosition,
 ): string {
-  const run = guardWithPipeline(`${body}; conn3x_r=$?`, link);
+  const run = skipAfterFailure(`${body}; conn3x_r=$?`, link);
   return `echo ${token}-b${id} || exit; ${run}; echo ${token}-e${id}-$conn3x_r || exit; echo ${token}-e${id} >&2${after}\n`;
 }
 
@@ -103,7 +103,7 @@ export function terminalRequestLine(
   link?: RequestPipelinePosition,
 ): string {
   const body = `${inSubshell(script, "nothing")} 2>&1 >&4 4>&-; conn3x_r=$?; echo .; exit $conn3x_r`;
-  const held = guardWithPipeline(`{ conn3x_e=$( ${body} ); conn3x_r=$?; } 4>&1`, link);
+  const held = skipAfterFailure(`{ conn3x_e=$( ${body} ); conn3x_r=$?; } 4>&1`, link);
   return `echo ${token}-b${id} || exit; ${held}; echo ${token}-e${id}-$conn3x_r || exit; printf %s "\${conn3x_e%.}"; echo ${token}-e${id}\n`;
 }
 

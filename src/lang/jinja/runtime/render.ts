@@ -38,7 +38,7 @@ export interface RenderRequest {
  * Runs a function within the limits of an evaluation.
  * @throws {JinjaError} if the function throws a marker or overflows the stack
  */
-export function guardEvaluation<T>(origin: JinjaLocation, run: () => T): T {
+export function limitEvaluation<T>(origin: JinjaLocation, run: () => T): T {
   try {
     return withBudget((isOutermost) => {
       if (isOutermost) trimCache();

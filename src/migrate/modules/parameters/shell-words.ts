@@ -44,7 +44,7 @@ export const sh = (
   );
 
 /** Returns a `command` step that runs whenever the check `unless` fails. */
-export const guardedCommand = (run: Expr, unless: Expr, key?: Expr, settings?: Settings): StepDraft => ({
+export const conditionalCommand = (run: Expr, unless: Expr, key?: Expr, settings?: Settings): StepDraft => ({
   kind: "command",
   settings: { run, unless, ...settings },
   key,

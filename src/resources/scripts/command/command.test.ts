@@ -11,14 +11,14 @@ import { toReadRequest, validateConfig, withDefaults } from "../../framework/hoo
 import type { CommandResponse } from "../../framework/operation.ts";
 import { buildApplyOperations } from "../../framework/step-lifecycle.ts";
 import { commandKind } from "./command.ts";
-import type { CommandGuardResults } from "./guards.ts";
 import { buildInvocation, buildMaskedInvocation, commandText } from "./invocation.ts";
+import type { RunConditionResults } from "./run-conditions.ts";
 
 const nullSettings: PlainObject = Object.fromEntries(
   Object.keys(commandKind.schema.attributes).map((name) => [name, null]),
 );
 const commandObject = (settings: PlainObject): PlainObject => ({ ...nullSettings, run: "true", ...settings });
-const present = (facts: CommandGuardResults): ReadResult<CommandGuardResults> => ({
+const present = (facts: RunConditionResults): ReadResult<RunConditionResults> => ({
   state: "present",
   facts,
 });
@@ -29,7 +29,7 @@ const commandResponse = (status: number, stdout = "", stderr = "") => ({
 });
 
 describe("operate", () => {
-  test.each<[string, PlainObject, CommandGuardResults, PlainObject | undefined, boolean]>([
+  test.each<[string, PlainObject, RunConditionResults, PlainObject | undefined, boolean]>([
     ["runs a new command", {}, {}, undefined, true],
     ["skips a command that has already run", {}, {}, {}, false],
     ["runs again when the command changes", { run: "false" }, {}, {}, true],
@@ -132,7 +132,7 @@ test.each([
 });
 
 describe("exists", () => {
-  test.each<[string, CommandGuardResults, PlainObject, boolean]>([
+  test.each<[string, RunConditionResults, PlainObject, boolean]>([
     ["is true for a command without guards that has run", {}, { ran: true }, true],
     ["is true if the path in creates exists", { created: true }, { ran: true }, true],
     ["is false if the path in creates was deleted", { created: false }, { ran: true }, false],
@@ -284,7 +284,7 @@ describe("in a shell", () => {
       expect(commandKind.read.query.buildScript([null]).text).toBe("");
     });
 
-    test.each<[string, PlainObject, CommandGuardResults]>([
+    test.each<[string, PlainObject, RunConditionResults]>([
       ["reports status 0 if both succeed", { unless: "true", only_if: "true" }, { unless: 0, onlyIf: 0 }],
       [
         "reports the exit status of each guard",

@@ -21,18 +21,18 @@ import {
   requireAccounts,
   runsWhenChanged,
 } from "../../framework/index.ts";
+import { configuredCommand, runCommand, toResultAttributes } from "./operation.ts";
+import { commandTitle, describeRunConditions } from "./plan-title.ts";
 import {
-  type CommandGuardResults,
   canRun,
-  explainUnmetGuards,
+  conditionQuery,
+  conditionScripts,
+  explainUnmetConditions,
   findUntrustedResult,
-  guardCommands,
-  guardFacts,
   isDone,
   isSatisfied,
-} from "./guards.ts";
-import { configuredCommand, runCommand, toResultAttributes } from "./operation.ts";
-import { commandTitle, describeGuards } from "./plan-title.ts";
+  type RunConditionResults,
+} from "./run-conditions.ts";
 import { type CommandStepSettings, commandStepSettings } from "./schema.ts";
 import { checkCommand } from "./validate-settings.ts";
 
@@ -58,8 +58,8 @@ export const commandKind = defineStep({
     },
   },
   read: {
-    query: guardFacts,
-    followUp: guardCommands,
+    query: conditionQuery,
+    followUp: conditionScripts,
     exists: isSatisfied,
     values: () => ({}),
     onFailure({ settings, failure, phase }) {
@@ -72,10 +72,11 @@ export const commandKind = defineStep({
   plan: {
     modify(request) {
       const { diff } = request;
-      const guards = ["creates", "unless"] as const;
-      // Without its guard, a command whose work is done would otherwise look like one that `only_if` has postponed.
-      const isConfirmed = diff.prior("only_if") === null && guards.some((name) => diff.prior(name) !== null);
-      if (isConfirmed && diff.prior("ran") === false && guards.every((name) => diff.get(name) === null))
+      const conditions = ["creates", "unless"] as const;
+      // Without its run condition, a command whose work is done would otherwise look like one that `only_if` has postponed.
+      const isConfirmed =
+        diff.prior("only_if") === null && conditions.some((name) => diff.prior(name) !== null);
+      if (isConfirmed && diff.prior("ran") === false && conditions.every((name) => diff.get(name) === null))
         diff.setNew("ran", true);
       condition.modifyPlan(request);
     },
@@ -83,19 +84,19 @@ export const commandKind = defineStep({
     // The user account is optional at plan time, because `creates`, `unless` or `only_if` may skip the command.
     needs: ({ planned }) => requireAccounts(planned, "user", "user").map(asOptional),
   },
-  apply: runUnlessGuarded,
-  display: { title: commandTitle, condition: describeGuards },
+  apply: runUnlessSkipped,
+  display: { title: commandTitle, condition: describeRunConditions },
   execution: {
     result: recordOutput,
     explainMismatch: ({ settings, after }) =>
       after.state === "present"
-        ? (findUntrustedResult(after.facts, settings) ?? explainUnmetGuards(after.facts))
+        ? (findUntrustedResult(after.facts, settings) ?? explainUnmetConditions(after.facts))
         : undefined,
   },
 });
 
-function runUnlessGuarded(
-  request: ApplyRequest<CommandStepSettings, CommandGuardResults>,
+function runUnlessSkipped(
+  request: ApplyRequest<CommandStepSettings, RunConditionResults>,
 ): readonly Operation[] {
   const { desired, facts, isSet } = request;
   const detail = findUntrustedResult(facts, desired);

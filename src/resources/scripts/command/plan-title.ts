@@ -28,7 +28,7 @@ function summarizeLines(text: string): string {
  * Describes a command's `creates`, `unless` and `only_if` conditions for the plan. They are evaluated during the apply,
  * so earlier steps may change the outcome.
  */
-export const describeGuards = ({
+export const describeRunConditions = ({
   settings: { creates, unless, only_if },
 }: {
   readonly settings: Displayed<CommandStepSettings>;

@@ -13,7 +13,7 @@ import {
 } from "../../framework/index.ts";
 import { commandSettings, writeOnlyEnvironment, writeOnlyStdin } from "./settings.ts";
 
-const guardSetting = (runCondition: "done" | "ready", description: string) =>
+const conditionSetting = (runCondition: "done" | "ready", description: string) =>
   string({ optional: true, hostEffect: false, runCondition, description });
 
 /**
@@ -42,11 +42,11 @@ export const commandStepSettings = {
       "The absolute path of a file or directory that the command creates. If the path exists, the command is skipped. If it is missing, the command runs, and the step fails if the command does not create it. In a world-writable directory such as `/tmp`, the path must belong to root or to the user that runs the command.",
     check: checkAbsolutePath,
   }),
-  unless: guardSetting(
+  unless: conditionSetting(
     "done",
     "A `/bin/sh` script that checks whether the command's work is already done. If it exits with status 0, the command is skipped. The script must not change anything, because it also runs during plans. Conn3x runs it again after the command, and the step fails if its exit status is still not 0.",
   ),
-  only_if: guardSetting(
+  only_if: conditionSetting(
     "ready",
     "A `/bin/sh` script that checks whether the command can run now. If it exits with a non-zero status, the command is postponed until the script succeeds in a later apply. The script must not change anything, because any plan may run it.",
   ),

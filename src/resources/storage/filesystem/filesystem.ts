@@ -47,7 +47,7 @@ import {
   findOverwriteRefusal,
   isOverwritten,
   predictOverwriteTarget,
-} from "./overwrite-guard.ts";
+} from "./overwrite-check.ts";
 import { type FilesystemSettings, filesystemSettings } from "./schema.ts";
 import { brokenEntryWarnings } from "./stale-fstab-warnings.ts";
 

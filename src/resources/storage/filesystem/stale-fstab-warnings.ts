@@ -11,7 +11,7 @@ import {
 } from "../../framework/index.ts";
 import { canMount } from "../mount/boot-check.ts";
 import type { FilesystemFacts } from "./facts.ts";
-import { isOverwritten } from "./overwrite-guard.ts";
+import { isOverwritten } from "./overwrite-check.ts";
 import type { FilesystemSettings } from "./schema.ts";
 
 const sourcesWithTag = (tag: "UUID" | "LABEL", value: string): readonly string[] => [

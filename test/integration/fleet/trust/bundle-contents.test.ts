@@ -18,7 +18,7 @@ import { createProvider } from "../../../../src/core/index.ts";
 import { readLocalTree } from "../../../../src/core/read/scan-local-directory.ts";
 import { buildStaticPlan, type Project } from "../../../../src/engine/index.ts";
 import { createSessionPool } from "../../../../src/host/ssh/index.ts";
-import { guardReads } from "../../../../src/platform/files/file-access-boundary.ts";
+import { setReadFilter } from "../../../../src/platform/files/file-access-boundary.ts";
 import { readLoginFile, readRegularSync } from "../../../../src/platform/files/read-regular.ts";
 import { kinds } from "../../../../src/resources/index.ts";
 import { unmarkDeep } from "../../../../src/values/marks.ts";
@@ -33,7 +33,7 @@ const sshKey = readFileSync(fixture.alice.path, "utf8");
 
 afterEach(() => {
   stored.clear();
-  guardReads(() => {});
+  setReadFilter(() => {});
   vi.unstubAllEnvs();
 });
 

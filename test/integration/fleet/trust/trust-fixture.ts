@@ -12,7 +12,7 @@ import type { ObjectStore } from "../../../../src/fleet/storage/fleet-storage.ts
 import { openBundle, storeBundle } from "../../../../src/fleet/trust/bundle.ts";
 import { loadSigner } from "../../../../src/fleet/trust/signer.ts";
 import { TrustError } from "../../../../src/fleet/trust/trust-error.ts";
-import { guardReads } from "../../../../src/platform/files/file-access-boundary.ts";
+import { setReadFilter } from "../../../../src/platform/files/file-access-boundary.ts";
 
 export const request: FleetRunRequest = {
   id: "3f9a1c2b7d10",
@@ -51,7 +51,7 @@ export const getRefusal = (promise: Promise<unknown>): Promise<string> =>
 export function createTrustFixture() {
   const root = realpathSync(mkdtempSync(join(tmpdir(), "conn3x-trust-")));
   afterAll(() => {
-    guardReads(() => {});
+    setReadFilter(() => {});
     rmSync(root, { recursive: true });
   });
   const makeDirectory = (): string => mkdtempSync(join(root, "d"));

@@ -1,5 +1,5 @@
 /**
- * @module Makes `when` a guard for OpenTofu and Terraform, which evaluate the settings of a skipped step too (rule L4).
+ * @module Adds fallback values for OpenTofu and Terraform, which evaluate the settings of a skipped step too (rule L4).
  * The embedded engine does the same while it decodes a step.
  *
  *     path = try(var.site.path, [null][var.site != null ? 1 : 0])
@@ -16,7 +16,7 @@ import { isGuardedStep, type Resource } from "../model.ts";
 const unguardedNames = ["when", "ssh_settings", "credentials", "delegated", "removal_scopes"];
 
 /** Returns the body of a resource. In a step with a condition, each setting that can fail is null if the step is skipped. */
-export function guardSettings(resource: Resource): HclBody {
+export function addSettingFallbacks(resource: Resource): HclBody {
   const { body, origin } = resource;
   const condition = isGuardedStep(resource) ? findAttribute(body, "when")?.expression : undefined;
   if (condition === undefined) return body;

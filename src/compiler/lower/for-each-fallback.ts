@@ -1,4 +1,4 @@
-/** @module Makes `when` a guard for the `for_each` of a step, and for the settings that other steps copy (rule L4). */
+/** @module Adds fallback values for the `for_each` of a step, and for the settings that other steps copy (rule L4). */
 
 import type { Expression, FunctionCall } from "../../lang/hcl/syntax-tree.ts";
 import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
@@ -16,7 +16,7 @@ import { buildAt } from "./syntax-builder.ts";
  * @param collection the resolved `for_each`
  * @returns undefined if the step has no suitable condition, or if its keys are literal
  */
-export function buildForEachGuard(
+export function buildForEachFallback(
   { when, forEach }: StepDeclaration,
   collection: Expression,
   scope: CircuitNameScope,
@@ -43,11 +43,11 @@ export function buildForEachGuard(
   const mayApply = build.not(
     build.parentheses(build.equal(build.parentheses(condition), build.keyword(false))),
   );
-  return buildGuardCall(isValid, mayApply, build.keyword(true));
+  return buildFallbackCall(isValid, mayApply, build.keyword(true));
 }
 
 /** Builds a call of `try` that also catches the use of an unevaluated inventory value. */
-const buildGuardCall = (first: Expression, ...fallbacks: Expression[]): FunctionCall => ({
+const buildFallbackCall = (first: Expression, ...fallbacks: Expression[]): FunctionCall => ({
   ...(buildAt(first).call("try", first, ...fallbacks) as FunctionCall),
   catchesUnevaluated: true,
 });
@@ -70,10 +70,10 @@ export function usesEach(expression: Expression): boolean {
 }
 
 /**
- * Guards a list that is built from the settings of another step. If that step has a condition, a list that fails is
+ * Adds a fallback to a list that is built from the settings of another step. If that step has a condition, a list that fails is
  * empty. The step itself reports the error unless it is skipped.
  */
-export function guardCopiedList({ when }: StepDeclaration, list: Expression): Expression {
+export function addListFallback({ when }: StepDeclaration, list: Expression): Expression {
   const build = buildAt(list);
-  return when === undefined ? list : buildGuardCall(list, build.tuple([]));
+  return when === undefined ? list : buildFallbackCall(list, build.tuple([]));
 }

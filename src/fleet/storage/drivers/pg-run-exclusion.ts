@@ -8,7 +8,7 @@ import { getNoticeKeys } from "../../../engine/state/backend/pg-creation-notice.
 import type { PgSettings } from "../../../engine/state/backend/pg-settings.ts";
 import { formatTableName } from "../../../engine/state/backend/pg-table.ts";
 
-/** The result of {@link StateGuard.acquisition}. The lock is held if `free` is set and `key` is not null. */
+/** The result of {@link RunExclusion.acquisition}. The lock is held if `free` is set and `key` is not null. */
 export interface GuardRow {
   readonly key: string | null;
   readonly free: boolean;
@@ -16,7 +16,7 @@ export interface GuardRow {
   readonly pid: number;
 }
 
-export interface StateGuard {
+export interface RunExclusion {
   /** The ID of the lock that an ordinary run holds until the state's row exists. */
   readonly creation: string;
   /** A query that tries to take the lock, and returns a {@link GuardRow}. `$1` must be the workspace. */
@@ -29,7 +29,7 @@ export interface StateGuard {
  * @param isRoot whether the state is the user's own. Only that state takes the creation lock while it has no row, because
  *   all workspaces share that lock.
  */
-export function createStateGuard(settings: PgSettings, workspace: string, isRoot: boolean): StateGuard {
+export function createRunExclusion(settings: PgSettings, workspace: string, isRoot: boolean): RunExclusion {
   const creation = computeCreationLockId(settings.schema, settings.table);
   const [tableKey, workspaceKey] = getNoticeKeys(Number(creation), fnv1(Buffer.from(workspace)));
   const notice = `${tableKey}, ${workspaceKey}`;

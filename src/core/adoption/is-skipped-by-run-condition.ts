@@ -10,7 +10,7 @@ import { type AnyStepImplementation, belongsToInstance } from "../read/step-fact
  *
  * @throws HostError if the host cannot be read
  */
-export async function isSkippedByGuard(
+export async function isSkippedByRunCondition(
   { facts }: ProviderContext,
   session: Session,
   kind: AnyStepImplementation,

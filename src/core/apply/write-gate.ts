@@ -5,7 +5,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 
 /** Tracks, for each host, whether the apply has started to change it and whether changes are blocked. */
-export interface HostWriteGuard {
+export interface HostWriteGate {
   /**
    * Records that the apply is about to change the host.
    * @returns an error if changes are blocked because another resource has found that the host no longer matches the
@@ -21,7 +21,7 @@ export interface HostWriteGuard {
   startOver(host: string): void;
 }
 
-export function createWriteGuard(): HostWriteGuard {
+export function createWriteGate(): HostWriteGate {
   const begun = new Set<string>();
   const refused = new Map<string, Diagnostic>();
   return {

@@ -1,4 +1,4 @@
-/** @module Evaluates the guards `creates`, `unless` and `only_if`, which determine whether a command has to run. */
+/** @module Evaluates the conditions `creates`, `unless` and `only_if`, which determine whether a command has to run. */
 
 import {
   buildPathsScript,
@@ -28,7 +28,7 @@ type PlannedCommand = Planned<CommandStepSettings>;
  * The results of a command's `creates`, `unless` and `only_if` conditions. A field is undefined if its condition is not
  * configured or was not evaluated.
  */
-export interface CommandGuardResults {
+export interface RunConditionResults {
   /** Whether the path in `creates` exists. */
   readonly created?: boolean;
   /**
@@ -45,16 +45,16 @@ export interface CommandGuardResults {
 /**
  * Returns whether `creates` or `unless` shows that the command's work is done, or undefined if neither was evaluated.
  */
-export function isDone({ created, unless }: CommandGuardResults): boolean | undefined {
+export function isDone({ created, unless }: RunConditionResults): boolean | undefined {
   if (created === undefined && unless === undefined) return undefined;
   return created === true || unless === 0;
 }
 
-/** Returns whether the `only_if` guard allows the command to run now. */
-export const canRun = ({ onlyIf }: CommandGuardResults): boolean => onlyIf === undefined || onlyIf === 0;
+/** Returns whether the `only_if` condition allows the command to run now. */
+export const canRun = ({ onlyIf }: RunConditionResults): boolean => onlyIf === undefined || onlyIf === 0;
 
 /** The query that checks whether the paths in `creates` exist. One request covers all commands on a host. */
-export const guardFacts: FactQuery<CommandGuardResults, string | null, PlannedCommand> = {
+export const conditionQuery: FactQuery<RunConditionResults, string | null, PlannedCommand> = {
   subject: ({ creates }) => definiteValue(creates) ?? null,
   buildScript(subjects) {
     const paths = configuredPaths(subjects);
@@ -78,14 +78,14 @@ export const guardFacts: FactQuery<CommandGuardResults, string | null, PlannedCo
   },
 };
 
-function findSquatter(facts: PathFacts | DanglingLink): CommandGuardResults["squatter"] {
+function findSquatter(facts: PathFacts | DanglingLink): RunConditionResults["squatter"] {
   if (facts.kind === "dangling") return facts.squatter;
   return facts.squatted || facts.parentSquatter ? facts : undefined;
 }
 
 /** Returns an error message if the path in `creates` cannot be trusted because another user may have created it. */
 export function findUntrustedResult(
-  { squatter }: CommandGuardResults,
+  { squatter }: RunConditionResults,
   { creates, user }: Pick<PlannedCommand, "creates" | "user">,
 ): string | undefined {
   const squatted = describeUntrustedEntry(definiteValue(creates) ?? "", squatter, definiteValue(user));
@@ -98,7 +98,7 @@ export function findUntrustedResult(
 /**
  * Explains why `creates` or `unless` still fails after the command has succeeded. Returns undefined if neither fails.
  */
-export function explainUnmetGuards({ created, unless }: CommandGuardResults): string | undefined {
+export function explainUnmetConditions({ created, unless }: RunConditionResults): string | undefined {
   const causes = [
     ...(created === false ? ['the path in "creates" does not exist'] : []),
     ...(unless ? [`the "unless" script still exits with status ${unless}`] : []),
@@ -118,7 +118,7 @@ const configuredPaths = (subjects: readonly (string | null)[]): readonly string[
   subjects.filter((path) => path !== null);
 
 /** The follow-up query that runs the user's `unless` and `only_if` scripts and records their exit statuses. */
-export const guardCommands: FollowUpHooks<CommandStepSettings, CommandGuardResults> = {
+export const conditionScripts: FollowUpHooks<CommandStepSettings, RunConditionResults> = {
   buildProbe({ facts, settings, purpose }) {
     if (isPlanRead(purpose) || purpose === "in_place" || facts.created === true) return undefined;
     const known = knownSettings(settings, [
@@ -131,13 +131,13 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, CommandGuardResul
       "user",
     ]);
     if (known === null) return undefined;
-    const guards = (["unless", "only_if"] as const).flatMap((name) => {
+    const conditions = (["unless", "only_if"] as const).flatMap((name) => {
       const text = known[name];
-      return text !== null ? [buildGuardLine(name, text)] : [];
+      return text !== null ? [buildConditionLine(name, text)] : [];
     });
-    if (guards.length === 0) return undefined;
+    if (conditions.length === 0) return undefined;
     const timeout = known.timeout === null ? {} : { timeout: known.timeout };
-    const text = [...guards, `echo ${endMarker}`].join("\n");
+    const text = [...conditions, `echo ${endMarker}`].join("\n");
     return {
       type: "command",
       script: buildInvocation(known, text),
@@ -180,7 +180,7 @@ const endMarker = "conn3x-guards-end";
  * Returns shell code that runs an `unless` or `only_if` script in a subshell, discards its output and prints its exit
  * status.
  */
-const buildGuardLine = (name: "unless" | "only_if", text: string): string =>
+const buildConditionLine = (name: "unless" | "only_if", text: string): string =>
   `( eval ${quote(` ${text}\n`)} ) </dev/null >/dev/null 2>&1; echo "conn3x-${name} $?"`;
 
 /**
@@ -190,7 +190,7 @@ const buildGuardLine = (name: "unless" | "only_if", text: string): string =>
 export function isSatisfied({
   facts,
   settings,
-}: ExistsRequest<CommandStepSettings, CommandGuardResults>): boolean {
+}: ExistsRequest<CommandStepSettings, RunConditionResults>): boolean {
   if (findUntrustedResult(facts, settings) !== undefined) return false;
   const done = isDone(facts);
   if (!canRun(facts)) return true;
