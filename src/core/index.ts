@@ -68,7 +68,7 @@ export { withProvisionalId } from "./objects/object-identity.ts";
 
 // Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete
 // data.
-export { getAdoptionRole, runsOnce } from "./adoption/adoption-role.ts";
+export { getOnboardingRole, runsOnce } from "./onboarding/onboarding-role.ts";
 export { hasUndeclaredSecrets, isUndeclaredSecret } from "./hosts/undeclared-secrets.ts";
 export { plansAdoption } from "./objects/verify-adopted-object.ts";
 export { configuredWithId } from "./objects/object-claims.ts";

@@ -5,9 +5,9 @@
 
 import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
-import type { AdoptionDecision } from "./adoption-decision.ts";
 import type { FileDiff } from "./file-diff.ts";
 import type { Forecast } from "./forecast.ts";
+import type { OnboardingDecision } from "./onboarding-decision.ts";
 
 /**
  * A difference in one setting. Lists are compared by position and maps by key. An added or removed element is a single
@@ -186,7 +186,7 @@ export interface Decision {
    */
   readonly isSuspended?: true;
   /** The effect of `-adopt` on the instance, if it has one (rule C18). Only an engine sets it. */
-  readonly adoption?: AdoptionDecision;
+  readonly onboarding?: OnboardingDecision;
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */
   readonly deletesData?: true;
   /** Set if the change keeps the data that it would delete, because another step manages a path in that directory. */

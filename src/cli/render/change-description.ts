@@ -10,7 +10,7 @@ import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
-import { describeAdoptionObstacle, describeRecording } from "./adoption-text.ts";
+import { describeOnboardingObstacle, describeRecording } from "./onboarding-text.ts";
 
 /**
  * Callbacks that supply the name and planned action of a dependency, for phrases such as "because config will be
@@ -35,7 +35,7 @@ export function describeChange(change: PlannedChange, names: ChangeReasonLookups
     return "will not run because the steps that notify it do not change the host";
   const recording = describeRecording(change, "will be", names.name);
   if (recording !== undefined) return recording;
-  const obstacle = classifyEffect(change) === "runs" ? describeAdoptionObstacle(change, names.name) : "";
+  const obstacle = classifyEffect(change) === "runs" ? describeOnboardingObstacle(change, names.name) : "";
   const skipping = change.decision.runs ? undefined : describeSkipping(change, names);
   if (skipping !== undefined) return skipping;
   if (change.role === "handler") return describeHandler(change, names) + obstacle;

@@ -8,13 +8,13 @@ import type { InstancePlanAction } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";
 import type { Value } from "../../values/value.ts";
-import { suggestAdoption } from "./adoption-text.ts";
 import { renderSections } from "./circuits/plan-sections.ts";
 import { createPlanListing } from "./circuits/row-grouping.ts";
 import { renderPlanSummary } from "./circuits/summary-counts.ts";
 import { describeCoverage, renderRolloutOrder } from "./circuits/targeting-and-rollout-lines.ts";
 import { findDriftedInstances, renderDrift } from "./drift.ts";
 import { foldChanges, formatAddressWithoutHost, type GroupedPlanEntry } from "./group-identical-changes.ts";
+import { suggestOnboarding } from "./onboarding-text.ts";
 import { type ChangeSymbol, formatLine, markColor } from "./plan-line.ts";
 import { getActionMark } from "./resource-block.ts";
 import {
@@ -67,7 +67,7 @@ export function renderPlan(plan: Plan, options: PlanRenderOptions): string {
     options.format === "circuits"
       ? renderPlanSummary(plan, options)
       : renderResourceSummary(plan, options.colors);
-  const advice = suggestAdoption(plan);
+  const advice = suggestOnboarding(plan);
   const note = advice && `\n${wrapToString(advice, options.width)}\n`;
   return `${sections}${resources}${sections !== "" && resources === "" ? "\n" : ""}${renderDeferredReads(plan, options)}${renderRolloutOrder(plan, options.width)}${last}\n${note}${outputs}`;
 }

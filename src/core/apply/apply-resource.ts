@@ -5,7 +5,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { type ActionKind, isLiveRead } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
-import { hasOnlyAdoptedRevisions } from "../../revision/adopted-revision.ts";
+import { hasOnlyOnboardedRevisions } from "../../revision/onboarded-revision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -87,8 +87,8 @@ async function applyAction(
       : needsFinalRun(plainObject(prior), plain);
     // A step that has changed the host contrary to the plan still notifies its handlers.
     const isRecorded =
-      request.decision?.adoption?.outcome === "recorded" &&
-      hasOnlyAdoptedRevisions(getFields(planned)!.get("triggers")!);
+      request.decision?.onboarding?.outcome === "recorded" &&
+      hasOnlyOnboardedRevisions(getFields(planned)!.get("triggers")!);
     if (hasToRun && !isRecorded && !isBeforeAction(planned))
       await runAction(
         context,

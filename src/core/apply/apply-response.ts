@@ -3,7 +3,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { toAdoptedRevision } from "../../revision/adopted-revision.ts";
+import { toOnboardedRevision } from "../../revision/onboarded-revision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { generateRevision } from "../../revision/revision.ts";
 import { setPath } from "../../values/nested-values.ts";
@@ -49,8 +49,9 @@ export function assignRevision(object: Value, generate: () => string): Value {
  * @param isUnchanged whether the apply has left the host as it was, so that `-adopt` marks the revision (rule C18)
  */
 export function createRevision({ decision }: ApplyRequest, isUnchanged: boolean): string {
-  const isAdopted = isUnchanged && decision?.adoption !== undefined && decision.adoption.outcome !== "runs";
-  return isAdopted ? toAdoptedRevision(generateRevision()) : generateRevision();
+  const isOnboarded =
+    isUnchanged && decision?.onboarding !== undefined && decision.onboarding.outcome !== "runs";
+  return isOnboarded ? toOnboardedRevision(generateRevision()) : generateRevision();
 }
 
 /** Returns the planned `id` of a resource, or computes it from the settings if it was unknown during planning. */

@@ -13,7 +13,6 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
-import { getAdoptionRole } from "../adoption/adoption-role.ts";
 import { recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
@@ -26,6 +25,7 @@ import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.t
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
 import { recordPeer } from "../objects/object-peers.ts";
+import { getOnboardingRole } from "../onboarding/onboarding-role.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -203,8 +203,8 @@ export async function buildStepResponse(
       await recordIndirectChange(work);
     const isUnchanged =
       (after.wasUpToDate === true && !editsDeliveredFile(context, kind, filled, "restored")) ||
-      request.decision?.adoption?.outcome === "output_only" ||
-      getAdoptionRole(kind.type, filled) === "read";
+      request.decision?.onboarding?.outcome === "output_only" ||
+      getOnboardingRole(kind.type, filled) === "read";
     const state = assignRevision(filled, () => revision ?? createRevision(request, isUnchanged));
     const applied = plainObject(state);
     context.objects.recordWrite(getHostIdentity(session), kind, applied);

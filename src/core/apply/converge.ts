@@ -100,7 +100,7 @@ export const getStoredSettings = (
  * @throws InstanceFailure if an operation or the verification fails
  */
 export async function converge(work: StepApplyContext, before: ReadResult<unknown>): Promise<ConvergeResult> {
-  if (work.request.decision?.adoption?.outcome === "recorded") return recordedResult(work, before);
+  if (work.request.decision?.onboarding?.outcome === "recorded") return recordedResult(work, before);
   const first = await decideOperations(work, before);
   const hasWaited = await waitForEarlierCommands(work.session, first.operations, work.progress);
   const { found, desired, operations } = hasWaited
@@ -119,7 +119,7 @@ export async function converge(work: StepApplyContext, before: ReadResult<unknow
 }
 
 /** Returns the error for a step that `-adopt` required to be up to date, but that needs an operation. */
-export const outdatedAdoptionError = (kind: AnyStepImplementation, desired: PlainObject): Diagnostic =>
+export const outdatedOnboardingError = (kind: AnyStepImplementation, desired: PlainObject): Diagnostic =>
   errorDiagnostic(
     "host-changed-since-plan",
     "Host has changed since the plan",
@@ -206,8 +206,8 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     createdPriorContainer:
       stored !== undefined && decodePrivate(kind.schema, request.plannedPrivate).holderMade === true,
   });
-  if (request.decision?.adoption?.outcome === "required" && operations.length > 0)
-    throw new InstanceFailure(outdatedAdoptionError(kind, desired));
+  if (request.decision?.onboarding?.outcome === "required" && operations.length > 0)
+    throw new InstanceFailure(outdatedOnboardingError(kind, desired));
   // Check whether an existing object may be adopted only if the create would change the host. Otherwise the object
   // already matches the configuration.
   if (

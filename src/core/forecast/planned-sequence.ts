@@ -178,8 +178,8 @@ const deletesObject = (change: PlannedObjectChange): boolean =>
   change.decision.keeps === undefined &&
   change.decision.removesNothing !== true;
 
-const isCertainlyRecorded = ({ adoption }: Change["decision"]): boolean =>
-  adoption?.outcome === "recorded" && adoption.unless === undefined;
+const isCertainlyRecorded = ({ onboarding }: Change["decision"]): boolean =>
+  onboarding?.outcome === "recorded" && onboarding.unless === undefined;
 
 /** Checks whether a change creates or updates an object, or runs an action. */
 function appliesObject(change: PlannedObjectChange): boolean {

@@ -7,7 +7,7 @@ import { withoutUndefined } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
-import { toAdoptedRevision } from "../../revision/adopted-revision.ts";
+import { toOnboardedRevision } from "../../revision/onboarded-revision.ts";
 import { generateRevision } from "../../revision/revision.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -97,7 +97,7 @@ async function importOne(
   const observed = observeObject(kind, object, found.facts);
   const secrets = await hashImportedSecrets(context.hashes, kind, observed, found.facts);
   // An import does not change the host, so `-adopt` may record the handlers of the step (rule C18).
-  const revision = toAdoptedRevision(generateRevision());
+  const revision = toOnboardedRevision(generateRevision());
   const state = { ...observed, id: formatId(kind, observed), revision };
   return {
     type,

@@ -12,7 +12,7 @@ import {
 } from "../../resources/framework/later-edits.ts";
 import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { type ConvergeResult, outdatedAdoptionError, type StepApplyContext } from "../apply/converge.ts";
+import { type ConvergeResult, outdatedOnboardingError, type StepApplyContext } from "../apply/converge.ts";
 import { beginWriting } from "../apply/preflight-check.ts";
 import { settle } from "../concurrency.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
@@ -57,7 +57,7 @@ export async function applyLaterEdits(
     { delivered, edited: isComplete ? getHostHash(kind, desired, found, path) : undefined },
   ]);
   const hasEdited =
-    request.decision?.adoption !== undefined &&
+    request.decision?.onboarding !== undefined &&
     context.restarts.changeCount(getHostIdentity(session)) > changes;
   return { ...result, editedFiles: new Map(records), ...(hasEdited && { wasUpToDate: false }) };
 }
@@ -114,10 +114,10 @@ async function applyEdit(work: StepApplyContext, edit: LaterEdit): Promise<void>
   const found = await context.facts.read(session, kind, object, "act");
   const operations = buildApplyOperations(kind, { object, found });
   if (operations.length === 0) return;
-  if (work.request.decision?.adoption?.outcome === "required")
-    throw new InstanceFailure(outdatedAdoptionError(kind, object));
+  if (work.request.decision?.onboarding?.outcome === "required")
+    throw new InstanceFailure(outdatedOnboardingError(kind, object));
   // The edit's own step will find nothing to do, but `-adopt` must not count that step as unchanged.
-  if (work.request.decision?.adoption !== undefined) context.deliveries.on(session).restored.add(edit.path);
+  if (work.request.decision?.onboarding !== undefined) context.deliveries.on(session).restored.add(edit.path);
   // The delivering step only restores content. A step that sets metadata must remove it, so it must not adopt it.
   if (amends !== "content") context.deliveries.recordOriginal({ session, kind, desired: object }, found);
   beginWriting(context, session);

@@ -22,11 +22,11 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { nullValue, Unknown, type Value } from "../../values/value.ts";
 
-import { isSkippedByRunCondition } from "../adoption/is-skipped-by-run-condition.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { prefetchRunningCommands } from "../apply/still-running-commands.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
+import { isSkippedByRunCondition } from "../onboarding/is-skipped-by-run-condition.ts";
 import type { ObjectExistsRequest, ObjectExistsResponse } from "../provider.ts";
 import {
   getSession,

@@ -13,7 +13,6 @@ import { hasLiveCondition, isSkippedByCondition, wasSkipped } from "../../revisi
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { listRunConditions } from "../../values/schema/attribute-flags.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getAdoptionRole } from "../adoption/adoption-role.ts";
 import { haveSameField } from "../caching/cached-decision.ts";
 import { cachesResults } from "../caching/same-settings.ts";
 import { recordPlannedProvenance } from "../claims/provenance.ts";
@@ -25,6 +24,7 @@ import { planLiveRead } from "../live-reads/plan-live-read.ts";
 import { withStoredPaths } from "../login/current-login.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { inheritComputedValues } from "../objects/object-peers.ts";
+import { getOnboardingRole } from "../onboarding/onboarding-role.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { inspectLocalFiles, noLocalFiles } from "../read/local-files.ts";
@@ -164,7 +164,7 @@ function recordChangedPaths(
   { decision, planned, realNames }: PlanResponse,
 ): void {
   if (decision.action === "none") return;
-  const role = recordableAs && getAdoptionRole(type, planned);
+  const role = recordableAs && getOnboardingRole(type, planned);
   if (role === "evidence" && isUpToDate(decision)) changedPaths.recordEvidence(type, planned);
   if (!mayModifyHost({ type, decision, before: prior, after: planned })) return;
   if (recordableAs === "handler" || role === "once")

@@ -4,8 +4,8 @@
 
 import { type ApplyResponse, failureReason, type Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { isAdoptedRevision } from "../../revision/adopted-revision.ts";
-import { isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
+import { isOnboardedRevision } from "../../revision/onboarded-revision.ts";
+import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
@@ -252,7 +252,7 @@ function getRunsField(instance: PlannedInstance, action: ApplyEventAction, objec
   if (runs !== undefined) return { runs };
   if (action === "create" && isRecordedWithoutRunning(decision)) {
     const revision = object && getPath(object, at("revision"))?.data;
-    return { runs: typeof revision === "string" && !isAdoptedRevision(revision) };
+    return { runs: typeof revision === "string" && !isOnboardedRevision(revision) };
   }
   if (subject.role !== "handler") return {};
   if (action === "update") return decision.runs ? { runs: true } : {};

@@ -29,7 +29,7 @@ import {
 } from "./apply-context.ts";
 import { isDeletedLate } from "./apply-task.ts";
 import { type ApplyTimePlan, computeFinalPlan } from "./apply-time-plan.ts";
-import { confirmAdoption } from "./confirm-adoption.ts";
+import { confirmOnboarding } from "./confirm-onboarding.ts";
 import { destroyObject } from "./destroy-instance.ts";
 import { postponeNotifications } from "./postponed-notifications.ts";
 import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
@@ -273,7 +273,7 @@ export function buildApplyRequest(
     config,
     plannedPrivate,
     sensitivePaths: marks.map(({ path }) => path),
-    decision: { ...confirmAdoption(context, instance), edits },
+    decision: { ...confirmOnboarding(context, instance), edits },
     onBegin(seen) {
       journalCreate(context, instance, { ...plan, plannedPrivate: seen });
       return store.hasRemoteJournal ? () => store.durable().then(() => store.problem) : undefined;

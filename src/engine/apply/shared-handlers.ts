@@ -26,7 +26,7 @@ import {
 } from "./apply-context.ts";
 import { applyInstance, resolveCurrentSelf } from "./apply-instance.ts";
 import type { SharedHandlerTask, TaskGraphInput } from "./apply-task.ts";
-import { wasAdopted } from "./confirm-adoption.ts";
+import { wasOnboarded } from "./confirm-onboarding.ts";
 
 /** Returns the tasks of a shared handler's instance, one for each host batch in which it may have to run. */
 export function listSharedHandlerTasks(
@@ -102,9 +102,9 @@ function isNotified(context: ApplyContext, { instance, batch, steps }: SharedHan
   const wasPending = instance.existing === undefined || instance.existing.stored.tainted;
   const completed = steps.filter((step) => !context.failureTracker.isFailedOrSkipped(step));
   if (wasPending && batch === 0 && steps.length === 0)
-    return instance.decision.adoption?.outcome !== "recorded";
+    return instance.decision.onboarding?.outcome !== "recorded";
   return completed.some(
-    (step) => !wasAdopted(context, step) && (wasPending || hasChangedHost(context, step)),
+    (step) => !wasOnboarded(context, step) && (wasPending || hasChangedHost(context, step)),
   );
 }
 

@@ -1,8 +1,8 @@
 /** @module Records the apply of a plan, with any engine. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { formatPath } from "../../values/path.ts";
 import { stepPath } from "../../values/step-name.ts";

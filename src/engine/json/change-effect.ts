@@ -2,9 +2,9 @@
 
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
-import { isAdoptedAssertion, isRecordedWithoutRunning } from "../../revision/adoption-decision.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { isOnboardedAssertion, isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -62,7 +62,7 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (role === "handler") return action === "update" || isCreatedWithoutRunning(change) ? "recorded" : "runs";
   if (action === "update" && (!changesRevision(change) || (isIdle(decision) && !isSkipped(before))))
     return "recorded";
-  if (!hasReadableObject(type)) return isAdoptedAssertion(change) ? "recorded" : "runs";
+  if (!hasReadableObject(type)) return isOnboardedAssertion(change) ? "recorded" : "runs";
   if (action === "update" && !isSkipped(before)) return "updated";
   if (action === "replace") return isIdle(decision) ? "recorded" : "replaced";
   if (leavesHostAlone(decision) && decision.found === undefined) return "recorded";
@@ -110,7 +110,7 @@ export function changesHost(change: PlannedChange): boolean {
 }
 
 const leavesHostAlone = (decision: PlannedChange["decision"]): boolean =>
-  isIdle(decision) || decision.adoption?.outcome === "required";
+  isIdle(decision) || decision.onboarding?.outcome === "required";
 
 function changesRevision({ before, after }: PlannedChange): boolean {
   const [old, now] = [before, after].map((object) => getFields(object)?.get("revision"));

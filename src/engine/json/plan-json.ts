@@ -159,7 +159,7 @@ function stepData(change: PlannedChange, declarations: ConfigurationDeclarations
   const active = !isNull(change.after) && getPath(change.after, at("when"))?.data !== false;
   return {
     effect: classifyEffect(change),
-    ...(change.decision.adoption && { adoption: change.decision.adoption }),
+    ...(change.decision.onboarding && { adoption: change.decision.onboarding }),
     active,
     ...(change.condition !== undefined && { procedure: change.circuit! }),
     written,

@@ -3,7 +3,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 
-import type { AdoptionDecision } from "../../revision/adoption-decision.ts";
+import type { OnboardingDecision } from "../../revision/onboarding-decision.ts";
 import type * as tree from "../../values/json/json-tree.ts";
 
 /**
@@ -71,7 +71,7 @@ export interface ResourceChange {
      */
     readonly effect: string;
     /** The effect of `-adopt` on the instance. It is absent if the option has none. */
-    readonly adoption?: AdoptionDecision;
+    readonly adoption?: OnboardingDecision;
     /**
      * Whether the instance is still managed after the apply. It is false if the instance is removed or its `when` is
      * false.

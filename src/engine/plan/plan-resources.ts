@@ -18,10 +18,10 @@ import {
   listInstanceKeys,
 } from "../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
-import { findUsedResults } from "./adoption/find-used-results.ts";
 import { changingDependencies } from "./change-reasons.ts";
 import { listFleetInstances, listUnappliedForeignKeys } from "./foreign-instances.ts";
 import { startInGroups } from "./host-limiter.ts";
+import { findUsedResults } from "./onboarding/find-used-results.ts";
 import { createOrphanedEditFinder, type OrphanedEditFinder } from "./orphaned-edits.ts";
 import { indexPendingRemovals } from "./pending-removals.ts";
 import { planData } from "./plan-data-sources.ts";

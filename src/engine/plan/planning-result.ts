@@ -10,9 +10,9 @@ import { type HostRolloutSchedule, toPlanRollouts } from "../evaluate/hosts/host
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
 import { storableVariables } from "../evaluate/variables/ephemeral-values.ts";
 import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
-import { withAdoptions } from "./adoption/with-adoptions.ts";
 import type { BypassedInstances } from "./bypass/bypassed-instances.ts";
 import { findReferencedInstances, indexByResource, withReasons } from "./change-reasons.ts";
+import { withOnboarding } from "./onboarding/with-onboarding.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import {
   objectName,
@@ -93,7 +93,7 @@ export async function assemblePlan(
   const own = addresses.flatMap((address) => planned.get(address) ?? []);
   const imported = addresses.flatMap((address) => planning.shard?.findImported(address) ?? []);
   const configured = withReasons(own, imported.length === 0 ? own : [...own, ...imported]);
-  const all = [...deletions, ...withAdoptions(planning, deletions, configured)];
+  const all = [...deletions, ...withOnboarding(planning, deletions, configured)];
   const { instances, verdicts } = await reviewInstances(planning, all, planning.neighbours, problems);
   const [deletes, others] = [instances.slice(0, deletions.length), instances.slice(deletions.length)];
   const left = deletes.filter(({ decision }) => isLeftUntouched(decision));

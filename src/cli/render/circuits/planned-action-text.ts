@@ -14,7 +14,6 @@ import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-
 import type { Reason } from "../../../revision/plan-decision.ts";
 import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
-import { describeAdoptionObstacle, describeRecording } from "../adoption-text.ts";
 import {
   describeEarlierRun,
   describeReason,
@@ -22,6 +21,7 @@ import {
   whenFalseReason,
 } from "../change-description.ts";
 import { describeCreationDoubt, describeUnknownCondition } from "../creation-doubt.ts";
+import { describeOnboardingObstacle, describeRecording } from "../onboarding-text.ts";
 import { instanceFromAddress } from "../parse-resource-address.ts";
 import { findRevertedDifferences } from "./drift-descriptions.ts";
 import { describeProcedureAction } from "./procedure-action-text.ts";
@@ -123,14 +123,14 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
     case "left_out":
       return withReason(`${be} skipped`, describeSkipReason(change));
     case "runs":
-      return describeRun(change, why, context) + describeAdoptionObstacle(change, context.name);
+      return describeRun(change, why, context) + describeOnboardingObstacle(change, context.name);
     case "none":
       return "";
   }
 }
 
 function describeStateUpdate({ decision }: PlannedChange, why: string, { tense }: PlanRowContext): string {
-  const isCurrent = (isIdle(decision) && isUpToDate(decision)) || decision.adoption?.outcome === "required";
+  const isCurrent = (isIdle(decision) && isUpToDate(decision)) || decision.onboarding?.outcome === "required";
   const cause = isCurrent ? `the host ${tense === "past" ? "was" : "is"} already up to date, so ` : "";
   return `${why && `${why}; `}${cause}only the state ${verbs[tense].be} updated`;
 }

@@ -3,7 +3,7 @@
  * runs, and whether a delete only removes the resource from the state.
  */
 
-import { isRecordedWithoutRunning } from "../../../revision/adoption-decision.ts";
+import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";

@@ -12,8 +12,8 @@ import {
   plansAdoption,
   type StepProgress,
 } from "../../../core/index.ts";
-import { isAdoptedRevision } from "../../../revision/adopted-revision.ts";
-import { type AdoptionDecision, confirmOutcome } from "../../../revision/adoption-decision.ts";
+import { isOnboardedRevision } from "../../../revision/onboarded-revision.ts";
+import { confirmOutcome, type OnboardingDecision } from "../../../revision/onboarding-decision.ts";
 import type { Decision } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
@@ -32,7 +32,7 @@ export class ApprovedChanges {
   readonly #adopting = new Map<string, Decision>();
   /** The changes that a request has been named after, so that identical steps get their names in plan order. */
   readonly #named = new WeakSet<PlannedChange>();
-  readonly #results = new Map<string, { readonly isAdopted: boolean; readonly isSkipped: boolean }>();
+  readonly #results = new Map<string, { readonly isOnboarded: boolean; readonly isSkipped: boolean }>();
 
   /** Sets the changes that the engine is about to apply. */
   register(changes: readonly PlannedChange[]): void {
@@ -74,10 +74,10 @@ export class ApprovedChanges {
       // A result holds for indistinguishable steps only if it holds for all of them.
       const earlier = role === "handler" ? undefined : this.#results.get(address);
       this.#results.set(address, {
-        isAdopted:
+        isOnboarded:
           isNull(prior) &&
-          isAdoptedRevision(getRevision(response.state)?.data) &&
-          earlier?.isAdopted !== false,
+          isOnboardedRevision(getRevision(response.state)?.data) &&
+          earlier?.isOnboarded !== false,
         isSkipped: wasSkipped(getFields(planned)) && earlier?.isSkipped !== false,
       });
     }
@@ -86,7 +86,7 @@ export class ApprovedChanges {
 
   /** Checks whether an instance that `-adopt` planned to record has run or changed something after all. */
   hasRun({ address }: PlannedChange): boolean {
-    return this.#results.get(address)?.isAdopted === false;
+    return this.#results.get(address)?.isOnboarded === false;
   }
 
   /** Checks whether a `when` condition that was unknown in the plan has turned out to be false. */
@@ -97,23 +97,25 @@ export class ApprovedChanges {
   /** Returns one decision for indistinguishable instances. It runs a handler or requires an object if any of them does. */
   #mergeDecisions(matches: readonly PlannedChange[], isCreate: boolean): Decision {
     const decisions = matches.map(({ address, decision }) => this.#adopting.get(address) ?? decision);
-    const { adoption: _, ...decision } =
+    const { onboarding: _, ...decision } =
       decisions.find((one) => one.runs || plansAdoption(one)) ?? decisions[0]!;
-    const adoption = isCreate && this.#selectAdoption(matches);
-    return adoption ? { ...decision, adoption } : decision;
+    const onboarding = isCreate && this.#selectOnboarding(matches);
+    return onboarding ? { ...decision, onboarding } : decision;
   }
 
   /**
    * Selects the effect of `-adopt`. The provider checks the triggers of a handler itself. Steps are recorded only if all
    * of them are, so that none of them is skipped by mistake.
    */
-  #selectAdoption(matches: readonly PlannedChange[]): AdoptionDecision | undefined {
+  #selectOnboarding(matches: readonly PlannedChange[]): OnboardingDecision | undefined {
     const isHandler = matches[0]!.role === "handler";
-    const wasAdopted = (address: string) => this.#results.get(address)?.isAdopted === true;
-    const adoptions = matches.map(({ decision }) => confirmOutcome(decision, isHandler, wasAdopted).adoption);
-    const outcomes = new Set(adoptions.map((adoption) => adoption?.outcome));
+    const wasOnboarded = (address: string) => this.#results.get(address)?.isOnboarded === true;
+    const decisions = matches.map(
+      ({ decision }) => confirmOutcome(decision, isHandler, wasOnboarded).onboarding,
+    );
+    const outcomes = new Set(decisions.map((onboarding) => onboarding?.outcome));
     if (isHandler && outcomes.has("recorded")) return { outcome: "recorded" };
-    if (outcomes.size === 1) return adoptions[0];
+    if (outcomes.size === 1) return decisions[0];
     return outcomes.has(undefined) || outcomes.has("runs") ? undefined : { outcome: "unchanged" };
   }
 }

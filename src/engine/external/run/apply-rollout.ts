@@ -12,7 +12,7 @@ import { withMaintenanceOutcome } from "../../maintenance/maintenance-outcome.ts
 import type { Plan } from "../../plan.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import { isTargeted, withEmptyTargets } from "../plan/targets.ts";
-import { withApprovedAdoptions } from "../plan/with-adoptions.ts";
+import { withApprovedOnboarding } from "../plan/with-onboarding.ts";
 import type { EngineSession } from "../program/engine-session.ts";
 import { beginMaintenance } from "./begin-maintenance.ts";
 import {
@@ -62,7 +62,7 @@ export async function applyRollout(
       }
       const facts = { mode, refresh: shouldRefresh, isPartial: true, diagnostics: streamed.diagnostics };
       const batch = convertEnginePlan(json, facts, log, loaded);
-      return { plan: options.adopts ? withApprovedAdoptions(batch, plan) : batch, streamed };
+      return { plan: options.adopts ? withApprovedOnboarding(batch, plan) : batch, streamed };
     },
     applyStage: (stagePlan, sink) => {
       log.approved.register(stagePlan.changes);

@@ -32,7 +32,7 @@ import {
 import { reviewEnginePlan } from "../plan/review-engine-plan.ts";
 import { lazyKnownConfiguration, type StaticallyKnownConfiguration } from "../plan/static-configuration.ts";
 import { checkPlanWithinSelection } from "../plan/targets.ts";
-import { withAdoptions } from "../plan/with-adoptions.ts";
+import { withOnboarding } from "../plan/with-onboarding.ts";
 import { type EngineSession, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
@@ -195,7 +195,7 @@ async function checkAndNarrowPlan(
     ? handleGoneHosts(retained, loaded, log, (change) => isHostListed(loaded, change))
     : retained;
   const { plan: whole, errors } = await reviewEnginePlan(
-    options.adopts ? withAdoptions(reachable, known) : reachable,
+    options.adopts ? withOnboarding(reachable, known) : reachable,
     log,
     loaded,
     excluded,

@@ -55,7 +55,7 @@ export async function saveEnginePlan(
 ): Promise<readonly Diagnostic[]> {
   try {
     const plan = await readRegular(from);
-    if (facts.adopts && !isZip(plan)) return [encryptedAdoptionError];
+    if (facts.adopts && !isZip(plan)) return [encryptedOnboardingError];
     const text = JSON.stringify({ version, ...facts, diagnostics: facts.diagnostics.map(withoutRange) });
     // An encrypted plan is not a ZIP archive, and the other metadata would expose values in clear text.
     const file = withZipEntry(plan, entryName, Buffer.from(text)) ?? addWorkspace(plan, facts.workspace);
@@ -73,7 +73,7 @@ export async function saveEnginePlan(
   }
 }
 
-const encryptedAdoptionError = errorDiagnostic(
+const encryptedOnboardingError = errorDiagnostic(
   "adopt-plan-not-savable",
   "Cannot save an encrypted plan with -adopt",
   'An encrypted plan file of OpenTofu cannot store the decisions of -adopt, so applying it would run every handler and command. Run "conn3x apply -adopt" without a plan file.',

@@ -9,7 +9,7 @@ import { pluginChecksums, workspaceMismatchError } from "../../saved/saved-plan.
 import { selectedWorkspace } from "../../state/backend/workspace.ts";
 import { reviewEnginePlan, reviewSavedPlan } from "../plan/review-engine-plan.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";
-import { withAdoptions } from "../plan/with-adoptions.ts";
+import { withOnboarding } from "../plan/with-onboarding.ts";
 import { openSession } from "../program/engine-session.ts";
 import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { keepRetainedObjects } from "../state/retained-instances.ts";
@@ -60,7 +60,7 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     const plan =
       facts === undefined
         ? (await reviewEnginePlan(keepRetainedObjects(saved, loaded, log), log, loaded)).plan
-        : reviewSavedPlan(facts.adopts ? withAdoptions(saved, configured) : saved, log, loaded);
+        : reviewSavedPlan(facts.adopts ? withOnboarding(saved, configured) : saved, log, loaded);
     return createSinglePassRun(session, options, path, plan, loaded);
   });
 }

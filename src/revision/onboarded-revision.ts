@@ -9,14 +9,14 @@ import type { Value } from "../values/value.ts";
 const mark = "000000";
 
 /** Converts a random revision to one that stands for no change on the host. */
-export const toAdoptedRevision = (revision: string): string => mark + revision.slice(mark.length);
+export const toOnboardedRevision = (revision: string): string => mark + revision.slice(mark.length);
 
-export const isAdoptedRevision = (revision: unknown): boolean =>
+export const isOnboardedRevision = (revision: unknown): boolean =>
   typeof revision === "string" && revision.startsWith(mark);
 
 /** Checks whether none of the revisions in a handler's `triggers` stands for a change. */
-export function hasOnlyAdoptedRevisions({ data }: Value): boolean {
-  if (isElements(data)) return data.every(hasOnlyAdoptedRevisions);
-  if (isEntries(data)) return [...data.values()].every(hasOnlyAdoptedRevisions);
-  return data === null || isAdoptedRevision(data);
+export function hasOnlyOnboardedRevisions({ data }: Value): boolean {
+  if (isElements(data)) return data.every(hasOnlyOnboardedRevisions);
+  if (isEntries(data)) return [...data.values()].every(hasOnlyOnboardedRevisions);
+  return data === null || isOnboardedRevision(data);
 }

@@ -14,7 +14,7 @@ import { leavesHostUnchanged, provesConfiguration } from "../guards/kind-safegua
  * - `evidence`: the step's object is so specific that a host which has it must have been configured.
  * - `object`: the step manages any other object. A bare host may have it too, such as a package or a directory.
  */
-type AdoptionRole = "read" | "once" | "guarded" | "evidence" | "object";
+type OnboardingRole = "read" | "once" | "guarded" | "evidence" | "object";
 
 /** Checks whether the steps of a resource type run once, so that `-adopt` can record them without running them. */
 export function runsOnce(type: string): boolean {
@@ -23,7 +23,7 @@ export function runsOnce(type: string): boolean {
 }
 
 /** Returns the role of a step, given its planned object. */
-export function getAdoptionRole(type: string, planned: Value): AdoptionRole {
+export function getOnboardingRole(type: string, planned: Value): OnboardingRole {
   const kind = kinds.get(type);
   if (kind?.role !== "step") return "object";
   if (leavesHostUnchanged(type) || isLiveRead(kinds.get(type))) return "read";

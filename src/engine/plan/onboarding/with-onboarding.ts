@@ -3,25 +3,27 @@
 import { type PlannedInstance, toActionChange } from "../planned-instance.ts";
 import type { PlannerWorkingState } from "../planning-state.ts";
 import { listSharedHandlerOrigins } from "../shared-handler-origins.ts";
-import { type AdoptionInput, decideAdoptions } from "./decide-adoptions.ts";
+import { decideOnboarding, type OnboardingInput } from "./decide-onboarding.ts";
 
-/** Returns the configured instances with their adoption decisions. Without `-adopt`, it returns them unchanged. */
-export function withAdoptions(
+/** Returns the configured instances with their onboarding decisions. Without `-adopt`, it returns them unchanged. */
+export function withOnboarding(
   { adopts, loaded, shard }: Pick<PlannerWorkingState, "adopts" | "loaded" | "shard">,
   deletions: readonly PlannedInstance[],
   configured: readonly PlannedInstance[],
 ): readonly PlannedInstance[] {
   if (!adopts) return configured;
-  const decisions = decideAdoptions([...deletions, ...configured].map(toInput), loaded, (resource) =>
+  const decisions = decideOnboarding([...deletions, ...configured].map(toInput), loaded, (resource) =>
     (shard?.importResource(resource) ?? []).map((instance) => ({ ...toInput(instance), isForeign: true })),
   );
   return configured.map((instance) => {
-    const adoption = decisions.get(instance.subject.address);
-    return adoption === undefined ? instance : { ...instance, decision: { ...instance.decision, adoption } };
+    const onboarding = decisions.get(instance.subject.address);
+    return onboarding === undefined
+      ? instance
+      : { ...instance, decision: { ...instance.decision, onboarding } };
   });
 }
 
-const toInput = (instance: PlannedInstance): AdoptionInput => ({
+const toInput = (instance: PlannedInstance): OnboardingInput => ({
   ...instance.subject,
   ...toActionChange(instance),
   resource: instance.resource,

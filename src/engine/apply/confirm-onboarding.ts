@@ -1,14 +1,17 @@
-import { isAdoptedRevision } from "../../revision/adopted-revision.ts";
-import { confirmOutcome } from "../../revision/adoption-decision.ts";
+import { isOnboardedRevision } from "../../revision/onboarded-revision.ts";
+import { confirmOutcome } from "../../revision/onboarding-decision.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getRevision } from "../plan/idle-revisions.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { ApplyContext } from "./apply-context.ts";
 
 /** Checks whether `-adopt` has added an instance to the state without a change. */
-export function wasAdopted({ values }: ApplyContext, { decision, resource, key }: PlannedInstance): boolean {
-  const object = decision.adoption && values.instance(resource, key);
-  return object !== undefined && isAdoptedRevision(getRevision(object)?.data);
+export function wasOnboarded(
+  { values }: ApplyContext,
+  { decision, resource, key }: PlannedInstance,
+): boolean {
+  const object = decision.onboarding && values.instance(resource, key);
+  return object !== undefined && isOnboardedRevision(getRevision(object)?.data);
 }
 
 const indexByAddress = memoize(
@@ -16,11 +19,11 @@ const indexByAddress = memoize(
 );
 
 /** Returns the decision of an instance that is about to be applied, with the final effect of `-adopt`. */
-export const confirmAdoption = (
+export const confirmOnboarding = (
   context: ApplyContext,
   { decision, subject }: PlannedInstance,
 ): PlannedInstance["decision"] =>
   confirmOutcome(decision, subject.role === "handler", (address) => {
     const step = indexByAddress(context.decided.others).get(address);
-    return step !== undefined && wasAdopted(context, step);
+    return step !== undefined && wasOnboarded(context, step);
   });

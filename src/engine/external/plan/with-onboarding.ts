@@ -1,16 +1,16 @@
 /** @module Applies the rules of `-adopt` to the plan of OpenTofu or Terraform (rule C18). */
-import type { AdoptionDecision } from "../../../revision/adoption-decision.ts";
+import type { OnboardingDecision } from "../../../revision/onboarding-decision.ts";
 import { memoize } from "../../../values/memoize.ts";
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
 import { expandResource } from "../../evaluate/resources/instance-expansion.ts";
-import { decideAdoptions } from "../../plan/adoption/decide-adoptions.ts";
+import { decideOnboarding } from "../../plan/onboarding/decide-onboarding.ts";
 import { listSharedHandlerOrigins } from "../../plan/shared-handler-origins.ts";
 import type { Plan } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import type { StaticallyKnownConfiguration } from "./static-configuration.ts";
 
-/** Returns the plan with its adoption decisions. */
-export function withAdoptions(plan: Plan, { loaded, scope }: StaticallyKnownConfiguration): Plan {
+/** Returns the plan with its onboarding decisions. */
+export function withOnboarding(plan: Plan, { loaded, scope }: StaticallyKnownConfiguration): Plan {
   const expand = memoize(
     ({ resource, module }: LoadedResource) =>
       expandResource(
@@ -25,22 +25,22 @@ export function withAdoptions(plan: Plan, { loaded, scope }: StaticallyKnownConf
     const each = targets?.kind === "each" ? targets.entries.get(String(change.key)) : undefined;
     return { ...change, resource, origins: listSharedHandlerOrigins(each) };
   });
-  return addDecisions(plan, decideAdoptions(inputs, loaded));
+  return addDecisions(plan, decideOnboarding(inputs, loaded));
 }
 
 /** Adds the decisions of the approved plan to the plan of one host batch. */
-export const withApprovedAdoptions = (batch: Plan, { changes }: Plan): Plan =>
+export const withApprovedOnboarding = (batch: Plan, { changes }: Plan): Plan =>
   addDecisions(
     batch,
     new Map(
-      changes.flatMap(({ address, decision: { adoption } }) => (adoption ? [[address, adoption]] : [])),
+      changes.flatMap(({ address, decision: { onboarding } }) => (onboarding ? [[address, onboarding]] : [])),
     ),
   );
 
-const addDecisions = (plan: Plan, decisions: ReadonlyMap<string, AdoptionDecision>): Plan => ({
+const addDecisions = (plan: Plan, decisions: ReadonlyMap<string, OnboardingDecision>): Plan => ({
   ...plan,
   changes: plan.changes.map((change) => {
-    const adoption = decisions.get(change.address);
-    return adoption === undefined ? change : { ...change, decision: { ...change.decision, adoption } };
+    const onboarding = decisions.get(change.address);
+    return onboarding === undefined ? change : { ...change, decision: { ...change.decision, onboarding } };
   }),
 });

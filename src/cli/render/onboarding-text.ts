@@ -1,11 +1,11 @@
 /** @module Describes the effect of `-adopt` in a plan, and suggests the option for a plan that lacks it. */
 
-import { getAdoptionRole } from "../../core/index.ts";
+import { getOnboardingRole } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
-import { type AdoptionObstacle, isAdoptedAssertion } from "../../revision/adoption-decision.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
+import { isOnboardedAssertion, type OnboardingObstacle } from "../../revision/onboarding-decision.ts";
 import { isNull } from "../../values/value.ts";
 import { describeCreationDoubt, describeUnknownCondition } from "./creation-doubt.ts";
 
@@ -17,29 +17,30 @@ type NameLookup = (address: string) => string;
  * @param be `will be` or `was`
  */
 export function describeRecording(change: PlannedChange, be: string, name: NameLookup): string | undefined {
-  const { adoption } = change.decision;
-  if (isAdoptedAssertion(change) && classifyEffect(change) === "recorded")
+  const { onboarding } = change.decision;
+  if (isOnboardedAssertion(change) && classifyEffect(change) === "recorded")
     return `${be} checked${be === "was" ? "" : describeUnknownCondition(change)}`;
   const recorded = `${be} recorded without running`;
-  if (adoption?.outcome === "guarded") return `${recorded} because its condition skips it`;
-  if (adoption?.outcome !== "recorded") return undefined;
-  const names = be === "was" ? [] : [...new Set(adoption.unless?.map(name))];
+  if (onboarding?.outcome === "guarded") return `${recorded} because its condition skips it`;
+  if (onboarding?.outcome !== "recorded") return undefined;
+  const names = be === "was" ? [] : [...new Set(onboarding.unless?.map(name))];
   if (names.length === 0) return recorded;
   return `${recorded}, unless ${formatNameList(names)} ${names.length === 1 ? "turns" : "turn"} out to change the host`;
 }
 
 /** Returns the clause that explains why `-adopt` does not record a handler or command, or an empty string. */
-export function describeAdoptionObstacle(
-  { decision: { adoption } }: PlannedChange,
+export function describeOnboardingObstacle(
+  { decision: { onboarding } }: PlannedChange,
   name: NameLookup,
 ): string {
-  if (adoption?.outcome === "output_only") return "; it runs only because the configuration uses its output";
-  if (adoption?.outcome !== "runs") return "";
-  const { kind, address } = adoption.obstacle;
+  if (onboarding?.outcome === "output_only")
+    return "; it runs only because the configuration uses its output";
+  if (onboarding?.outcome !== "runs") return "";
+  const { kind, address } = onboarding.obstacle;
   return `; not adopted because ${obstacleTexts[kind](address === undefined ? "it" : name(address))}`;
 }
 
-const obstacleTexts: Readonly<Record<AdoptionObstacle["kind"], (step: string) => string>> = {
+const obstacleTexts: Readonly<Record<OnboardingObstacle["kind"], (step: string) => string>> = {
   changes: (step) => `${step} changes the host`,
   uncertain: (step) => `${step} may change the host`,
   elsewhere: (step) => `${step} may change its host`,
@@ -50,9 +51,9 @@ const obstacleTexts: Readonly<Record<AdoptionObstacle["kind"], (step: string) =>
 };
 
 /** Returns the advice for a first plan that finds no difference but runs handlers or commands. It is otherwise empty. */
-export function suggestAdoption({ changes, procedure }: Plan): string {
+export function suggestOnboarding({ changes, procedure }: Plan): string {
   const isFirst = ({ decision, before }: PlannedChange) =>
-    decision.action === "create" && decision.adoption === undefined && isNull(before);
+    decision.action === "create" && decision.onboarding === undefined && isNull(before);
   if (procedure !== undefined || !changes.every(isFirst)) return "";
   const having = (...effects: readonly ChangeEffect[]) =>
     changes.filter((change) => effects.includes(classifyEffect(change)) && !isReadOnly(change));
@@ -72,4 +73,4 @@ const isUncertain = (change: PlannedChange): boolean =>
     ? describeCreationDoubt(change) !== ""
     : change.decision.existing === undefined;
 
-const isReadOnly = ({ type, after }: PlannedChange): boolean => getAdoptionRole(type, after) === "read";
+const isReadOnly = ({ type, after }: PlannedChange): boolean => getOnboardingRole(type, after) === "read";

@@ -1,7 +1,7 @@
 /** @module Describes how a run with `-adopt` treats an instance (rule C18). */
 
 /** The reason why `-adopt` does not record a handler or a command. */
-export interface AdoptionObstacle {
+export interface OnboardingObstacle {
   /**
    * - `changes`: the step changes the host, or runs.
    * - `uncertain`: only the apply can determine whether the step changes the host.
@@ -16,7 +16,7 @@ export interface AdoptionObstacle {
   readonly address?: string;
 }
 
-export type AdoptionDecision =
+export type OnboardingDecision =
   /** The instance is applied as usual. It notifies no handler if it performs no operation. */
   | { readonly outcome: "unchanged" }
   /** The step is up to date, and recorded commands rely on that. The apply fails instead of changing the host. */
@@ -27,33 +27,36 @@ export type AdoptionDecision =
   | { readonly outcome: "recorded"; readonly unless?: readonly string[] }
   /** The command runs only to supply its output. It notifies no handler, unless a step in `unless` makes a change. */
   | { readonly outcome: "output_only"; readonly unless?: readonly string[] }
-  | { readonly outcome: "runs"; readonly obstacle: AdoptionObstacle };
+  | { readonly outcome: "runs"; readonly obstacle: OnboardingObstacle };
 
 /** Checks whether `-adopt` plans to add a handler or a command to the state without running it. */
-export const isRecordedWithoutRunning = ({ adoption }: { readonly adoption?: AdoptionDecision }): boolean =>
-  adoption?.outcome === "recorded" || adoption?.outcome === "guarded";
+export const isRecordedWithoutRunning = ({
+  onboarding,
+}: {
+  readonly onboarding?: OnboardingDecision;
+}): boolean => onboarding?.outcome === "recorded" || onboarding?.outcome === "guarded";
 
 /** Checks whether a change is a new assertion under `-adopt`, which does not count as a change to its host. */
-export const isAdoptedAssertion = (change: {
+export const isOnboardedAssertion = (change: {
   readonly type: string;
-  readonly decision: { readonly adoption?: AdoptionDecision };
-}): boolean => change.type === "conn3x_assert" && change.decision.adoption !== undefined;
+  readonly decision: { readonly onboarding?: OnboardingDecision };
+}): boolean => change.type === "conn3x_assert" && change.decision.onboarding !== undefined;
 
 /**
  * Returns the decision to send to the provider. A command runs after all if an uncertain step has made a change. For
  * a handler, the provider finds that out from the triggers.
  *
- * @param wasAdopted checks whether the apply has given an instance an adopted revision
+ * @param wasOnboarded checks whether the apply has given an instance an onboarded revision
  */
-export function confirmOutcome<D extends { readonly adoption?: AdoptionDecision }>(
+export function confirmOutcome<D extends { readonly onboarding?: OnboardingDecision }>(
   decision: D,
   isHandler: boolean,
-  wasAdopted: (address: string) => boolean,
+  wasOnboarded: (address: string) => boolean,
 ): D {
-  const { adoption } = decision;
-  if (isHandler || adoption === undefined || !("unless" in adoption)) return decision;
-  const address = adoption.unless?.find((step) => !wasAdopted(step));
+  const { onboarding } = decision;
+  if (isHandler || onboarding === undefined || !("unless" in onboarding)) return decision;
+  const address = onboarding.unless?.find((step) => !wasOnboarded(step));
   if (address === undefined) return decision;
-  const refuted: AdoptionDecision = { outcome: "runs", obstacle: { kind: "changes", address } };
-  return { ...decision, adoption: refuted };
+  const refuted: OnboardingDecision = { outcome: "runs", obstacle: { kind: "changes", address } };
+  return { ...decision, onboarding: refuted };
 }

@@ -3,12 +3,12 @@
  * the finished plan of any engine.
  */
 
-import { amendsFile, getAdoptionRole, runsOnce } from "../../../core/index.ts";
-import { hasOnlyAdoptedRevisions, isAdoptedRevision } from "../../../revision/adopted-revision.ts";
-import type { AdoptionDecision, AdoptionObstacle } from "../../../revision/adoption-decision.ts";
+import { amendsFile, getOnboardingRole, runsOnce } from "../../../core/index.ts";
 import { mayCause } from "../../../revision/changes-caused-by-dependencies.ts";
 import { isUpToDate } from "../../../revision/forecast.ts";
 import { getActionPhase } from "../../../revision/maintenance-change.ts";
+import { hasOnlyOnboardedRevisions, isOnboardedRevision } from "../../../revision/onboarded-revision.ts";
+import type { OnboardingDecision, OnboardingObstacle } from "../../../revision/onboarding-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -20,7 +20,7 @@ import { getRevision } from "../idle-revisions.ts";
 import { findUsedResults } from "./find-used-results.ts";
 
 /** The parts of a planned change that the decision depends on. */
-export interface AdoptionInput
+export interface OnboardingInput
   extends Pick<
     PlannedChange,
     "address" | "type" | "circuit" | "host" | "role" | "isShared" | "decision" | "before" | "after"
@@ -40,13 +40,13 @@ export interface AdoptionInput
  * @param changes all planned changes in dependency order, including the unchanged instances
  * @param listForeign returns the instances of a resource in other shards
  */
-export function decideAdoptions(
-  changes: readonly AdoptionInput[],
+export function decideOnboarding(
+  changes: readonly OnboardingInput[],
   loaded: LoadedConfiguration,
-  listForeign: (resource: string) => readonly AdoptionInput[] = () => [],
-): ReadonlyMap<string, AdoptionDecision> {
-  const planner = new AdoptionPlanner(changes, loaded, listForeign);
-  const decisions = new Map<string, AdoptionDecision>();
+  listForeign: (resource: string) => readonly OnboardingInput[] = () => [],
+): ReadonlyMap<string, OnboardingDecision> {
+  const planner = new OnboardingPlanner(changes, loaded, listForeign);
+  const decisions = new Map<string, OnboardingDecision>();
   for (const change of changes) {
     const decision = planner.decide(change);
     if (decision !== undefined) decisions.set(change.address, decision);
@@ -54,10 +54,13 @@ export function decideAdoptions(
   return decisions;
 }
 
-const unchanged: AdoptionDecision = { outcome: "unchanged" };
+const unchanged: OnboardingDecision = { outcome: "unchanged" };
 
 /** Decides on a handler or command. Steps that are merely uncertain do not prevent recording it. */
-function toDecision(obstacles: readonly AdoptionObstacle[], { address }: AdoptionInput): AdoptionDecision {
+function toDecision(
+  obstacles: readonly OnboardingObstacle[],
+  { address }: OnboardingInput,
+): OnboardingDecision {
   const obstacle = obstacles.find(({ kind }) => kind !== "uncertain");
   if (obstacle !== undefined)
     return { outcome: "runs", obstacle: obstacle.address === address ? { kind: obstacle.kind } : obstacle };
@@ -65,35 +68,35 @@ function toDecision(obstacles: readonly AdoptionObstacle[], { address }: Adoptio
   return { outcome: "recorded", ...(unless.size > 0 && { unless: [...unless] }) };
 }
 
-const getLocation = ({ circuit, host }: AdoptionInput): string => JSON.stringify([circuit, host]);
+const getLocation = ({ circuit, host }: OnboardingInput): string => JSON.stringify([circuit, host]);
 
-const getRole = ({ type, after }: AdoptionInput) => getAdoptionRole(type, after);
+const getRole = ({ type, after }: OnboardingInput) => getOnboardingRole(type, after);
 
-const isSkipped = ({ after }: AdoptionInput): boolean => wasSkipped(getFields(after));
+const isSkipped = ({ after }: OnboardingInput): boolean => wasSkipped(getFields(after));
 
-const isNew = ({ decision: { action, reasons }, isInterrupted }: AdoptionInput): boolean =>
+const isNew = ({ decision: { action, reasons }, isInterrupted }: OnboardingInput): boolean =>
   action === "create" && !isInterrupted && !reasons.some(({ kind }) => kind === "gone");
 
-const isStepUpToDate = ({ decision }: AdoptionInput): boolean => isUpToDate(decision);
+const isStepUpToDate = ({ decision }: OnboardingInput): boolean => isUpToDate(decision);
 
 /** Checks whether a handler is replaced only because its triggers have changed since `-adopt` recorded it. */
-const isRetriggered = (handler: AdoptionInput): boolean =>
+const isRetriggered = (handler: OnboardingInput): boolean =>
   handler.decision.action === "replace" &&
   handler.decision.reasons.every(({ kind }) => kind === "triggers") &&
   getActionPhase(handler) === undefined &&
-  hasOnlyAdoptedRevisions(getFields(handler.before)!.get("triggers")!);
+  hasOnlyOnboardedRevisions(getFields(handler.before)!.get("triggers")!);
 
 /** Returns the reason why an instance does not count as unchanged, regardless of the other instances. */
-function findOwnObstacle(step: AdoptionInput): AdoptionObstacle | undefined {
+function findOwnObstacle(step: OnboardingInput): OnboardingObstacle | undefined {
   const { address, decision, before, after } = step;
   if (step.role === "step" && getRole(step) === "read") return undefined;
   if (step.isInterrupted) return { kind: "applied", address };
   if (!isNull(before) && !isNull(after) && !isUnknown(getRevision(after) ?? after))
-    return isAdoptedRevision(getRevision(before)?.data) ? undefined : { kind: "applied", address };
+    return isOnboardedRevision(getRevision(before)?.data) ? undefined : { kind: "applied", address };
   if (!isNew(step)) return { kind: "changes", address };
   if (isSkipped(step) || isStepUpToDate(step)) return undefined;
   if (step.isForeign)
-    return { kind: decision.adoption?.outcome === "unchanged" ? "uncertain" : "changes", address };
+    return { kind: decision.onboarding?.outcome === "unchanged" ? "uncertain" : "changes", address };
   // The ID is unknown if `when` or an identifying setting is.
   const isUncertain =
     (decision.found !== undefined && decision.existing === undefined) ||
@@ -101,25 +104,25 @@ function findOwnObstacle(step: AdoptionInput): AdoptionObstacle | undefined {
   return { kind: isUncertain ? "uncertain" : "changes", address };
 }
 
-class AdoptionPlanner {
+class OnboardingPlanner {
   readonly #loaded: LoadedConfiguration;
-  readonly #listForeign: (resource: string) => readonly AdoptionInput[];
-  readonly #byResource: ReadonlyMap<string, readonly AdoptionInput[]>;
+  readonly #listForeign: (resource: string) => readonly OnboardingInput[];
+  readonly #byResource: ReadonlyMap<string, readonly OnboardingInput[]>;
   /** The instances of each circuit on each host. */
-  readonly #byLocation: ReadonlyMap<string, readonly AdoptionInput[]>;
-  readonly #deletionsByCircuit: ReadonlyMap<string | undefined, readonly AdoptionInput[]>;
+  readonly #byLocation: ReadonlyMap<string, readonly OnboardingInput[]>;
+  readonly #deletionsByCircuit: ReadonlyMap<string | undefined, readonly OnboardingInput[]>;
   readonly #runOnceByCircuit: ReadonlyMap<string | undefined, readonly string[]>;
   readonly #usedResults: ReadonlySet<string>;
-  readonly #decisions = new Map<AdoptionInput, AdoptionDecision | undefined>();
-  readonly #locationObstacles = new Map<string, AdoptionObstacle | undefined>();
-  readonly #active = new Map<string, ReadonlyMap<string | undefined, readonly AdoptionInput[]>>();
+  readonly #decisions = new Map<OnboardingInput, OnboardingDecision | undefined>();
+  readonly #locationObstacles = new Map<string, OnboardingObstacle | undefined>();
+  readonly #active = new Map<string, ReadonlyMap<string | undefined, readonly OnboardingInput[]>>();
   /** The position of each resource in the order of the apply. */
   readonly #positions: ReadonlyMap<string, number>;
 
   constructor(
-    changes: readonly AdoptionInput[],
+    changes: readonly OnboardingInput[],
     loaded: LoadedConfiguration,
-    listForeign: (resource: string) => readonly AdoptionInput[],
+    listForeign: (resource: string) => readonly OnboardingInput[],
   ) {
     this.#loaded = loaded;
     this.#listForeign = listForeign;
@@ -134,8 +137,8 @@ class AdoptionPlanner {
     this.#positions = new Map([...loaded.resources.keys()].map((address, i) => [address, i]));
   }
 
-  decide(change: AdoptionInput): AdoptionDecision | undefined {
-    if (change.isForeign) return change.decision.adoption;
+  decide(change: OnboardingInput): OnboardingDecision | undefined {
+    if (change.isForeign) return change.decision.onboarding;
     if (change.circuit === undefined || (change.role !== "handler" && !isNew(change))) return undefined;
     if (!this.#decisions.has(change))
       this.#decisions.set(
@@ -150,7 +153,7 @@ class AdoptionPlanner {
   }
 
   /** Checks whether a step is a command or a reboot that would run for the first time, whatever other commands report. */
-  #isFirstRun(step: AdoptionInput): boolean {
+  #isFirstRun(step: OnboardingInput): boolean {
     if (step.role !== "step" || !isNew(step) || isSkipped(step) || isStepUpToDate(step)) return false;
     return getRole(step) === "once" && !this.#awaitsOutput(step);
   }
@@ -159,14 +162,14 @@ class AdoptionPlanner {
    * Checks whether the output of a command decides the `when` of a step. The condition then acts as a guard: if it is
    * true, the host has shown that the step is needed.
    */
-  #awaitsOutput({ resource, after }: AdoptionInput): boolean {
+  #awaitsOutput({ resource, after }: OnboardingInput): boolean {
     const { resources } = this.#loaded;
     const isUsedCommand = (used: string) =>
       this.#usedResults.has(used) && runsOnce(resources.get(used)?.resource.type ?? "");
     return hasUnknownCondition(after) && resources.get(resource)?.uses.some(isUsedCommand) === true;
   }
 
-  #decideStep(step: AdoptionInput): AdoptionDecision | undefined {
+  #decideStep(step: OnboardingInput): OnboardingDecision | undefined {
     const role = getRole(step);
     if (role === "read" || isSkipped(step)) return unchanged;
     if (this.#isFirstRun(step)) return this.#decideCommand(step);
@@ -182,7 +185,7 @@ class AdoptionPlanner {
     return isRequired ? { outcome: "required" } : unchanged;
   }
 
-  #decideCommand(command: AdoptionInput): AdoptionDecision {
+  #decideCommand(command: OnboardingInput): OnboardingDecision {
     const decision = toDecision(this.#listCommandObstacles(command), command);
     if (!this.#usedResults.has(command.resource)) return decision;
     return decision.outcome === "recorded"
@@ -190,7 +193,7 @@ class AdoptionPlanner {
       : { outcome: "runs", obstacle: { kind: "output_used" } };
   }
 
-  #listCommandObstacles(command: AdoptionInput): readonly AdoptionObstacle[] {
+  #listCommandObstacles(command: OnboardingInput): readonly OnboardingObstacle[] {
     const obstacle = this.#findLocationObstacle(command);
     if (obstacle !== undefined) return [obstacle];
     return this.#listUncertain(command)
@@ -198,7 +201,7 @@ class AdoptionPlanner {
       .map(({ address }) => ({ kind: "uncertain", address }));
   }
 
-  #decideHandler(handler: AdoptionInput): AdoptionDecision | undefined {
+  #decideHandler(handler: OnboardingInput): OnboardingDecision | undefined {
     if (!isNew(handler) && !isRetriggered(handler)) return undefined;
     if (isSkipped(handler)) return isNew(handler) ? unchanged : undefined;
     const notifiers = this.#listNotifiers(handler);
@@ -208,7 +211,7 @@ class AdoptionPlanner {
       ? this.#deletionsByCircuit.get(handler.circuit)?.[0]
       : this.#listDeleted(handler)[0];
     const obstacles = [...notifiers, ...(removed ? [removed] : [])].flatMap(
-      (step): AdoptionObstacle | readonly [] =>
+      (step): OnboardingObstacle | readonly [] =>
         this.#findNotification(step) ??
         (this.#mayBeUndone(step) ? { kind: "uncertain", address: step.address } : []),
     );
@@ -216,24 +219,24 @@ class AdoptionPlanner {
   }
 
   /** Checks whether a step is up to date now, but follows a change with wide effects, such as a package installation. */
-  #mayBeUndone(step: AdoptionInput): boolean {
+  #mayBeUndone(step: OnboardingInput): boolean {
     return (
       isStepUpToDate(step) && getRole(step) !== "read" && this.#precedes(this.#listWideChanges(step)[0], step)
     );
   }
 
   /** Checks whether a step may be applied before another one. A removed step and a sibling instance may be. */
-  #precedes(first: AdoptionInput | undefined, second: AdoptionInput): boolean {
-    const locate = ({ resource }: AdoptionInput) => this.#positions.get(resource) ?? -1;
+  #precedes(first: OnboardingInput | undefined, second: OnboardingInput): boolean {
+    const locate = ({ resource }: OnboardingInput) => this.#positions.get(resource) ?? -1;
     return first !== undefined && locate(first) <= locate(second);
   }
 
   /** Returns a function that lists the matching steps in the circuit and on the host of an instance. */
-  #selectSteps(matches: (step: AdoptionInput) => boolean) {
-    const select = memoize((all: readonly AdoptionInput[]) =>
+  #selectSteps(matches: (step: OnboardingInput) => boolean) {
+    const select = memoize((all: readonly OnboardingInput[]) =>
       all.filter((one) => one.role === "step" && matches(one)),
     );
-    return (change: AdoptionInput): readonly AdoptionInput[] => select(this.#listNeighbours(change));
+    return (change: OnboardingInput): readonly OnboardingInput[] => select(this.#listNeighbours(change));
   }
 
   readonly #listFirstRuns = this.#selectSteps((one) => this.#isFirstRun(one));
@@ -249,12 +252,12 @@ class AdoptionPlanner {
     (one) => getRole(one) !== "evidence" && this.#findNotification(one)?.kind === "changes",
   );
 
-  #listNeighbours(change: AdoptionInput): readonly AdoptionInput[] {
+  #listNeighbours(change: OnboardingInput): readonly OnboardingInput[] {
     return this.#byLocation.get(getLocation(change)) ?? [];
   }
 
   /** Returns the instances of a resource in all shards by host, without the new ones that are skipped. */
-  #indexActive(resource: string): ReadonlyMap<string | undefined, readonly AdoptionInput[]> {
+  #indexActive(resource: string): ReadonlyMap<string | undefined, readonly OnboardingInput[]> {
     if (!this.#active.has(resource)) {
       const all = [...(this.#byResource.get(resource) ?? []), ...this.#listForeign(resource)];
       this.#active.set(
@@ -268,7 +271,7 @@ class AdoptionPlanner {
     return this.#active.get(resource)!;
   }
 
-  #listNotifiers(handler: AdoptionInput): readonly AdoptionInput[] {
+  #listNotifiers(handler: OnboardingInput): readonly OnboardingInput[] {
     const resources = new Set(this.#loaded.resources.get(handler.resource)?.notifiers);
     const instances = handler.isShared
       ? [...resources].flatMap((resource) => {
@@ -280,7 +283,7 @@ class AdoptionPlanner {
   }
 
   /** Returns the reason why a step, or a handler that a maintenance action watches, may notify a handler. */
-  #findNotification(change: AdoptionInput): AdoptionObstacle | undefined {
+  #findNotification(change: OnboardingInput): OnboardingObstacle | undefined {
     if (change.role !== "handler" && !this.#isFirstRun(change)) return this.#findObstacle(change);
     const decision = this.decide(change);
     if (decision === undefined) return findOwnObstacle(change);
@@ -292,14 +295,14 @@ class AdoptionPlanner {
   }
 
   /** Like `findOwnObstacle`, but an uncertain edit counts as a change if the step that delivers its file may make it. */
-  #findObstacle(step: AdoptionInput): AdoptionObstacle | undefined {
+  #findObstacle(step: OnboardingInput): OnboardingObstacle | undefined {
     const obstacle = findOwnObstacle(step);
     if (obstacle?.kind !== "uncertain" || !amendsFile(step.type)) return obstacle;
     return this.#precedes(this.#listDeliveries(step)[0], step) ? { ...obstacle, kind: "changes" } : obstacle;
   }
 
   /** Returns the reason why the commands of a circuit cannot be recorded on the host of one of them. */
-  #findLocationObstacle(command: AdoptionInput): AdoptionObstacle | undefined {
+  #findLocationObstacle(command: OnboardingInput): OnboardingObstacle | undefined {
     const location = getLocation(command);
     if (!this.#locationObstacles.has(location)) {
       // This entry ends the recursion if the commands of two circuits refer to each other.
@@ -314,7 +317,7 @@ class AdoptionPlanner {
     return this.#locationObstacles.get(location);
   }
 
-  #checkLocation(command: AdoptionInput): AdoptionObstacle | undefined {
+  #checkLocation(command: OnboardingInput): OnboardingObstacle | undefined {
     const steps = this.#listNeighbours(command).filter(({ role }) => role === "step");
     const firstRuns = new Set(this.#listFirstRuns(command));
     for (const step of steps) {
@@ -322,7 +325,7 @@ class AdoptionPlanner {
       if (obstacle !== undefined && obstacle.kind !== "uncertain") return obstacle;
       // A failed command is not stored, so a step such as `assert` may be the only trace of its apply.
       const revision = getRevision(step.before)?.data;
-      if (typeof revision === "string" && !isAdoptedRevision(revision))
+      if (typeof revision === "string" && !isOnboardedRevision(revision))
         return { kind: "applied", address: step.address };
     }
     if (!steps.some((step) => isNew(step) && isStepUpToDate(step) && getRole(step) === "evidence"))
@@ -339,7 +342,7 @@ class AdoptionPlanner {
   }
 
   /** Lists the first obstacle among the instances of a resource, if there is one. */
-  readonly #listFirstObstacle = memoize((byHost: ReadonlyMap<unknown, readonly AdoptionInput[]>) =>
+  readonly #listFirstObstacle = memoize((byHost: ReadonlyMap<unknown, readonly OnboardingInput[]>) =>
     [...byHost.values()]
       .flat()
       .flatMap((step) => (isSkipped(step) ? [] : (this.#findNotification(step) ?? [])))
@@ -347,5 +350,5 @@ class AdoptionPlanner {
   );
 }
 
-const isDeletedStep = ({ role, decision }: AdoptionInput): boolean =>
+const isDeletedStep = ({ role, decision }: OnboardingInput): boolean =>
   role !== "handler" && decision.action === "delete";
