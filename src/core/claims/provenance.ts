@@ -24,7 +24,7 @@ import type { PlanRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
-import { decodePrivate, noPrivateData, type PrivateData } from "../stored/private-data.ts";
+import { decodePrivate, lastApplied, noPrivateData, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import {
   inheritDirectories,
@@ -197,7 +197,8 @@ export function recordPlannedProvenance(
     const keeps = forgets ? "forgotten" : getKeepReason(kind, stored, data, planned);
     if (keeps !== "no_object") useDirectories(scope, prior, data, keeps !== undefined && !isApplied(planned));
     if (forgets) return;
-    recordProvenance(scope, stored, data);
+    // The refreshed object may show an entry that was added manually.
+    recordProvenance(scope, plainObject(lastApplied(prior, data)), data);
     if (keeps !== "on_remove") shareDirectories(scope, data);
   });
 }
