@@ -7,7 +7,7 @@ import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, Unknown, type Value } from "../../values/value.ts";
-import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
+import { type AnyStepImplementation, isOnHost } from "../read/step-facts.ts";
 
 /**
  * Returns the settings that a new instance must leave unchanged because it adopts an existing object. The result is empty
@@ -24,9 +24,7 @@ export function findIgnoredOnAdoption(
     parseDriftPolicy(fields).ignore.size > 0 &&
     "on_remove" in kind.schema.attributes &&
     !isDeclaredAbsent(desired) &&
-    found.state === "present" &&
-    belongsToInstance(kind, found.facts, desired) &&
-    (kind.read.isPresent?.({ facts: found.facts }) ?? true);
+    isOnHost(kind, found, desired);
   if (!adopts) return new Set();
   const unset = new Map([...fields].map(([name, { type }]) => [name, nullValue(type)]));
   return findExternallyManagedSettings(kind.schema, fields, unset);

@@ -17,6 +17,7 @@ import { recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import type { GuardedChange } from "../guards/find-guarded-change.ts";
+import { hasOwnRollback } from "../guards/kind-safeguards.ts";
 import { findDeclaredChange } from "../guards/perform-guarded.ts";
 import { protectChange } from "../guards/protect-change.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
@@ -137,8 +138,7 @@ async function withoutAbandonedChange(
   const isGuarded = mayBeUnconfirmed(work, desired, declared);
   const hasRolledBack = isGuarded && (await rollBackAbandoned(work));
   // An interrupted create can also be rolled back by the host's timer, an earlier step or the kind's own read.
-  const mayBeUndone =
-    (isGuarded || kind.read.isUnconfirmed !== undefined) && decodePlanned(request.plannedPrivate).begun;
+  const mayBeUndone = (isGuarded || hasOwnRollback(kind)) && decodePlanned(request.plannedPrivate).begun;
   if (request.decision === undefined || !(hasRolledBack || mayBeUndone)) return work;
   const { found: _, ...decision } = request.decision;
   return { ...work, request: { ...request, decision } };

@@ -35,12 +35,11 @@ export class CachedRead {
    */
   match(found: ReadResult<unknown>, wasCreated: boolean): ExactNames | undefined {
     const kind = this.#kind;
-    if (found.state !== "present" || !cachesResults(kind)) return undefined;
+    if (found.state !== "present" || found.isUnconfirmed || !cachesResults(kind)) return undefined;
     const { facts } = found;
     if (this.#match?.wasCreated === wasCreated && isSameData(this.#match.facts, facts))
       return this.#match.exact;
-    if (kind.read.isUnconfirmed?.({ facts }) || !belongsToInstance(kind, facts, this.object, wasCreated))
-      return undefined;
+    if (!belongsToInstance(kind, facts, this.object, wasCreated)) return undefined;
     const seen = observeObject(kind, this.object, facts);
     if (withPlain(kind.schema, this.#applied, seen) !== this.#applied) return undefined;
     if (kind.read.warnings?.(toReadRequest(kind, this.object, facts))?.length) return undefined;

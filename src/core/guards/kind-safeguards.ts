@@ -32,6 +32,9 @@ const predictsLockouts = isOneOf("sshd sudoers user group firewall_rule firewall
 export const hasOwnPrediction = (kind: AnyStepImplementation, object: PlainObject): boolean =>
   isAuthorizedKey(kind) ? typeof object.path !== "string" : predictsLockouts(kind);
 
+/** Checks whether the host rolls back the kind's changes unless a new login confirms them. */
+export const hasOwnRollback = isOneOf("sshd firewall_rule firewall_rules");
+
 /** Checks whether the kind verifies `/etc/fstab` itself, and hides the files below its path instead of changing them. */
 export const isMount = isOneOf("mount");
 

@@ -19,7 +19,7 @@ import { isNull, objectValue, type Value } from "../../values/value.ts";
 import { findImportSettings } from "../credentials/import-settings.ts";
 import type { ImportedInstance } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { belongsToInstance } from "../read/step-facts.ts";
+import { isOnHost } from "../read/step-facts.ts";
 import { untrustedFailure } from "../read/untrusted-reads.ts";
 import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
 import { flagSecretVariants, hashImportedSecrets } from "../stored/write-only-settings.ts";
@@ -84,11 +84,7 @@ async function importOne(
       "Failed to read from the host",
       `${formatId(kind, object)} ${found.why}. ${form}`,
     );
-  const exists =
-    found.state === "present" &&
-    belongsToInstance(kind, found.facts, object) &&
-    (kind.read.isPresent?.({ facts: found.facts }) ?? true);
-  if (!exists)
+  if (found.state === "absent" || !isOnHost(kind, found, object))
     throw importFailure(
       "import-object-not-found",
       "Cannot import non-existent object",

@@ -8,7 +8,7 @@ import { formatId } from "../../resources/framework/instance-id.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
+import { type AnyStepImplementation, isOnHost } from "../read/step-facts.ts";
 
 /**
  * Checks whether the plan adopts an object that already exists on the host. Replacements never count, because the
@@ -29,11 +29,7 @@ export function assertAdoptable(
 ): void {
   // Read failures are reported by the resource implementation, so they are ignored here.
   if (!("on_remove" in kind.schema.attributes) || found.state === "unreadable") return;
-  const exists =
-    found.state === "present" &&
-    belongsToInstance(kind, found.facts, desired) &&
-    (kind.read.isPresent?.({ facts: found.facts }) ?? true);
-  if (exists) return;
+  if (isOnHost(kind, found, desired)) return;
   throw new InstanceFailure(
     errorDiagnostic(
       "adoption-object-not-found",

@@ -13,7 +13,7 @@ import {
   preserveIgnoredSettings,
   withoutUnknowns,
 } from "../adoption/ignored-settings.ts";
-import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
+import { type AnyStepImplementation, getExistence } from "../read/step-facts.ts";
 import type { PlanCheckResult } from "./plan-check-result.ts";
 
 const hashNames = (names: readonly string[]): string =>
@@ -34,9 +34,9 @@ export function describeExistingObject(
   isResumed = false,
 ): Pick<PlanCheckResult, "existedBefore" | "found" | "removing" | "existing"> {
   if (found.state === "unreadable") return {};
-  if (found.state === "absent" || !belongsToInstance(kind, found.facts, object))
-    return { existedBefore: false };
-  if (!(kind.read.isPresent?.({ facts: found.facts }) ?? true)) return { existedBefore: true };
+  if (found.state === "absent") return { existedBefore: false };
+  const existence = getExistence(kind, found.facts, object);
+  if (existence !== true) return { existedBefore: existence === "empty" };
   // The object exists, but it cannot be compared with a configuration that contains unknown values.
   if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
   const known = withoutUnknowns(object);

@@ -326,7 +326,7 @@ async function runFollowUpQuery<F, S extends Plain>(
       reads: true,
     });
     const facts = read.followUp!.parse({ response: answer, facts: found.facts });
-    return withRealNames({ state: "present", facts }, found.realNames);
+    return { ...found, facts };
   } catch (thrown) {
     const error = timeoutAsResponseError(thrown);
     if (!isResponseError(error)) throw error;

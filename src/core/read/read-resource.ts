@@ -59,7 +59,7 @@ import {
 import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { describeDrift } from "./describe-drift.ts";
-import { type AnyStepImplementation, belongsToInstance, exactNames } from "./step-facts.ts";
+import { type AnyStepImplementation, belongsToInstance, exactNames, getExistence } from "./step-facts.ts";
 import { hasUnsavedChange } from "./unsaved-changes.ts";
 
 /**
@@ -382,7 +382,7 @@ async function buildReadResponse(
     const advised = withPermissionAdvice(session.login, withFailureCause(warning, found.cause));
     return unreadResponse(request, withoutFailureCause(advised));
   }
-  if (found.state === "present" && kind.read.isUnconfirmed?.({ facts: found.facts }))
+  if (found.state === "present" && found.isUnconfirmed)
     return withWarning(unchangedResponse(request), unconfirmedChangeWarning);
   // Plan-time private data is only present during a refresh if an earlier run was interrupted while creating the
   // object.
@@ -392,7 +392,7 @@ async function buildReadResponse(
     !belongsToInstance(kind, found.facts, object, data.existedBefore === false)
   ) {
     const needsCleanup =
-      request.isEnding && found.state === "present" && kind.read.hasRemains?.({ facts: found.facts });
+      request.isEnding && found.state === "present" && getExistence(kind, found.facts, object) === "remains";
     if (needsCleanup || isPartlyCreated(kind, data, planned, found)) return unchangedResponse(request);
     return { state: nullValue(request.current.type), private: new Uint8Array(), diagnostics: [] };
   }

@@ -1,23 +1,39 @@
 /** @module Helpers that interpret the data read from a host, for any resource type. */
 
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import type { Existence } from "../../resources/framework/step-definition.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 
 /** The implementation of any step type, such as `file` or `package`. */
 export type AnyStepImplementation = StepKind;
 
 /**
- * Checks whether the object found on the host is the one that this resource instance manages.
- * @param isCreatedByConn3x whether Conn3x is known to have created the object
+ * Returns whether the facts include the object that an instance manages.
+ * @param wasCreated whether Conn3x is known to have created the object
  */
-export const belongsToInstance = (
-  kind: AnyStepImplementation,
+export const getExistence = (
+  kind: StepKind,
   facts: unknown,
   object: PlainObject,
-  isCreatedByConn3x = false,
-): boolean =>
-  kind.read.exists?.({ ...toReadRequest(kind, object, facts), wasCreated: isCreatedByConn3x }) ?? true;
+  wasCreated = false,
+): Existence => kind.read.exists?.({ ...toReadRequest(kind, object, facts), wasCreated }) ?? true;
+
+/** Checks whether the facts describe the object of an instance, which therefore stays in the state. */
+export function belongsToInstance(
+  kind: StepKind,
+  facts: unknown,
+  object: PlainObject,
+  wasCreated = false,
+): boolean {
+  const existence = getExistence(kind, facts, object, wasCreated);
+  return existence === true || existence === "empty";
+}
+
+/** Checks whether a read has found an object that can be adopted or imported. */
+export const isOnHost = (kind: StepKind, found: ReadResult<unknown>, object: PlainObject): boolean =>
+  found.state === "present" && getExistence(kind, found.facts, object) === true;
 
 /** Returns the exact values that settings resolve to on the host, such as the full version of a package. */
 export const exactNames = (

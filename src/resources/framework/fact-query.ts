@@ -12,7 +12,12 @@ export type RealNames = Readonly<Record<string, string>>;
 
 /** The result of reading one object from a host. A failed read is always `unreadable`, never `absent`. */
 export type ReadResult<F> = (
-  | { readonly state: "present"; readonly facts: F }
+  | {
+      readonly state: "present";
+      readonly facts: F;
+      /** Whether the host is about to roll back an unconfirmed change. A refresh then leaves the state unchanged. */
+      readonly isUnconfirmed?: boolean;
+    }
   | { readonly state: "absent" }
   | { readonly state: "unreadable"; readonly why: string; readonly cause?: FailureCause }
 ) & {

@@ -51,6 +51,7 @@ export type {
   DeleteRequest,
   DisplayHooks,
   ExecutionHooks,
+  Existence,
   ExistsRequest,
   FactsRequest,
   FollowUpHooks,

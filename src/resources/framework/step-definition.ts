@@ -159,6 +159,15 @@ export interface ExistsRequest<S, F> extends ObjectRequest<S> {
   readonly isImport: boolean;
 }
 
+/**
+ * Whether an object exists. There are two cases between true and false:
+ *
+ * - `empty`: the host has nothing to adopt or import, but the instance stays in the state, and `values` reports any
+ *   difference as drift. An example is a package that is not installed.
+ * - `remains`: the object is missing, but has left records on the host. If its step is removed, `delete` is still called.
+ */
+export type Existence = boolean | "empty" | "remains";
+
 /** The input of {@link ReadHooks.onFailure}. */
 export interface ReadFailureRequest<S> extends ObjectRequest<S> {
   /** The failed read. During planning, it is `notKnownYet` if the object's path or name is only known after apply. */
@@ -204,17 +213,7 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
    * an object with a value that the settings cannot express, because Conn3x would otherwise delete it with the step.
    * Default: true.
    */
-  readonly exists?: (request: ExistsRequest<S, NoInfer<F>>) => boolean;
-  /**
-   * Returns whether any part of the object already exists on the host. If so, the plan shows it as adopted rather than
-   * created. Default: true.
-   */
-  readonly isPresent?: (request: { readonly facts: NoInfer<F> }) => boolean;
-  /**
-   * Returns whether a missing object has left records on the host. If its step is removed, `delete` is then called
-   * although the object does not exist. Default: false.
-   */
-  readonly hasRemains?: (request: { readonly facts: NoInfer<F> }) => boolean;
+  readonly exists?: (request: ExistsRequest<S, NoInfer<F>>) => Existence;
   /**
    * Converts the facts into refreshed setting values. If the host's value is equivalent to the configured one, return
    * the configured form. Otherwise every refresh reports spurious drift.
@@ -256,11 +255,6 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
     readonly settings: Stored<S>;
     readonly facts: NoInfer<F>;
   }) => readonly Plain[];
-  /**
-   * Returns whether the host may have an unconfirmed change that it is about to roll back automatically. If so, a
-   * refresh leaves the state unchanged.
-   */
-  readonly isUnconfirmed?: (request: { readonly facts: NoInfer<F> }) => boolean;
   /**
    * Returns the errors to report if the object cannot be read. In that case the other hooks are skipped and the host is
    * not changed. Defaults to `reportReadFailure` with the name of the resource type.

@@ -105,8 +105,7 @@ export const authorizedKeyKind = defineStep({
     exists: ({ settings, facts, wasCreated }) =>
       settings.state === "absent" ||
       findDeclaredEntries(facts.lines, settings).length > 0 ||
-      (wasCreated === true && isHomeMissing(facts)),
-    hasRemains: ({ facts }) => isHomeMissing(facts),
+      (isHomeMissing(facts) && (wasCreated === true || "remains")),
     values: readValues,
     warnings: ({ settings, facts }) =>
       addsKeys(settings) ? warnAboutUnsafePaths(facts.unsafePaths ?? []) : [],

@@ -34,7 +34,6 @@ export type FirewallSelection = Pick<FirewallRuleSettings, "backend" | "zone">;
 export interface FirewallFacts {
   readonly backend: FirewallBackend["name"];
   readonly firewall: FirewallSnapshot;
-  readonly isChangeUnconfirmed?: boolean;
   /**
    * The client address and server port of the current SSH connection, as seen from the host. They are only fetched when
    * a change is planned.
@@ -87,11 +86,12 @@ function selectFirewall(sections: Sections, subject: FirewallQueryKey): ReadResu
       installed.push({
         backend: backend.name,
         firewall,
-        isChangeUnconfirmed: hasUnconfirmedChange(sections),
       });
   }
   const facts = installed.find(({ firewall }) => firewall.isActive) ?? installed[0];
-  return facts === undefined ? { state: "absent" } : { state: "present", facts };
+  return facts === undefined
+    ? { state: "absent" }
+    : { state: "present", facts, isUnconfirmed: hasUnconfirmedChange(sections) };
 }
 
 export const firewallFollowUp: FollowUpHooks<FirewallSelection, FirewallFacts> = {

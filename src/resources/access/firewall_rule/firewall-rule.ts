@@ -84,7 +84,6 @@ step "close_the_rest" {
     followUp: firewallFollowUp,
     exists: ({ settings, facts }) =>
       isDesiredAbsent(settings) || findMatchingRules(facts.firewall, settings).length > 0,
-    isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
     values: readValues,
     differences: {
       in_sync({ found, host }) {

@@ -82,7 +82,6 @@ export const firewallRulesKind = defineStep({
         firewall: { list },
       },
     }) => !list.isSaved([]) || parseRules(settings.rules).length === 0,
-    isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
     values({
       settings,
       facts: {

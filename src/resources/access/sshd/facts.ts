@@ -39,7 +39,6 @@ export interface SshdFacts {
   readonly simulation?: SshdTrace;
   /** Whether sshd is activated by a systemd socket unit that ignores the `Port` option. */
   readonly hasFixedSocket: boolean;
-  readonly isChangeUnconfirmed?: boolean;
   /**
    * Additional host data for plan-time checks, such as lockout detection. It is only fetched when a change is planned.
    */
@@ -74,9 +73,12 @@ export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
       files,
       trace: parseTrace(sections.lines("trace")),
       hasFixedSocket: sections.has("socket"),
-      isChangeUnconfirmed: hasUnconfirmedChange(sections),
     };
-    return dropInPaths.map((dropInPath) => ({ state: "present", facts: { ...facts, dropInPath } }));
+    return dropInPaths.map((dropInPath) => ({
+      state: "present",
+      facts: { ...facts, dropInPath },
+      isUnconfirmed: hasUnconfirmedChange(sections),
+    }));
   },
 };
 

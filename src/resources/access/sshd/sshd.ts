@@ -76,7 +76,6 @@ export const sshdKind = defineStep({
     query: sshdFacts,
     followUp: sshdFollowUp,
     exists: ({ settings, facts }) => facts.files.has(getDropInPath(settings)),
-    isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
     values: ({ settings, facts }) => readEffectiveConfig(facts, settings),
     warnings: ({ facts, isIgnored }) =>
       isIgnored("settings") ? [] : describeAdditions(facts.trace, facts.dropInPath).map(additionWarning),

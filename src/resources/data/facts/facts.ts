@@ -57,7 +57,7 @@ export const factsKind = defineStep({
     values: ({ facts }) => facts,
     // Gathering facts does not manage anything on the host, so the plan must not claim that an existing resource is
     // being adopted.
-    isPresent: () => false,
+    exists: () => "empty",
     // Do not report an error here if the facts cannot be read. The framework reads the host again after the apply and
     // reports the failure then.
     onFailure: () => [],

@@ -86,8 +86,9 @@ export const mysqlGrantKind = defineStep({
     exists: ({ settings, facts }) =>
       facts.held.length > 0 ||
       (facts.accounts.includes(formatAccountName(settings)) &&
-        getDesiredPrivileges(settings, facts).length === 0),
-    isPresent: ({ facts }) => facts.held.length > 0,
+      getDesiredPrivileges(settings, facts).length === 0
+        ? "empty"
+        : false),
     values: ({ settings, facts }) =>
       observedValues(grantSettings, settings, {
         grant_option: facts.hasGrantOption,

@@ -84,7 +84,7 @@ export const absentKind = defineStep({
   occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     query: entryQuery,
-    isPresent: () => false,
+    exists: () => "empty",
     values: ({ facts }) => ({ exists: facts !== null }),
     differences: {
       exists: ({ found }) =>

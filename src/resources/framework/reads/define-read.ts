@@ -74,7 +74,7 @@ export function defineRead<S extends SettingDeclarations, F, Q extends Plain>({
     read: {
       query,
       values: ({ facts, settings }) => ({ ...empty, ...results(facts, settings) }),
-      isPresent: () => false,
+      exists: () => "empty",
       onFailure: (request) =>
         reportReadFailure(`result of ${common.name}`)(request).map((refusal) =>
           request.failure.state === "unreadable" && request.failure.cause === "unsafe-path"

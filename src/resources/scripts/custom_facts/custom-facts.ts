@@ -88,7 +88,7 @@ step "motd" {
       interpret: interpretReadResult,
     }),
     values: ({ facts }) => ({ facts }),
-    isPresent: () => false,
+    exists: () => "empty",
     onFailure: reportReadFailure("facts"),
   },
   plan: {

@@ -72,7 +72,7 @@ export const serviceKind = defineStep({
   read: {
     query: serviceFacts,
     followUp: errorDetails,
-    isPresent: ({ facts }) => facts.exists,
+    exists: ({ facts }) => facts.exists || "empty",
     values: ({ settings, facts }) => observeService(facts, settings),
     onFailure({ settings, failure, phase }) {
       if (phase !== "apply") return [];

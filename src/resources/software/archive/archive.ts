@@ -104,8 +104,7 @@ export const archiveKind = defineStep({
         modified: splitNonEmptyLines(response.stdout.toString()),
       }),
     },
-    exists: ({ facts }) => facts.fingerprint !== undefined,
-    hasRemains: ({ facts }) => facts.hasStaleManifest === true,
+    exists: ({ facts }) => facts.fingerprint !== undefined || (facts.hasStaleManifest ? "remains" : false),
     values: ({ facts }) => ({
       fingerprint: facts.fingerprint ?? null,
       differing: truncateDriftList(facts.differing),

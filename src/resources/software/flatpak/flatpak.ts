@@ -62,7 +62,7 @@ export const flatpakKind = defineStep({
   },
   read: {
     query: flatpakFacts,
-    isPresent: ({ facts }) => facts.installed.length > 0,
+    exists: ({ facts }) => facts.installed.length > 0 || "empty",
     values: readValues,
     onFailure: reportReadFailure("application"),
   },

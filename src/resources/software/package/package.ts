@@ -77,7 +77,7 @@ export const packageKind = defineStep({
   read: {
     query: packageFacts,
     followUp: withLatestVersions(packageDetailsQuery),
-    isPresent: ({ facts }) => [...facts.packages.values()].some(({ state }) => state !== "absent"),
+    exists: ({ facts }) => [...facts.packages.values()].some(({ state }) => state !== "absent") || "empty",
     values: ({ settings, facts }) => ({
       ...observePackages(settings, facts),
       pending_changes: settings.state === "latest" ? listPendingChanges(settings, facts.upgrade) : null,

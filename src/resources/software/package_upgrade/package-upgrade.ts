@@ -76,7 +76,7 @@ step "reboot" {
   read: {
     query: packageUpgradeFacts,
     followUp: upgradeDetails,
-    isPresent: () => false,
+    exists: () => "empty",
     values: ({ settings, facts }) => ({
       pending_changes: withRepair(facts, listPendingChanges(settings, facts.upgrade)),
       reboot_required: facts.needsReboot,

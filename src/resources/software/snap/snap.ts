@@ -52,7 +52,7 @@ export const snapKind = defineStep({
   },
   read: {
     query: snapFacts,
-    isPresent: ({ facts }) => facts.installed !== undefined,
+    exists: ({ facts }) => facts.installed !== undefined || "empty",
     values: readValues,
     onFailure: reportReadFailure("snap"),
   },
