@@ -1,6 +1,6 @@
 /** @module Computes the SHA-256 digests of write-only values. A digest is only ever stored as a salted scrypt hash. */
 import { createHash } from "node:crypto";
-import { toReadRequest } from "../../resources/framework/hook-requests.ts";
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import type { AttributeSchema } from "../../values/schema/schema.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -31,9 +31,13 @@ export function readFingerprint(
   facts: unknown,
   name: string,
 ): string | undefined {
-  const attribute = kind.schema.attributes[name]!;
-  if (attribute.secretFormOf === undefined) return kind.read.fingerprint?.({ facts, setting: name });
   // A kind may return the configured spelling of an equivalent value, which a refresh could not reproduce.
-  const [value] = kind.read.secretCandidates!(toReadRequest(kind, { ...object, [name]: null }, facts));
-  return value === undefined ? undefined : computeFingerprint(attribute, value);
+  const secret = kind.read.secret?.({
+    settings: withDefaults(kind, { ...object, [name]: null }),
+    facts,
+    setting: name,
+  });
+  if (secret === undefined || "fingerprint" in secret) return secret?.fingerprint;
+  const [value] = secret.candidates;
+  return value === undefined ? undefined : computeFingerprint(kind.schema.attributes[name]!, value);
 }

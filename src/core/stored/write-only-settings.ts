@@ -4,7 +4,7 @@
  * refresh can detect drift without transferring the secret.
  */
 
-import { toReadRequest } from "../../resources/framework/hook-requests.ts";
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -253,10 +253,8 @@ export async function withRecoveredSecrets(
   for (const { name, intact } of listSecretForms(kind.schema.attributes)) {
     const stored = data.secrets.get(name);
     if (stored === undefined || checked[intact] !== false) continue;
-    for (const value of kind.read.secretCandidates!(toReadRequest(kind, object, facts)).slice(
-      1,
-      maxCandidates,
-    ))
+    const secret = kind.read.secret!({ settings: withDefaults(kind, object), facts, setting: name });
+    for (const value of "candidates" in secret ? secret.candidates.slice(1, maxCandidates) : [])
       if (await hashes.matches(stored, computeFingerprint(kind.schema.attributes[name]!, value)))
         return { ...checked, [name]: value, [intact]: true };
   }

@@ -48,7 +48,7 @@ export function createReadHooks(
         ),
         ...findMissingSecrets(schema, facts, settings),
       }),
-      fingerprint: ({ facts, setting }) => fingerprint(facts, setting),
+      secret: ({ facts, setting }) => ({ fingerprint: fingerprint(facts, setting) }),
       onFailure({ settings, isSet, failure, phase, context }) {
         if (phase === "plan")
           return callPlanCheck(call, declaration, { planned: settings, found: failure, context });

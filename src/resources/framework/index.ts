@@ -55,6 +55,7 @@ export type {
   ExistsRequest,
   FactsRequest,
   FollowUpHooks,
+  HostSecret,
   ImportHooks,
   ModifyRequest,
   IsIgnoredAccessor,

@@ -197,6 +197,20 @@ export interface FollowUpHooks<S, F> {
   readonly parse: (request: { readonly response: CommandResponse; readonly facts: F }) => F;
 }
 
+/** The value of a write-only setting on a host. */
+export type HostSecret =
+  | {
+      /**
+       * The SHA-256 of the value in lower-case hexadecimal, or undefined if it cannot be determined. If the host only has
+       * a derived value, such as a salted hash, it is any string that changes with that value.
+       */
+      readonly fingerprint: string | undefined;
+    }
+  | {
+      /** The values that the step may have written, starting with the one that is in effect. A secret form requires them. */
+      readonly candidates: readonly Plain[];
+    };
+
 /** The hooks that read an object from the host and convert the result into setting values. */
 export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
   /** The query that reads all objects of this resource type from a host with a single script, and parses the output. */
@@ -239,22 +253,12 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
    * `AttributeOptions.fits`.
    */
   readonly exactNames?: (request: ReadRequest<S, NoInfer<F>>) => { readonly [K in keyof S]?: string | null };
-  /**
-   * Returns the SHA-256, in lower-case hexadecimal, of the host's value of a write-only setting, or undefined if it cannot be
-   * determined. If the host only has a derived value, such as a salted hash, return any string that changes with it.
-   */
-  readonly fingerprint?: (request: {
-    readonly facts: NoInfer<F>;
-    readonly setting: SettingName<S>;
-  }) => string | undefined;
-  /**
-   * Returns the values on the host that may be the one that the step's secret form wrote, starting with the value that is
-   * in effect. A kind with a secret form defines it instead of {@link fingerprint}.
-   */
-  readonly secretCandidates?: (request: {
+  /** Returns the host's value of a write-only setting, so that a refresh can detect its drift. */
+  readonly secret?: (request: {
     readonly settings: Stored<S>;
     readonly facts: NoInfer<F>;
-  }) => readonly Plain[];
+    readonly setting: SettingName<S>;
+  }) => HostSecret;
   /**
    * Returns the errors to report if the object cannot be read. In that case the other hooks are skipped and the host is
    * not changed. Defaults to `reportReadFailure` with the name of the resource type.

@@ -83,7 +83,9 @@ export const userKind = defineStep({
     followUp: userFollowUp,
     exists: ({ settings, facts }) => facts.user !== undefined || isDesiredAbsent(settings),
     values: readValues,
-    fingerprint: ({ facts: { shadow } }) => shadow && createHash("sha256").update(shadow.hash).digest("hex"),
+    secret: ({ facts: { shadow } }) => ({
+      fingerprint: shadow && createHash("sha256").update(shadow.hash).digest("hex"),
+    }),
     onFailure: refuseUnreadableAccount("user"),
   },
   plan: {

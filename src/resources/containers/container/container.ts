@@ -58,10 +58,11 @@ export const containerKind = defineStep({
     exists: ({ facts: { container, quadlet } }) =>
       container !== undefined || quadlet?.unit.content !== undefined,
     values: readContainer,
-    fingerprint: ({ facts: { container, quadlet } }) =>
-      quadlet
+    secret: ({ facts: { container, quadlet } }) => ({
+      fingerprint: quadlet
         ? getFileText(quadlet.secrets)
         : container && formatAssignments(readSecretEnvironment(container)).join("\0"),
+    }),
     warnings: ({ settings, facts }) => warnOfAnonymousVolumes(settings, facts),
     onFailure: reportEngineFailure("container"),
   },

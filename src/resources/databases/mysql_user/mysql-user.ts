@@ -88,7 +88,7 @@ export const mysqlUserKind = defineStep({
       isDropped(settings)
         ? observeDropped(user !== undefined)
         : observedValues(accountSettings, settings, user ?? {}),
-    fingerprint: ({ facts }) => facts.hash ?? "",
+    secret: ({ facts }) => ({ fingerprint: facts.hash ?? "" }),
     onFailure: reportUnlessDropped("account"),
   },
   preconditions: ({ planned, facts }) =>

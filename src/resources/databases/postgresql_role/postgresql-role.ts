@@ -101,7 +101,7 @@ export const postgresqlRoleKind = defineStep({
       isDropped(settings)
         ? observeDropped(role !== undefined)
         : observedValues(roleSettings, settings, role ?? {}),
-    fingerprint: ({ facts }) => facts.hash ?? "",
+    secret: ({ facts }) => ({ fingerprint: facts.hash ?? "" }),
     onFailure: reportUnlessDropped("role"),
   },
   preconditions: ({ planned, facts }) =>

@@ -77,7 +77,7 @@ export const lineKind = defineStep({
       settings.state === "absent" ||
       (content !== undefined && findLine(content, settings).state !== "missing"),
     values: readValues,
-    secretCandidates: ({ settings, facts }) => listCandidates(settings, facts),
+    secret: ({ settings, facts }) => ({ candidates: listCandidates(settings, facts) }),
     onFailure: (request) =>
       request.phase === "delete" && request.failure.state === "absent"
         ? []

@@ -71,7 +71,7 @@ export const fileKind = defineStep({
     followUp: contentFollowUp,
     values: readValues,
     warnings: ({ settings }) => warnOfIgnoredName(settings.path),
-    fingerprint: ({ facts }) => (facts.kind === "file" ? facts.sha256 : undefined),
+    secret: ({ facts }) => ({ fingerprint: facts.kind === "file" ? facts.sha256 : undefined }),
   },
   plan: {
     modify: planHash,

@@ -144,14 +144,14 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
           readonly isImport: boolean;
         }>,
       ) => readValues(part, request.settings, request.facts, request.isImport),
-      secretCandidates: ({
+      secret: ({
         settings,
         facts: { content = empty },
-      }: RequestWithFileFacts<{ readonly settings: KnownFilePartSettings<L, V> }>): readonly Plain[] => {
+      }: RequestWithFileFacts<{ readonly settings: KnownFilePartSettings<L, V> }>) => {
         const found = tryEdit(() => part.find(content, settings));
         const value = found instanceof EditError ? undefined : found?.[part.holds[0]!];
         // Every setting is plain data, which TypeScript cannot derive for type parameters.
-        return value === undefined ? [] : [value as Plain];
+        return { candidates: value === undefined ? [] : [value as Plain] };
       },
       onFailure: (
         request: { readonly settings: CommonFilePartSettings } & Pick<

@@ -3,7 +3,7 @@
  *
  * The kind's hooks receive the secret as the value of the regular setting, so they edit the file as usual. A refresh and a
  * removal have no configuration. There the regular setting is null, and the core compares the values that
- * `read.secretCandidates` finds on the host with a salted hash.
+ * `read.secret` finds on the host with a salted hash.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";

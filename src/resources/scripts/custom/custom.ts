@@ -76,7 +76,7 @@ export const customKind = defineStep({
     }),
     exists: ({ facts }) => facts !== null,
     values: ({ facts, settings }) => observe(facts, settings),
-    fingerprint: ({ facts }) => facts?.canonical,
+    secret: ({ facts }) => ({ fingerprint: facts?.canonical }),
     onFailure: reportReadFailure("object"),
   },
   plan: { needs: ({ planned }) => requireAccounts(planned, "user", "user") },

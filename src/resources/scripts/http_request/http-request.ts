@@ -84,7 +84,7 @@ export const httpRequestKind = defineStep({
     }),
     exists: ({ facts }) => facts !== null,
     values: ({ facts, settings }) => (facts === null ? {} : observe(facts.body, settings)),
-    fingerprint: ({ facts }) => facts?.canonical,
+    secret: ({ facts }) => ({ fingerprint: facts?.canonical }),
     onFailure: reportReadFailure("object"),
   },
   apply: writeObject,
