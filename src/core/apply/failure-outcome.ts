@@ -20,7 +20,7 @@ export interface FailedStep {
   readonly attempt: "update" | "adopt" | "create" | "enable" | "move";
   /** Whether the attempt may have left something on the host that the next apply must account for. */
   readonly hasEffect: boolean;
-  /** Whether the kind sets `removal.resumesFailedCreate`. */
+  /** See `resumesFailedCreate`. */
   readonly resumes: boolean;
   /** Whether the step has ignored settings, which only the creation of its object writes (rule D2). */
   readonly hasIgnored: boolean;

@@ -3,6 +3,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { generateRevision } from "../../revision/revision.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull, nullValue, objectValue } from "../../values/value.ts";
+import { resumesFailedCreate } from "../guards/kind-safeguards.ts";
 import { recordAttemptedMembers } from "../members/track-list-items.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -53,7 +54,7 @@ async function inspectFailure(
           ? "move"
           : "update",
     hasEffect: hasTouchedHost(kind, error, progress),
-    resumes: kind.removal?.resumesFailedCreate === true,
+    resumes: resumesFailedCreate(kind),
     hasIgnored: listIgnored(request).size > 0,
     isKept: false,
     hasJournal: context.engine === "embedded",

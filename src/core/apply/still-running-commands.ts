@@ -69,7 +69,9 @@ export async function waitForEarlierCommands(
  * session keeps the list for {@link waitForEarlierCommands}, which also reports any error.
  */
 export function prefetchRunningCommands(session: Session, kind: StepKind): void {
-  if (kind.execution?.hasSlowOperations) session.findOrphanedCommand([]).catch(() => undefined);
+  // Installing software and starting a service take long enough to outlive a run.
+  if (kind.occupies.reach === "software" || kind.execution?.started !== undefined)
+    session.findOrphanedCommand([]).catch(() => undefined);
 }
 
 const getPurpose = (operation: Operation): string => ("purpose" in operation ? operation.purpose : "");

@@ -35,6 +35,12 @@ export const hasOwnPrediction = (kind: AnyStepImplementation, object: PlainObjec
 /** Checks whether the host rolls back the kind's changes unless a new login confirms them. */
 export const hasOwnRollback = isOneOf("sshd firewall_rule firewall_rules");
 
+/**
+ * Checks whether even a brief deletion could lock the login out. A failed create is then completed in place instead of
+ * being replaced. OpenTofu and Terraform keep no record of such a create, and therefore adopt the object.
+ */
+export const resumesFailedCreate = isOneOf("firewall_rule firewall_rules");
+
 /** Checks whether the kind verifies `/etc/fstab` itself, and hides the files below its path instead of changing them. */
 export const isMount = isOneOf("mount");
 

@@ -68,7 +68,7 @@ export function getKeepReason(
   if (abandoned !== undefined) return abandoned;
   if (next !== undefined && isKeptByLiveCondition(getFields(next))) return "default";
   if (prior.on_remove === "delete") return undefined;
-  if (kind.removal?.keepsByDefault === true) return "default";
+  if (kind.schema.attributes.on_remove?.default === "keep") return "default";
   return existedBefore === false || added.length > 0 ? undefined : "there_before";
 }
 

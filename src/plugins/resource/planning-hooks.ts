@@ -50,12 +50,10 @@ export function createPlanningHooks(
           ),
       }),
       ...(has("Changed") && { decide: (request) => callChanged(call, schema, request) }),
-      ...(has("PlanCheck")
-        ? {
-            check: ({ planned, facts, context }) =>
-              callPlanCheck(call, declaration, { planned, found: toReadResult(facts), context }),
-          }
-        : { checksHost: false }),
+      ...(has("PlanCheck") && {
+        check: ({ planned, facts, context }) =>
+          callPlanCheck(call, declaration, { planned, found: toReadResult(facts), context }),
+      }),
     },
   };
 }

@@ -51,7 +51,9 @@ export function createReadHooks(
       secret: ({ facts, setting }) => ({ fingerprint: fingerprint(facts, setting) }),
       onFailure({ settings, isSet, failure, phase, context }) {
         if (phase === "plan")
-          return callPlanCheck(call, declaration, { planned: settings, found: failure, context });
+          return has("PlanCheck")
+            ? callPlanCheck(call, declaration, { planned: settings, found: failure, context })
+            : [];
         const why = failure.state === "unreadable" ? failure.why : "does not exist";
         const detail = `${occupies.id.format({ settings, isSet })} ${why}. The object was not changed.`;
         return [{ do: "refuse", code: "host-read-failed", summary: "Failed to read from the host", detail }];

@@ -129,6 +129,7 @@ export const onRemove = oneOf(["delete", "keep"], {
  */
 export const onRemoveKeepByDefault = (effect: string) =>
   oneOf(["delete", "keep"], {
+    default: "keep",
     optional: true,
     hostEffect: false,
     description: `The action on the host when the step is removed. With \`delete\`, ${effect}. With \`keep\` (the default), the host is not changed.`,

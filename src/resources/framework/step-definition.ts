@@ -364,6 +364,9 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    * Returns warnings, and errors that only a plan reports. If the run changes other objects on the host, an earlier
    * step may resolve an error, so the error is dropped unless it is marked with `markPersistent` or `markBlocking`. The
    * same rule applies to `preconditions`.
+   *
+   * A kind without checks or side effects is not read again to plan an update. Define a check, even an empty one, to
+   * have the plan report a failed read or a refused operation.
    */
   readonly check?: (request: CheckRequest<S, F | A>) => Problems;
   /**
@@ -371,11 +374,6 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    * with them if such a step has a claim with `uses`.
    */
   readonly checkIfUsed?: (request: PlanRequest<S> & { readonly facts: F }) => Problems;
-  /**
-   * Set to false to skip reading the host again when planning an update, even if `read.onFailure` is defined. Read
-   * failures are then reported during the apply instead.
-   */
-  readonly checksHost?: false;
   /** Returns the users, groups and disk space that the apply needs. The plan reports those that are missing. */
   readonly needs?: (
     request: PlanRequest<S> & { readonly localFiles: LocalFiles },
@@ -481,11 +479,6 @@ export interface DataLossHooks<S, F> {
 /** The hooks that apply when a step is removed from the configuration. */
 export interface RemovalHooks<S, F, N extends string = never> {
   /**
-   * If true, removing the step leaves the object on the host unless `on_remove` is `delete`, even if Conn3x created it.
-   * Default: false.
-   */
-  readonly keepsByDefault?: boolean;
-  /**
    * Returns the settings that represent a deletion, such as `state = "absent"`. The plan runs its checks with these
    * settings.
    */
@@ -508,12 +501,6 @@ export interface RemovalHooks<S, F, N extends string = never> {
   readonly forecast?: boolean;
   /** Declares when deleting the object loses data. Set it for objects such as databases and volumes. */
   readonly dataLoss?: DataLossHooks<S, F>;
-  /**
-   * Whether a failed create is treated like an interrupted one, so that the next apply completes the object in place.
-   * By default, the object is tainted and replaced. Set it if even a brief deletion is unsafe. OpenTofu and Terraform
-   * keep no record of such a create, and therefore adopt the object.
-   */
-  readonly resumesFailedCreate?: boolean;
   /**
    * Returns the ways in which deleting the object makes its host less secure, each as a sentence such as `Password
    * logins may be accepted again.` Plans group them into one warning. A sentence must not contain a setting's value.
@@ -625,11 +612,6 @@ export interface ApplyResult<S, N extends string = never> {
 /** The hooks that control how the operations of an apply are batched and how their results are interpreted. */
 export interface ExecutionHooks<S, F, A, N extends string = never> {
   readonly batch?: BatchHooks<S, F>;
-  /**
-   * Whether a change usually runs a script with `dedicatedChannel`. The search for commands that an interrupted run has
-   * left running then shares a round trip with the read before the change. Defaults to false.
-   */
-  readonly hasSlowOperations?: boolean;
   /** Derives the computed attributes, and whether the host changed, from the responses to the operations. */
   readonly result?: (request: ResultRequest<S>) => ApplyResult<S, N>;
   /** Returns the service that this apply started, if any, so that a handler can skip a redundant restart. */

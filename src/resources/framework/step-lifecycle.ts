@@ -37,9 +37,9 @@ export const observeObject = (kind: StepKind, object: PlainObject, facts: unknow
     mergeValues(kind, object, kind.read.values(toReadRequest(kind, object, facts))),
   );
 
-/** Checks whether {@link checkStep} can report anything. If not, planning an update need not read the host again. */
-export const hasPlanCheck = ({ preconditions, plan, read }: StepKind): boolean =>
-  plan?.checksHost !== false && (preconditions ?? plan?.check ?? read.onFailure) !== undefined;
+/** Checks whether a plan hook needs the facts. If not, planning an update need not read the host again. */
+export const hasPlanCheck = ({ preconditions, plan }: StepKind): boolean =>
+  (preconditions ?? plan?.check ?? plan?.sideEffects) !== undefined;
 
 interface CheckInput {
   /** The planned object, which may contain unknown values. */
@@ -50,7 +50,6 @@ interface CheckInput {
 
 /** Returns the problems that a plan reports for a step: a failed read, or those from `preconditions` and `plan.check`. */
 export function checkStep(kind: StepKind, { object, found, context }: CheckInput): readonly Diagnostic[] {
-  if (!hasPlanCheck(kind)) return [];
   if (isFailure(kind, found))
     return explainFailure(kind, object, { failure: found, phase: "plan", context, prior: undefined }).map(
       asDiagnostic,

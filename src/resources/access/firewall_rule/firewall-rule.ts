@@ -109,7 +109,6 @@ step "close_the_rest" {
   delete: ({ prior, facts }) =>
     isDesiredAbsent(prior) || facts === null ? [] : applyRule(asAbsent(prior), facts),
   removal: {
-    resumesFailedCreate: true,
     asSettings: () => ({ state: "absent" as const }),
     weakens: ({ prior }) => describeLostRule(ruleFromSettings(prior)),
   },

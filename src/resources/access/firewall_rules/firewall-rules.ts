@@ -131,7 +131,6 @@ export const firewallRulesKind = defineStep({
   },
   delete: ({ facts }) => (facts === null ? [] : replaceList(facts.firewall.list, [])),
   removal: {
-    resumesFailedCreate: true,
     asSettings: () => ({ rules: [] }),
     weakens: ({ prior }) => [...new Set(parseRules(prior.rules).flatMap(describeLostRule))],
   },

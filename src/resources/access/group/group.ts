@@ -105,7 +105,7 @@ export const groupKind = defineStep({
   },
   apply: ({ desired, facts }) => applyGroup(desired, facts),
   delete: ({ prior, facts }) => (isDesiredAbsent(prior) ? [] : applyGroup(asAbsent(prior), facts)),
-  removal: { keepsByDefault: true, asSettings: () => ({ state: "absent" as const }) },
+  removal: { asSettings: () => ({ state: "absent" as const }) },
   import: nameImport,
 });
 

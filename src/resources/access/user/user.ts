@@ -105,7 +105,6 @@ export const userKind = defineStep({
     return [...applyUser(keepSharedHome(asAbsent(prior), shared), facts), ...cleanup];
   },
   removal: {
-    keepsByDefault: true,
     asSettings: () => ({ state: "absent" as const }),
     dataLoss: {
       location: "the home directory",

@@ -77,7 +77,7 @@ test("refuses to recreate a volume that contains data", () => {
 });
 
 test("removes the volume only if on_remove is delete", () => {
-  expect(kind.removal?.keepsByDefault).toBe(true);
+  expect(kind.settings.on_remove?.default).toBe("keep");
   expect(
     summarize(
       buildDeleteOperations(kind, { prior: volume({ on_remove: "delete" }), found: parse(existing) }),

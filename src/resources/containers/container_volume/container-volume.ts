@@ -53,5 +53,5 @@ export const containerVolumeKind = defineStep({
     ) => script`c3x_where=$(${engine} volume inspect --format '{{.Driver}} {{.Mountpoint}}' ${name}) || exit
 c3x_names=$(ls -A -- "\${c3x_where#local }" 2>/dev/null) && [ -z "$c3x_names" ] || echo 'it may contain data'`,
   }),
-  removal: { forecast: true, keepsByDefault: true, dataLoss: { location: "the volume" } },
+  removal: { forecast: true, dataLoss: { location: "the volume" } },
 });

@@ -72,7 +72,7 @@ step "boot" {
         ? [refuse(`it ${failure.state === "absent" ? "could not be inspected" : failure.why}.`)]
         : [],
   },
-  plan: { modify: runCondition.modifyPlan, checksHost: false },
+  plan: { modify: runCondition.modifyPlan },
   apply: rebootIfNeeded,
   display: {
     condition: ({ settings }) => (settings.only_if_required === true ? "only if the host requires it" : ""),

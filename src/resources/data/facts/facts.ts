@@ -62,6 +62,6 @@ export const factsKind = defineStep({
     // reports the failure then.
     onFailure: () => [],
   },
-  plan: { predict: ({ facts }) => facts ?? {}, checksHost: false },
+  plan: { predict: ({ facts }) => facts ?? {} },
   apply: () => [],
 });

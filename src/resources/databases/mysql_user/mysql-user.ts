@@ -104,7 +104,6 @@ export const mysqlUserKind = defineStep({
     isDropped(request.desired) ? dropAccount(request.desired, request.facts) : createOrAlter(request),
   delete: ({ prior, facts }) =>
     isDropped(prior) ? [] : refuseOnProblems(checkDrop(facts), dropAccount(prior, facts)),
-  removal: { keepsByDefault: true },
   import: { format: "NAME or NAME@HOST", parse: ({ id }) => parseAccount(id.slice(1)) },
 });
 

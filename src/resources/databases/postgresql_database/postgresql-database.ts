@@ -117,7 +117,7 @@ export const postgresqlDatabaseKind = defineStep({
     isDropped(desired) ? dropDatabase(desired, facts) : createOrAlter(desired, facts),
   delete: ({ prior, facts }) =>
     isDropped(prior) ? [] : refuseOnProblems(checkDrop(prior, facts), dropDatabase(prior, facts)),
-  removal: { keepsByDefault: true, dataLoss: databaseDataLoss },
+  removal: { dataLoss: databaseDataLoss },
   import: nameImport,
 });
 

@@ -115,7 +115,6 @@ export const postgresqlRoleKind = defineStep({
     isDropped(request.desired) ? dropRole(request.desired, request.facts) : createOrAlter(request),
   delete: ({ prior, facts }) =>
     isDropped(prior) ? [] : refuseOnProblems(checkDrop(prior, facts), dropRole(prior, facts)),
-  removal: { keepsByDefault: true },
   import: nameImport,
 });
 

@@ -80,7 +80,6 @@ export const commandKind = defineStep({
         diff.setNew("ran", true);
       condition.modifyPlan(request);
     },
-    checksHost: false,
     // The user account is optional at plan time, because `creates`, `unless` or `only_if` may skip the command.
     needs: ({ planned }) => requireAccounts(planned, "user", "user").map(asOptional),
   },

@@ -79,7 +79,11 @@ export const customKind = defineStep({
     secret: ({ facts }) => ({ fingerprint: facts?.canonical }),
     onFailure: reportReadFailure("object"),
   },
-  plan: { needs: ({ planned }) => requireAccounts(planned, "user", "user") },
+  plan: {
+    // The read for this check lets the plan of an update report a failed read or a refusal.
+    check: () => [],
+    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
+  },
   apply: createOrUpdate,
   delete: ({ prior, facts }) =>
     facts === null || prior.delete === null ? [] : [runScript(prior, "delete", "", facts.printed)],

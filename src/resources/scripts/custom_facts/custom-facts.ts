@@ -92,6 +92,8 @@ step "motd" {
     onFailure: reportReadFailure("facts"),
   },
   plan: {
+    // The read for this check lets the plan of an update report a failed read or a refusal.
+    check: () => [],
     modify: runsWhenChanged(customFactsSettings, ["facts"]).modifyPlan,
     needs: ({ planned }) => requireAccounts(planned, "user", "user"),
   },

@@ -87,6 +87,10 @@ export const httpRequestKind = defineStep({
     secret: ({ facts }) => ({ fingerprint: facts?.canonical }),
     onFailure: reportReadFailure("object"),
   },
+  plan: {
+    // The read for this check lets the plan of an update report a failed read or a refusal.
+    check: () => [],
+  },
   apply: writeObject,
   delete: ({ prior, facts }) =>
     facts === null ? [] : [sendRequest(prior, { method: "DELETE", url: prior.url })],

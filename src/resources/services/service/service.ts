@@ -102,13 +102,11 @@ export const serviceKind = defineStep({
     return facts.exists ? changeService({ name, ...stoppedState }, facts) : [];
   },
   removal: {
-    keepsByDefault: true,
     asSettings: settingsForRemoval,
     weakens: ({ prior }) => (prior.running === false ? [] : describeLostPrograms([prior.name])),
   },
   import: nameImport,
   execution: {
-    hasSlowOperations: true,
     started: ({ settings, before, after, prior }) => detectServiceStart(settings, before, after, prior),
     explainMismatch: ({ settings, after, show }) =>
       after.state === "present" && isDown(after.facts, settings)

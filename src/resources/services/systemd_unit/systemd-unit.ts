@@ -141,7 +141,6 @@ handler "restart" {
     },
   },
   execution: {
-    hasSlowOperations: true,
     started: ({ settings, before, after, prior }) =>
       before.unit && after.unit && detectServiceStart(serviceState(settings), before.unit, after.unit, prior),
   },

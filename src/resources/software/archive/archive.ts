@@ -127,7 +127,12 @@ export const archiveKind = defineStep({
     },
     onFailure: reportReadFailure("archive"),
   },
-  plan: { modify: planArchive, needs: ({ planned }) => requireOwnerAndGroup(planned) },
+  plan: {
+    // The read for this check lets the plan of an update report a failed read or a refusal.
+    check: () => [],
+    modify: planArchive,
+    needs: ({ planned }) => requireOwnerAndGroup(planned),
+  },
   apply: applyArchive,
   delete: deleteArchive,
   removal: {

@@ -70,7 +70,6 @@ export const flatpakKind = defineStep({
   apply: ({ desired, facts }) => buildOperations(desired, facts),
   delete: ({ prior, facts }) =>
     prior.state === "absent" ? [] : buildOperations({ ...prior, state: "absent" }, facts),
-  removal: { keepsByDefault: true },
   import: nameImport,
 });
 

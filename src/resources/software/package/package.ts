@@ -132,7 +132,6 @@ export const packageKind = defineStep({
   apply: ({ desired, facts, prior, removals }) => changePackages(desired, facts, prior, removals),
   delete: deletePackages,
   removal: {
-    keepsByDefault: true,
     asSettings: ({ prior }) => (isRemoval(prior) ? {} : deletedSettings),
     weakens: ({ prior }) =>
       isRemoval(prior) ? [] : describeLostPrograms(prior.name === null ? (prior.names ?? []) : [prior.name]),
@@ -143,7 +142,7 @@ export const packageKind = defineStep({
     details: listPlanDetails,
     drift: ({ settings }) => describeUpgradeDrift(settings),
   },
-  execution: { batch: packageBatch, hasSlowOperations: true },
+  execution: { batch: packageBatch },
 });
 
 /**

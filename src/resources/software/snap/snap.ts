@@ -62,7 +62,6 @@ export const snapKind = defineStep({
     buildOperations(desired, facts, prior && withoutOptions(prior, listSharedNames(shared, "option"))),
   delete: ({ prior, facts }) =>
     prior.state === "absent" ? [] : buildOperations({ ...prior, state: "absent" }, facts),
-  removal: { keepsByDefault: true },
   import: nameImport,
 });
 

@@ -99,7 +99,6 @@ export const filesystemKind = defineStorageStep(
     apply: applyFilesystem,
     delete: eraseFilesystem,
     removal: {
-      keepsByDefault: true,
       dataLoss: {
         location: "the file system",
         // Decide whether the apply may destroy data. If the device is missing at plan time, an earlier step may still

@@ -86,7 +86,6 @@ export const lvmKind = defineStorageStep(
     apply: applyGroup,
     delete: removeGroup,
     removal: {
-      keepsByDefault: true,
       describe: describeKeptVolumes,
       dataLoss: {
         location: "the logical volumes",
