@@ -20,12 +20,6 @@ test.each([0, 1])("refuses schema version %i of every built-in kind", (version) 
     });
 });
 
-test("converts an older object if its schema has an upgrade function", () => {
-  const schema = { ...kinds.get("conn3x_file")!.schema, upgrade: () => ({ path: "/new" }) };
-  const { value } = upgradeState("conn3x_file", schema, 0, '{"path":"/old"}');
-  expect(getPath(value!, at("path"))?.data).toBe("/new");
-});
-
 test.each<[string, object, string]>([
   ["a required setting is null", { path: null }, "path is required, but its value is null."],
   ["a required setting is missing", { path: undefined }, "path is required, but its value is null."],

@@ -20,8 +20,8 @@ import { findBlockError } from "../validate/validate-values.ts";
 type StoredObjectUpgradeResult = { readonly value?: Value; readonly diagnostics: readonly Diagnostic[] };
 
 /**
- * Upgrades a resource's state to the current schema, running the resource type's upgrade function if the version is
- * older. Without such a function, an older version is an error. New settings become null, and removed settings are dropped.
+ * Upgrades a resource's state to the current schema. Another schema version is an error.
+ * New settings become null, and removed settings are dropped.
  * @param version the schema version recorded in the state
  * @param text the resource's state as JSON
  */
@@ -37,7 +37,7 @@ export function upgradeState(
       `It was written by a newer version of Conn3x (schema version ${version}; this version supports up to ${schema.version}). Upgrade Conn3x.`,
     );
   }
-  if (version < schema.version && schema.upgrade === undefined) return { diagnostics: [outdatedStateError] };
+  if (version < schema.version) return { diagnostics: [outdatedStateError] };
   let json: Json;
   try {
     json = parseRetainedJson(text);
@@ -46,8 +46,7 @@ export function upgradeState(
   }
   if (!isJsonObject(json))
     return invalidObjectResult(type, "It is not a JSON object. Restore the state from a backup.");
-  const current = version < schema.version ? schema.upgrade!(json, version) : json;
-  return decodeStoredObject(type, schema, current);
+  return decodeStoredObject(type, schema, json);
 }
 
 /** The error is the same for all instances of a state, so that an engine can report it once. */

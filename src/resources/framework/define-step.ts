@@ -55,7 +55,6 @@ function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
   description,
   settings,
   occupies: { paths },
-  read: { upgrade },
 }: StepDefinition<S, F, Q, A>): ResourceSchema {
   const undeclared = paths
     ?.flatMap(settingsInPathPattern)
@@ -67,9 +66,5 @@ function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
   return {
     ...buildHostResourceSchema(description, settings),
     ...(paths && { paths }),
-    ...(upgrade && {
-      version: upgrade.version,
-      upgrade: (stored, version) => upgrade.convert({ stored, version }),
-    }),
   };
 }

@@ -12,7 +12,6 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { ChangeAction, ContentChange } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import type { JsonObject } from "../../values/json/json-tree.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import type { Show } from "../../values/schema/schema.ts";
 import type { ClaimKey, SharedParts } from "./claim.ts";
@@ -264,16 +263,6 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
    * not changed. Defaults to `reportReadFailure` with the name of the resource type.
    */
   readonly onFailure?: (request: ReadFailureRequest<S>) => readonly (Diagnostic | Refusal)[];
-  /** Upgrades state that was written with an older schema version of this resource type. */
-  readonly upgrade?: {
-    /** The current schema version. Versions start at 0. */
-    readonly version: number;
-    /**
-     * Converts a stored object to the current version. The stored attributes may be missing, null, or of outdated
-     * types.
-     */
-    readonly convert: (request: { readonly stored: JsonObject; readonly version: number }) => JsonObject;
-  };
 }
 
 /** The part of a hook's input that contains the data read from the host for one object. */

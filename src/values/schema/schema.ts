@@ -11,7 +11,6 @@
 
 import { compactObject } from "../compact-entries.ts";
 import { objectOfType } from "../concrete-type.ts";
-import type { JsonObject } from "../json/json-tree.ts";
 import { memoize } from "../memoize.ts";
 import type { Plain } from "../plain-data.ts";
 import {
@@ -339,16 +338,8 @@ export interface ResourceSchema extends BlockSchema {
   readonly paths?: readonly DerivedPath[];
   /** The checksum of the plugin program that declared the schema. A saved plan is valid only for that exact program. */
   readonly checksum?: string;
-  /** The version of the state format. Objects of an older version are refused unless there is an `upgrade` function. */
+  /** The version of the state format. Objects of an older version are refused. */
   readonly version: number;
-  /**
-   * Converts an object that was stored with an older schema version to the current version.
-   *
-   * @param stored the object from the state. Its attributes may be missing, null or of a different type than in the
-   *   current schema.
-   * @param version the schema version of the stored object, which is lower than the current version
-   */
-  readonly upgrade?: (stored: JsonObject, version: number) => JsonObject;
 }
 
 /** A declared attribute whose known, non-null values have the type `T`. */
