@@ -105,7 +105,7 @@ describe("the inferred types", () => {
       // @ts-expect-error The setting is called `name`.
       import: { parse: () => ({ nmae: "a" }) },
       // @ts-expect-error The attribute is called `size`.
-      display: { hidden: ["sise"] },
+      display: { title: (request) => String(request.settings.sise) },
     });
   });
 

@@ -527,18 +527,6 @@ export interface DisplayHooks<S> {
     readonly before: Displayed<S>;
     readonly after: Displayed<S>;
   }) => readonly PlanDetail[];
-  /** Attributes that a plan does not show. */
-  readonly hidden?: readonly SettingName<S>[];
-  /**
-   * Maps a setting that affects several objects to the computed attribute that lists their names. The plan shows that
-   * list instead.
-   */
-  readonly names?: { readonly [K in keyof S]?: SettingName<S> };
-  /**
-   * The settings that may contain JSON. The plan shows their changes as a structured diff, with one line per JSON
-   * field.
-   */
-  readonly json?: readonly SettingName<S>[];
   /** Returns the condition under which the step runs, such as `unless test -e /srv/done`, or an empty string. */
   readonly condition?: (request: { readonly settings: Displayed<S> }) => string;
   /**

@@ -70,6 +70,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
    * value, it updates the state without reporting drift.
    */
   readonly recorded?: boolean;
+  /** Whether Conn3x maintains the value for its own use, so that plans do not show it. */
+  readonly internal?: boolean;
   /**
    * The settings from which a computed attribute is derived, as a checksum is derived from the content. If drift is
    * ignored for any of them, it is also ignored for this attribute. Sensitivity is inherited in the same way.

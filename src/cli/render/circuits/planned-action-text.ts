@@ -198,7 +198,7 @@ function selectUserFacingReasons(change: PlannedChange): readonly Reason[] {
     return attribute === undefined || attribute.required === true || attribute.optional === true;
   };
   const isHidden = ([first]: Path): boolean =>
-    first !== undefined && "attribute" in first && kind.display?.hidden?.includes(first.attribute) === true;
+    first !== undefined && "attribute" in first && attributes[first.attribute]?.internal === true;
   return reasons.flatMap((reason) => {
     const { paths = [] } = reason;
     // Hide a change reason that refers only to internal settings. If it is the only reason, show it without the setting

@@ -9,8 +9,6 @@ import { displayName } from "../../../resources/framework/drift-descriptions.ts"
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
-import { containsAnyMark } from "../../../values/marks.ts";
-import { isElements } from "../../../values/nested-values.ts";
 import { fromPlain } from "../../../values/plain-data.ts";
 import type { AttributeSchema } from "../../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
@@ -147,7 +145,7 @@ function listConfigurableSettings({ type, after, before, decision }: PlannedChan
   return [
     ...Object.entries(attributes).flatMap(([name, attribute]) => (isUserSetting(attribute) ? [name] : [])),
     ...Object.keys(blocks),
-  ].filter((name) => !metaSettings.has(name) && !kind.display?.hidden?.includes(name) && !isInDiff(name));
+  ].filter((name) => !metaSettings.has(name) && !attributes[name]?.internal && !isInDiff(name));
 }
 
 const isUserSetting = ({ required, optional, writeOnly }: AttributeSchema): boolean =>
@@ -200,19 +198,13 @@ function renderChangedSettings(
     ...differing.flatMap((name) => {
       if (reverted.has(name)) return [];
       if (name === "content" && copied !== undefined) return [];
-      const names = listElementNames(old.get(kind?.display?.names?.[name] ?? ""));
-      const layOut = (value: Value | undefined) =>
-        kind?.display?.json?.includes(name) ? prettyPrintJson(value) : value;
       const next = withDefaultValue(kind?.schema.attributes[name], old.get(name), now.get(name));
-      return names.length > 0
-        ? [line(0, "~", `${name}:`), ...names.map((each) => line(1, "~", each))]
-        : settingLines(
-            displayName(kind?.schema, name),
-            layOut(old.get(name)),
-            layOut(next),
-            onlyOne,
-            change.type,
-          );
+      return settingLines(
+        displayName(kind?.schema, name),
+        ...layOutJson(old.get(name), next),
+        onlyOne,
+        change.type,
+      );
     }),
     ...(copied ??
       (kind === undefined ? [] : renderUnstoredDifferences(kind.schema, before, after, differing))),
@@ -249,6 +241,20 @@ function withDefaultValue(
   return valuesDiffer(old, defaultValue) ? defaultValue : now;
 }
 
+/**
+ * Pretty-prints both sides of a change if one is a JSON document on a single line, so that the diff has a line per
+ * field. A change that only affects the layout is left as it is, because it would become invisible.
+ */
+function layOutJson(
+  before: Value | undefined,
+  after: Value | undefined,
+): readonly [Value | undefined, Value | undefined] {
+  if (![before, after].some((value) => typeof value?.data === "string" && /^[[{].*\n?$/.test(value.data)))
+    return [before, after];
+  const pretty = [prettyPrintJson(before), prettyPrintJson(after)] as const;
+  return valuesDiffer(...pretty) ? pretty : [before, after];
+}
+
 /** Pretty-prints a string value that contains JSON. Any other value is returned unchanged. */
 function prettyPrintJson(value: Value | undefined): Value | undefined {
   if (typeof value?.data !== "string") return value;
@@ -263,11 +269,6 @@ const listSettingsInReasons = ({ decision }: PlannedChange): ReadonlySet<string>
       paths.flatMap(([first]) => (first !== undefined && "attribute" in first ? [first.attribute] : [])),
     ),
   );
-
-const listElementNames = (list: Value | undefined): readonly string[] =>
-  list !== undefined && !containsAnyMark(list) && isElements(list.data)
-    ? list.data.map((each) => String(each.data))
-    : [];
 
 /**
  * Renders the settings of a resource that will be created. Short values share one line, and each multi-line value is

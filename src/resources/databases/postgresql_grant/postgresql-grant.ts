@@ -145,7 +145,6 @@ export const postgresqlGrantKind = defineStep({
       ["table", "sequence"].flatMap((type) => listSharedNames(shared, type)),
     ),
   removal: { forecast: true },
-  display: { hidden: ["database_owner"] },
   import: {
     format: "ROLE/DATABASE/ON[/SCHEMA[/OBJECT]], such as shop/orders/all_tables/public",
     parse({ id }) {

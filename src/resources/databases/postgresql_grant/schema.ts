@@ -61,6 +61,7 @@ export const grantSettings = {
   }),
   database_owner: string({
     ...recordedRole,
+    internal: true,
     description:
       "The current owner of the database, if the step sets default privileges and omits `creator`.",
   }),

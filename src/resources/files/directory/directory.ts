@@ -146,9 +146,7 @@ export const directoryKind = defineStep({
   removal: { asSettings: settingsForRemoval, dataLoss: { location: "the directory" } },
   import: pathImport,
   display: {
-    hidden: ["managed"],
     details: ({ before, after }) => describePurgedEntries(before, after),
-    names: { recurse: "differing" },
     removal: ({ settings }) => (settings.on_remove === "delete" ? undefined : "is removed if it is empty"),
   },
   execution: { batch: pathBatch },

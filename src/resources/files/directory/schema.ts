@@ -61,6 +61,7 @@ export const directorySettings = {
   }),
   managed: stringList({
     optional: true,
+    internal: true,
     hostEffect: false,
     description:
       "The absolute paths that other steps manage on the host, which `purge` and `recurse` skip. A path ends with a slash if the other step sets `recurse`, and with `/**` if the other step manages the directory's contents. The entry `PATH/./->TARGET` names a symbolic link and its target. An empty target stands for the current one. Conn3x sets this value automatically.",

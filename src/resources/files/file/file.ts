@@ -102,7 +102,7 @@ export const fileKind = defineStep({
       return { ...rest, sha256 };
     },
   },
-  display: { hidden: ["later_edits"], details: ({ before, after }) => describeLaterEdits(before, after) },
+  display: { details: ({ before, after }) => describeLaterEdits(before, after) },
   execution: { batch: pathBatch },
 });
 

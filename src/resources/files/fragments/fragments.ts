@@ -110,7 +110,7 @@ export const fragmentsKind = defineStep({
     getHash: ({ facts }) => getHash(facts),
     withHash: ({ facts, sha256 }) => ({ ...facts, uneditedHash: sha256 }),
   },
-  display: { hidden: ["later_edits"], details: ({ before, after }) => describeLaterEdits(before, after) },
+  display: { details: ({ before, after }) => describeLaterEdits(before, after) },
 });
 
 /** Concatenates the fragments from the configuration and from the host's directory, sorted bytewise by name. */

@@ -116,7 +116,6 @@ export const treeKind = defineStep({
     }),
   },
   display: {
-    hidden: ["managed", "later_edits"],
     details: ({ before, after }) => [
       ...describePurgedEntries(before, after),
       ...describeChangedPaths(before, after),

@@ -89,7 +89,6 @@ export const customKind = defineStep({
     facts === null || prior.delete === null ? [] : [runScript(prior, "delete", "", facts.printed)],
   import: nameImport,
   display: {
-    json: ["want"],
     removal: ({ settings }) =>
       settings.delete === null ? "stays on the host because it has no delete script" : undefined,
   },

@@ -95,7 +95,6 @@ export const httpRequestKind = defineStep({
   delete: ({ prior, facts }) =>
     facts === null ? [] : [sendRequest(prior, { method: "DELETE", url: prior.url })],
   import: { parse: ({ id }) => ({ url: id.slice(1) }) },
-  display: { json: ["body"] },
   execution: { explainMismatch: ({ settings, after, show }) => explainMismatch(settings, after, show) },
 });
 

@@ -152,7 +152,6 @@ export const archiveKind = defineStep({
   },
   delivery: { ...archiveDelivery, listFiles: ({ settings, facts }) => listArchiveFiles(settings, facts) },
   display: {
-    hidden: ["later_edits"],
     details: ({ before, after }) => [
       ...listRevertedDrift(before.differing, after.differing),
       ...describeLaterEdits(before, after),

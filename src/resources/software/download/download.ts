@@ -106,7 +106,7 @@ export const downloadKind = defineStep({
       return { ...rest, sha256 };
     },
   },
-  display: { hidden: ["later_edits"], details: ({ before, after }) => describeLaterEdits(before, after) },
+  display: { details: ({ before, after }) => describeLaterEdits(before, after) },
 });
 
 const getFileHash = (facts: FileFacts): string | undefined =>

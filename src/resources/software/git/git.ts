@@ -122,7 +122,6 @@ export const gitKind = defineStep({
   import: pathImport,
   delivery: { ...gitDelivery, listFiles: ({ settings, facts }) => listCheckoutFiles(settings, facts) },
   display: {
-    hidden: ["later_edits"],
     details: ({ before, after }) => describeChanges(before, after),
     drift: ({ settings }) => (settings.upstream === null ? undefined : "the remote branch has moved"),
     removal: ({ settings }) =>

@@ -138,7 +138,6 @@ export const packageKind = defineStep({
   },
   import: nameImport,
   display: {
-    hidden: ["removed_earlier"],
     details: listPlanDetails,
     drift: ({ settings }) => describeUpgradeDrift(settings),
   },

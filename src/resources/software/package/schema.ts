@@ -129,6 +129,7 @@ export const packageSettings = {
   }),
   removed_earlier: stringList({
     optional: true,
+    internal: true,
     hostEffect: false,
     permissionOnly: true,
     description:

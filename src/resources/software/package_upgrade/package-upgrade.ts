@@ -110,7 +110,6 @@ step "reboot" {
   },
   apply: upgradePackages,
   display: {
-    hidden: ["pinned_by_steps"],
     details: listPlanDetails,
     drift: ({ settings }) => describeUpgradeDrift(settings),
   },

@@ -97,7 +97,6 @@ export const releaseDirectoryKind = defineStep({
   },
   apply: applyRelease,
   display: {
-    hidden: ["migrated", "build_id"],
     details: ({ before, after }) => listRevertedDrift(before.unlinked, after.unlinked),
   },
 });

@@ -129,6 +129,7 @@ export const releaseDirectorySettings = {
   }),
   build_id: string({
     computed: true,
+    internal: true,
     observed: true,
     recorded: true,
     description:
@@ -137,6 +138,7 @@ export const releaseDirectorySettings = {
   unlinked: driftList([], "The paths in `shared` whose link is missing from the release."),
   migrated: stringList({
     computed: true,
+    internal: true,
     observed: true,
     recorded: true,
     volatile: true,

@@ -106,7 +106,6 @@ export const kernelModuleKind = defineStep({
     check: ({ known, facts }) =>
       known && [...warnIfBuiltIn(known, facts), ...warnOfOverrides(known.name, known, facts.otherDirectives)],
   },
-  display: { hidden: ["effective"] },
   apply: configureModule,
   delete: ({ prior: { name }, facts }) => [
     ...removeText(facts.load, systemFile(loadFile(name))),

@@ -48,6 +48,7 @@ export const moduleSettings = {
   }),
   effective: stringMap({
     ...recordedIdentity,
+    internal: true,
     reveals: ["options"],
     concealed: true,
     description:

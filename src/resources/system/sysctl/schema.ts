@@ -83,6 +83,7 @@ export const sysctlSettings = {
   }),
   effective: string({
     computed: true,
+    internal: true,
     reveals: ["value"],
     concealed: true,
     description:

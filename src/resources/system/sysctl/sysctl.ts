@@ -105,7 +105,6 @@ export const sysctlKind = defineStep({
     },
   },
   display: {
-    hidden: ["effective"],
     removal: () => "is removed from its file, but the running kernel keeps the value until the next boot",
   },
   execution: {
