@@ -76,7 +76,8 @@ const readCopies = () =>
 test("the table covers every kind that reads local files", () => {
   const readers = [...kinds.values()].filter(
     (kind) =>
-      listFlaggedSettings(kind, "localFile").length > 0 || (kind.role === "step" && kind.plan?.localTree),
+      listFlaggedSettings(kind, "localFile").length > 0 ||
+      listFlaggedSettings(kind, "localDirectory").length > 0,
   );
   expect(sources.map(({ kind }) => kind)).toEqual(expect.arrayContaining(readers.map(({ name }) => name)));
 });

@@ -62,7 +62,7 @@ export function decideAtOnce(
   const fields = getFields(request.config)!;
   const isSet = (name: string): boolean => !isNull(fields.get(name)!);
   if (
-    (kind.role === "step" && kind.plan?.localTree !== undefined) ||
+    listFlaggedSettings(kind, "localDirectory").some(isSet) ||
     listFlaggedSettings(kind, "localFile").some(isSet)
   )
     return undefined;

@@ -9,8 +9,9 @@ import { setImmediate } from "node:timers/promises";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import { readSmallFileSync } from "../../platform/files/read-regular.ts";
-import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
+import { listFlaggedSettings, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
+import { hasUnknown, knownStrings } from "../../resources/framework/known-setting-values.ts";
 import {
   createExcludeMatcher,
   type LocalEntry,
@@ -35,15 +36,13 @@ export function readLocalTree(
   config: Value,
   scans: LocalTreeScans,
 ): Promise<LocalTree> | undefined {
-  if (
-    kind.role === "action" ||
-    kind.plan?.localTree === undefined ||
-    isSkippedByCondition(getFields(config)!)
-  )
-    return undefined;
-  const request = kind.plan.localTree(toConfigRequest(kind, plainObject(config)));
+  const [setting] = listFlaggedSettings(kind, "localDirectory");
+  if (setting === undefined || isSkippedByCondition(getFields(config)!)) return undefined;
+  const settings = withDefaults(kind, plainObject(config));
+  const [path, exclude] = [settings[setting], settings[kind.settings[setting]!.localDirectory!.exclude]];
   // An imported object has an empty source.
-  if (request === undefined || request.path === "") return undefined;
+  if (typeof path !== "string" || path === "" || hasUnknown(exclude)) return undefined;
+  const request = { path, exclude: knownStrings(exclude) };
   const key = JSON.stringify(request);
   const tree = scans.get(key) ?? walk(request);
   scans.set(key, tree);

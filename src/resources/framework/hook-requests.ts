@@ -91,7 +91,7 @@ export function withoutUndefined(values: PartialValues<SettingDeclarations>): Pl
   return defined;
 }
 
-/** Returns the names of the settings that have a boolean option, such as `localFile`. */
+/** Returns the names of the settings that have an option, such as `localFile`. */
 export const listFlaggedSettings = (
   { settings }: SettingsOwner,
   flag: keyof AttributeSchema,

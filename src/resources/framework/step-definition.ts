@@ -19,7 +19,7 @@ import type { Difference } from "./drift-descriptions.ts";
 import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";
 import type { HostCheck, LocalFiles, Requirement, ServiceStart } from "./kind.ts";
 import type { DeliveryHooks } from "./later-edits.ts";
-import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
+import type { LocalTree } from "./local-tree.ts";
 import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
 import type { OccupancyHooks } from "./occupancy-hooks.ts";
 import type { CommandResponse, Operation, Probe, Refusal } from "./operation.ts";
@@ -318,7 +318,7 @@ export interface ModifyRequest<S> {
   readonly diff: SettingsDiff<S>;
   /** The files on the controller that are referenced by settings with the `localFile` option. */
   readonly localFiles: LocalFiles;
-  /** The contents of the directory that {@link PlanHooks.localTree} requested. */
+  /** The contents of the directory in the setting with the `localDirectory` option. */
   readonly localTree: LocalTree | undefined;
 }
 
@@ -347,8 +347,6 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    * is already required. While an edited value is unknown, `none` is planned as an update. Default: the proposed action.
    */
   readonly decide?: (request: DecideRequest<S>) => ChangeAction;
-  /** Returns the local directory whose contents {@link modify} needs, or undefined if its path is not known yet. */
-  readonly localTree?: (request: ValidateRequest<S>) => LocalTreeRequest | undefined;
   /**
    * Returns warnings, and errors that only a plan reports. If the run changes other objects on the host, an earlier
    * step may resolve an error, so the error is dropped unless it is marked with `markPersistent` or `markBlocking`. The

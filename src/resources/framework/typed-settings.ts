@@ -130,11 +130,9 @@ export class SettingsConverter {
     }
   }
 
-  /** Returns the names of the settings whose schema has the given boolean option set. */
+  /** Returns the names of the settings whose schema has the given option set. */
   flagged(flag: keyof AttributeSchema): readonly string[] {
-    this.#flagged[flag] ??= Object.keys(this.#attributes).filter(
-      (name) => this.#attributes[name]![flag] === true,
-    );
+    this.#flagged[flag] ??= Object.keys(this.#attributes).filter((name) => this.#attributes[name]![flag]);
     return this.#flagged[flag];
   }
 

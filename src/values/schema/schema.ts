@@ -192,6 +192,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
    * plan time.
    */
   readonly localFile?: boolean;
+  /** Like {@link localFile}, but for a directory. `exclude` names the setting that lists the patterns to skip. */
+  readonly localDirectory?: { readonly exclude: string };
   /**
    * Checks whether a configured value matches the exact value found on the host. For example, `"1.*"` matches the
    * installed version 1.0, and a UID matches the corresponding user name.

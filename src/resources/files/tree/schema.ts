@@ -37,6 +37,7 @@ export const treeSettings = {
   })),
   source: string({
     required: true,
+    localDirectory: { exclude: "exclude" },
     inheritsHostValue: true,
     hostEffect: false,
     description:

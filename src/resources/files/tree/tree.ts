@@ -20,7 +20,6 @@ import {
   type Desired,
   type Diagnostic,
   defineStep,
-  definiteValue,
   describeEach,
   describeLaterEdits,
   hasUnknown,
@@ -86,11 +85,6 @@ export const treeKind = defineStep({
     onFailure: reportUnreadable,
   },
   plan: {
-    localTree({ config }) {
-      const path = definiteValue(config.source);
-      if (path === undefined || hasUnknown(config.exclude)) return undefined;
-      return { path, exclude: definiteValue(config.exclude) ?? [] };
-    },
     modify({ diff, localTree }) {
       planFiles(diff, localTree);
       if (!diff.isIgnored("purge")) diff.setNew("extra", getPlannedNames(diff.get("purge")));
