@@ -57,12 +57,13 @@ export { amendsFile } from "./forecast/removed-prerequisites.ts";
 
 // Detection of conflicts between instances that manage the same object.
 export { type KeptParts, mayDeleteContents } from "./claims/shared-parts.ts";
-export { withDeliveredFiles } from "./objects/unlisted-file-conflicts.ts";
+export { withDeliveredFiles } from "./conflicts/delivered-files.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";
 export { hasLaterEdits } from "./later-edits/conceal-edits.ts";
 export { listEditedDeliveries } from "./later-edits/plan-edits.ts";
 export { mayInvalidate } from "./plan/invalidated-steps.ts";
-export { findConflicts } from "./objects/conflict-index.ts";
+export { findConflicts } from "./conflicts/find-conflicts.ts";
+export type { DeclaredInstance } from "./claims/model-step.ts";
 export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";
 export { withProvisionalId } from "./objects/object-identity.ts";
 

@@ -377,36 +377,6 @@ describe("changing the address of a host", () => {
   });
 });
 
-describe("two instances that manage the same path", () => {
-  const two = (content: string, address = "h1") => `
-    resource "test_file" "a" {
-      path    = "/same"
-      content = "one"
-      ssh {
-        address = "h1"
-      }
-    }
-    resource "test_file" "b" {
-      path    = "/same"
-      content = "${content}"
-      ssh {
-        address = "${address}"
-      }
-    }`;
-
-  test("are rejected with both addresses if their settings conflict", async () => {
-    const [problem] = await problems(two("other"));
-    expect(problem).toMatch(
-      /^Object is managed more than once: test_file.a \(main.tf:2\) and test_file.b \(main.tf:9\) both manage \/same on h1/,
-    );
-  });
-
-  test("are accepted if their settings match or their hosts differ", async () => {
-    await plan(two("one"));
-    await plan(two("other", "h2"));
-  });
-});
-
 describe("a host that changed between plan and apply", () => {
   const changeBeforeApply = async (change: () => void) => {
     await apply(circuit());

@@ -1,8 +1,8 @@
 /** @module Validates the values in a configuration, without reading the state or contacting hosts. */
 
 import type { Configuration } from "../compiler/index.ts";
-import { findConflicts, type PlannedInstance, type Provider, withProvisionalId } from "../core/index.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { type DeclaredInstance, findConflicts, type Provider, withProvisionalId } from "../core/index.ts";
+import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
@@ -94,7 +94,7 @@ export function validateConfiguration(
   checkImports(loaded, problems);
   validateEphemeralResources(loaded, provider, problems);
   const holders = validateResources(loaded, values, { scopes, provider, problems, visit });
-  if (configuration.procedure === undefined) problems.reportAll(findConflicts(holders, false));
+  if (configuration.procedure === undefined) problems.reportAll(findConflicts(holders));
   evaluateNamedValues(scopes, loaded);
   evaluateOutputs(scopes, loaded, problems);
   const isReported = createDuplicateFilter(configuration.diagnostics);
@@ -231,8 +231,8 @@ function validateResources(
   values: ResourceValueStore,
   context: ValidationContext,
   isSelected: InstanceFilter = () => true,
-): readonly PlannedInstance[] {
-  const holders: PlannedInstance[] = [];
+): readonly DeclaredInstance[] {
+  const holders: DeclaredInstance[] = [];
   const share = createValueInterner();
   for (const resource of loaded.resources.values()) {
     const expansion = tryExpandResource(resource, context.scopes, context.problems);
@@ -377,7 +377,7 @@ function validateInstance(
   { key, expansion }: InstanceToValidate,
   { scopes, provider, problems, validated, visit }: ValidationContext,
   share: ValueInterner,
-): readonly PlannedInstance[] {
+): readonly DeclaredInstance[] {
   const { resource, type } = loaded;
   const self = expansion === undefined ? unknownBindings : getInstanceBindings(expansion, key);
   const subject = getInstanceSubject(resource, resource.address, key, expansion);
@@ -411,7 +411,20 @@ function validateInstance(
     accesses.length === 0 && loaded.lifecycle.ignoreChanges.length === 0 && isWhollyKnown(config);
   if (isFinal && invalid.length === 0) validated?.set(subject.address, { config, marks });
   const planned = withProvisionalId(type, config, marks);
-  return planned === undefined ? [] : [{ type, planned, marks, subject, loaded }];
+  // The claims of a kind rely on valid settings.
+  if (planned === undefined || hasErrors(invalid)) return [];
+  const { address, range } = resource;
+  return [
+    {
+      type: type.name,
+      after: planned,
+      marks,
+      subject,
+      resource: address,
+      range,
+      predecessors: loaded.allPredecessors,
+    },
+  ];
 }
 
 /**

@@ -75,11 +75,13 @@ export const isIdempotent = (change: FileModeTransform): boolean =>
 
 /**
  * Checks whether a file or directory can satisfy both modes at once, such as `go-w` and `0644`, or `go-w` and `u-s`.
+ *
+ * @param isKnownDirectory whether the modes are for a directory. By default, either file type will do.
  */
-export function areCompatibleModes(a: string, b: string): boolean {
+export function areCompatibleModes(a: string, b: string, isKnownDirectory?: boolean): boolean {
   const [first, second] = [parseModeChange(a), parseModeChange(b)];
   if (first === undefined || second === undefined) return false;
-  return [false, true].some((isDirectory) =>
+  return (isKnownDirectory === undefined ? [false, true] : [isKnownDirectory]).some((isDirectory) =>
     everyMode.some((bits) => {
       const both = second(first(bits, isDirectory), isDirectory);
       return first(both, isDirectory) === both;

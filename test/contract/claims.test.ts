@@ -1,5 +1,6 @@
 /** Checks that every step kind declares the host objects that it manages, so that two steps on one are compared (G1). */
 import { describe, expect, test } from "vitest";
+import { toObjectRequest } from "../../src/resources/framework/hook-requests.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { contracts } from "./kinds.ts";
 
@@ -26,7 +27,6 @@ const claimedById: Readonly<Record<string, string>> = {
   firewall_rules: "A host has one list per zone, which precedes the rules of all other steps.",
   flatpak: "Only this kind installs applications, and an application has one ID.",
   http_request: "The URL is the only known name of the remote object.",
-  package: "Each package of a list is an ID of its own, in the host's spelling.",
   release_directory: "Only this kind writes below PATH/releases, and the ID is the path of the release.",
   release_retention: "Only this kind deletes releases, and the ID is the path of their directory.",
   selinux: "Only this kind writes the policy store, and the ID names the boolean, port or file pattern.",
@@ -35,14 +35,17 @@ const claimedById: Readonly<Record<string, string>> = {
 const steps = [...kinds.values()].filter((kind) => kind.role === "step");
 
 describe.each(steps)("the step $name", (kind) => {
-  test("declares claims or paths, or has a reason for not doing so", () => {
-    const { attributes, paths = [] } = kind.schema;
-    const known = (name: string) => contracts.get(kind.type)!.valid[name] ?? null;
-    const declares =
-      kind.occupies.claims !== undefined ||
-      kind.occupies.pathClaims !== undefined ||
-      [...Object.values(attributes), ...paths].some(({ occupies }) => occupies?.(known) !== undefined);
-    expect(declares).toBe(!(kind.name in withoutObject || kind.name in claimedById));
+  test("declares claims, or has a reason for not doing so", () => {
+    const object = {
+      ...Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null])),
+      ...contracts.get(kind.type)!.valid,
+    };
+    const claims = kind.occupies.claims?.({ ...toObjectRequest(kind, object), realNames: undefined }) ?? [];
+    const isExempt = kind.name in withoutObject || kind.name in claimedById;
+    const declares = isExempt
+      ? claims.some(({ role }) => role !== "needs")
+      : kind.occupies.claims !== undefined;
+    expect(declares).toBe(!isExempt);
   });
 });
 

@@ -49,7 +49,7 @@ test("hides every diff of a file that an earlier edit creates with a private mod
 test("rejects a key that moves below the scalar value of another step", async () => {
   await embedded.apply(yaml("one", "a") + yaml("two", "b"));
   await expect(embedded.plan(yaml("one", "a") + yaml("two", "a.b") + yaml("three", "c"))).rejects.toThrow(
-    "Conflicting file edits",
+    "edit the same part",
   );
 });
 

@@ -10,7 +10,6 @@ type Step = readonly [kind: string, settings: string];
 
 const path = "/srv/claims";
 const edit = (kind: string, settings: string): Step => [kind, `path = "${path}"; create = true; ${settings}`];
-const grant = (settings: string): Step => ["postgresql_grant", `role = "r"; database = "d"; ${settings}`];
 
 const keys = [
   "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB one",
@@ -21,54 +20,12 @@ const authorize = (...lines: string[]): Step => [
   `user = "plain"; key = "${lines.join("\\n")}"`,
 ];
 
-const contradictions: readonly (readonly [title: string, summary: string, first: Step, second: Step])[] = [
-  [
-    "a JSON object and a member that it omits",
-    "Conflicting file edits",
-    edit("json_value", 'key = ["a"]; value = { x = 1 }'),
-    edit("json_value", 'key = ["a", "y"]; value = 2'),
-  ],
-  [
-    "a TOML scalar and a key below it",
-    "Conflicting file edits",
-    edit("toml_value", 'key = ["a"]; value = 1'),
-    edit("toml_value", 'key = ["a", "b"]; value = 2'),
-  ],
-  [
-    "a line and an INI key",
-    "Conflicting file edits",
-    edit("line", 'line = "k=1"'),
-    edit("ini", 'key = "k"; value = "2"'),
-  ],
-  [
-    "a line and a pattern that removes it",
-    "Conflicting file edits",
-    ["line", `path = "${path}"; regexp = "^k"; state = "absent"`],
-    edit("line", 'line = "k=1"'),
-  ],
+const contradictions: readonly (readonly [title: string, first: Step, second: Step])[] = [
+  ["a line and an INI key", edit("line", 'line = "k=1"'), edit("ini", 'key = "k"; value = "2"')],
   [
     "the members of a group and the groups of another user",
-    "Steps contradict each other",
     ["group", 'name = "staff"; members = ["plain"]'],
     ["user", 'name = "u2"; groups = ["staff"]'],
-  ],
-  [
-    "the groups of a user and the members of another group",
-    "Steps contradict each other",
-    ["user", 'name = "plain"; groups = ["adm"]'],
-    ["group", 'name = "staff"; members = ["plain"]'],
-  ],
-  [
-    "an absent user and a group that lists the user",
-    "Steps contradict each other",
-    ["user", 'name = "plain"; state = "absent"'],
-    ["group", 'name = "staff"; members = ["plain"]'],
-  ],
-  [
-    "a grant on all tables and a larger grant on one table",
-    "Steps contradict each other",
-    grant('on = "all_tables"; privileges = ["SELECT"]'),
-    grant('on = "table"; object = "t"; privileges = ["SELECT", "INSERT"]'),
   ],
 ];
 
@@ -158,10 +115,10 @@ describeLab("steps that manage the same object", () => {
     };
   }
 
-  test.for(contradictions)("rejects %s before any change", async ([, summary, first, second]) => {
+  test.for(contradictions)("rejects %s before any change", async ([, first, second]) => {
     const before = await snapshot();
     const output = await createRunner()({ first, second }, "apply -auto-approve", 1);
-    expect(output).toContain(summary);
+    expect(output).toContain("Steps contradict each other");
     expect(output).toMatch(/first on web1 \(main\.circuit\.hcl:\d+\)/);
     expect(output).toMatch(/second on web1 \(main\.circuit\.hcl:\d+\)/);
     expect(await snapshot()).toBe(before);

@@ -125,7 +125,9 @@ ${settings(text)}
     const text = output.replace(/[\s│]+/g, " ");
     expect(status, output).toBe(1);
     const names = [
-      ...text.matchAll(/\(main\S+:\d+\) both manage (\S+) and (\S+), which are the same object,/g),
+      ...text.matchAll(
+        /\(main\S+:\d+\) (?:require different values for "\w+" of|requires) (?:[a-z]+ )?([^\s,.]+)(?: \(the same path as (\S+))?/g,
+      ),
     ];
     expect(names.map(([, ...both]) => both.sort()[0]).sort(), output).toEqual([
       "/lib/c3x-one",
@@ -170,9 +172,9 @@ ${settings(text)}
         const { status, stdout, stderr } = await workspace.run(["plan", "-no-color"]);
         const text = (stdout + stderr).replace(/[\s│╵╷]+/g, " ");
         expect(status, text).toBe(1);
-        expect(text.match(/Error: Object is managed more than once/g), text).toHaveLength(some.length);
+        expect(text.match(/Error: Steps contradict each other/g), text).toHaveLength(some.length);
         expect(text).toMatch(
-          /conn3x_file "\S+\/c3x-one\/f" \(content\) and conn3x_file "\S+\/c3x-one\/f" \(content\) both manage/,
+          /conn3x_file "\S+\/c3x-one\/f" \(content\) and conn3x_file "\S+\/c3x-one\/f" \(content\) require different values/,
         );
       },
     );

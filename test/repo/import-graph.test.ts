@@ -30,13 +30,14 @@ const layers = parseTable({
   "secrets/vault": "values diagnostics platform/files platform/process platform/http secrets host/ssh",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
   "host/inventory": "values diagnostics platform/files secrets lang/jinja host/ssh host/login",
+  model: "values",
   revision: "values values/schema diagnostics",
-  resources: "values values/schema diagnostics lang/regexp host/shell host/login revision",
+  resources: "model values values/schema diagnostics lang/regexp host/shell host/login revision",
   compiler:
     "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory resources",
-  core: `values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
+  core: `model values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
     resources platform/process secrets/vault`,
-  plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
+  plugins: `model values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh host/login
     host/inventory revision core plugins`,

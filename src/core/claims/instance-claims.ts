@@ -1,7 +1,6 @@
 /** @module Collects the claims and the file edit of a planned or stored instance. */
 import { formatEndpoint, getEndpoint, getHostIdentity } from "../../host/login/index.ts";
-import type { Claim, PathClaim } from "../../resources/framework/claim.ts";
-import { toObjectRequest, toPlanRequest } from "../../resources/framework/hook-requests.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { getIdHooks } from "../../resources/framework/instance-id.ts";
 import { kinds } from "../../resources/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
@@ -14,6 +13,7 @@ import type { InstanceObjectIdentity } from "../objects/object-identity.ts";
 import { isSkipped, type PlannedInstance } from "../objects/planned-instance.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { type Claim, listObjectClaims, listPathClaims, type PathClaim } from "./old-claims.ts";
 
 /** An instance whose claims can be compared with those of other instances. */
 export type Claimant = InstanceObjectIdentity & Pick<PlannedInstance, "wanted" | "addSecrets">;
@@ -60,50 +60,28 @@ function getClaimHost(kind: AnyStepImplementation, { planned }: Claimant): Claim
  */
 function collectEnforced<I extends Claimant, T extends { readonly setting: string }>(
   instance: I,
-  selectHook: (
-    kind: AnyStepImplementation,
-  ) =>
-    | ((request: Parameters<NonNullable<AnyStepImplementation["occupies"]["claims"]>>[0]) => readonly T[])
-    | undefined,
+  list: (kind: AnyStepImplementation, object: PlainObject, names: Claimant["realNames"]) => readonly T[],
 ): readonly (T & ClaimHost & { readonly instance: I })[] {
   const { type, planned, realNames, wanted } = instance;
   const kind = kinds.get(type.name);
-  const hook = kind?.role === "step" ? selectHook(kind) : undefined;
-  if (kind?.role !== "step" || hook === undefined) return [];
+  if (kind?.role !== "step" || kind.occupies.claims === undefined) return [];
   const host = getClaimHost(kind, instance);
   const { mode, ignore } = parseDriftPolicy(getFields(planned) ?? new Map());
   if (host === undefined || mode !== "enabled") return [];
   const isFromHost = (setting: string) =>
     type.schema.attributes[setting]?.computed && wanted?.has(setting) === false;
-  return hook({ ...toObjectRequest(kind, plainObject(planned)), realNames })
+  return list(kind, plainObject(planned), realNames)
     .filter(({ setting }) => !ignore.has(setting) && !isFromHost(setting))
     .map((claim) => ({ ...claim, ...host, instance }));
 }
 
 /** Returns the claims that an instance declares. */
 export const getClaims = <I extends Claimant>(instance: I): readonly InstanceClaim<I>[] =>
-  collectEnforced(instance, (kind) => kind.occupies.claims);
+  collectEnforced(instance, listObjectClaims);
 
 /** Returns the requirements that an instance declares for paths that are not in its settings. */
 export const getDeclaredPathClaims = (instance: Claimant): readonly PathClaim[] =>
-  collectEnforced(instance, (kind) => kind.occupies.pathClaims);
-
-/** Returns a claim for each user and group that an instance needs, such as the owner of a file. */
-export const getAccountClaims = <I extends Claimant>(instance: I): readonly InstanceClaim<I>[] =>
-  collectEnforced(
-    instance,
-    (kind) =>
-      kind.plan?.needs &&
-      (() =>
-        kind.plan!.needs!({
-          ...toPlanRequest(kind, plainObject(instance.planned)),
-          localFiles: new Map(),
-        }).flatMap((need): readonly Claim[] =>
-          (need.type === "user" || need.type === "group") && !need.optional
-            ? [{ key: [`${need.type}:${need.name}`], setting: need.attribute }]
-            : [],
-        )),
-  );
+  collectEnforced(instance, listPathClaims);
 
 /**
  * Returns the edit that an instance makes to a file, as a list of at most one element. The list is empty if any drift

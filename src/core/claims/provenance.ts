@@ -4,7 +4,7 @@
  */
 
 import { getHostIdentity } from "../../host/login/index.ts";
-import { type Claim, type ClaimKey, serializeClaimKey } from "../../resources/framework/claim.ts";
+import { type ClaimKey, serializeClaimKey } from "../../resources/framework/claim.ts";
 import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
 import { toObjectRequest, toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
@@ -33,6 +33,7 @@ import {
   shareDirectories,
   useDirectories,
 } from "./created-directories.ts";
+import { type Claim, listObjectClaims, listPathClaims } from "./old-claims.ts";
 
 const getCreatedKeys = ({ context, session }: ProvenanceScope): Set<string> =>
   context.plannedChanges.created(getHostIdentity(session));
@@ -77,7 +78,7 @@ function listEntryKeys(
   object: PlainObject,
   names: RealNames | undefined,
 ): readonly string[] {
-  const { editedFile, pathClaims } = kind.occupies;
+  const { editedFile } = kind.occupies;
   const entries = editedFile
     ? [
         {
@@ -85,9 +86,7 @@ function listEntryKeys(
           edit: (content: Buffer) => applyEdit(kind, object, content),
         },
       ]
-    : (pathClaims?.({ ...toObjectRequest(kind, object), realNames: names }) ?? []).filter(
-        ({ listItems }) => listItems === undefined,
-      );
+    : listPathClaims(kind, object, names).filter(({ listItems }) => listItems === undefined);
   return entries.flatMap(({ path, edit }) => {
     const text = edit?.(Buffer.alloc(0));
     return text?.length ? [getEntryKey(path, text)] : [];
@@ -99,12 +98,7 @@ const getEntryKey = (path: string, text: Buffer): string => `entry ${removeExtra
 /** Returns the list items of an instance with the keys of their entries. Each item has its own origin. */
 function listItemKeys({ context, session, kind }: ProvenanceScope, object: PlainObject) {
   if (kind.occupies.members === undefined || context.engine === "standalone") return [];
-  return (
-    kind.occupies.pathClaims?.({
-      ...toObjectRequest(kind, object),
-      realNames: context.names.of(getHostIdentity(session)),
-    }) ?? []
-  ).flatMap(
+  return listPathClaims(kind, object, context.names.of(getHostIdentity(session))).flatMap(
     ({ path, listItems }) =>
       listItems?.().map(({ item, edit }) => ({ item, key: getEntryKey(path, edit(Buffer.alloc(0))) })) ?? [],
   );
@@ -124,10 +118,7 @@ const listOwnedClaims = (
   object: PlainObject,
 ): readonly Claim[] =>
   context.engine !== "standalone"
-    ? (kind.occupies.claims?.({
-        ...toObjectRequest(kind, object),
-        realNames: context.names.of(getHostIdentity(session)),
-      }) ?? [])
+    ? listObjectClaims(kind, object, context.names.of(getHostIdentity(session)))
     : [];
 
 /** Checks whether Conn3x created an instance's object for a recursive claim, such as a grant on all tables. */

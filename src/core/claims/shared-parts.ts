@@ -1,7 +1,6 @@
 /** @module Determines which parts of their previous objects the changes of a plan must keep for other steps (G4). */
 import { type ClaimKey, type SharedParts, serializeClaimKey } from "../../resources/framework/claim.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
-import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import { upToDate } from "../../revision/forecast.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
@@ -16,6 +15,7 @@ import { type PlannedObjectChange, removesObject } from "../objects/object-remov
 import { listOccupiedPaths } from "../objects/path-conflicts.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { listObjectClaims } from "./old-claims.ts";
 import { indexDeclaredClaims } from "./shared-claims.ts";
 import { indexDeclaredEntries } from "./shared-entries.ts";
 import { createSharedPathFinder } from "./shared-paths.ts";
@@ -38,8 +38,7 @@ export function getReleasedParts(
   realNames: RealNames | undefined,
 ): SharedParts {
   if (before.id !== after.id) return { isWhole: true, keys: [] };
-  const claims = (object: PlainObject) =>
-    kind.occupies.claims?.({ ...toObjectRequest(kind, object), realNames }) ?? [];
+  const claims = (object: PlainObject) => listObjectClaims(kind, object, realNames);
   const remaining = new Set(claims(after).map(({ key }) => serializeClaimKey(key)));
   const keys = claims(before).flatMap(({ key, value }) =>
     typeof value === "string" && !remaining.has(serializeClaimKey(key)) ? [key] : [],
@@ -87,7 +86,11 @@ function canRelease(change: PlannedObjectChange): boolean {
   const kind = kinds.get(type);
   if (kind?.role !== "step" || decision.action === "none" || isNull(before) || wasSkipped(getFields(before)))
     return false;
-  return kind.occupies.claims !== undefined || deliversDirectory(kind, before) || changesId(change);
+  return (
+    listObjectClaims(kind, plainObject(before), undefined).length > 0 ||
+    deliversDirectory(kind, before) ||
+    changesId(change)
+  );
 }
 
 /**

@@ -5,7 +5,7 @@
 import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { getHostIdentity } from "../../host/login/index.ts";
-import type { Claim, ClaimKey } from "../../resources/framework/claim.ts";
+import type { ClaimKey } from "../../resources/framework/claim.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Reach } from "../../resources/framework/kind.ts";
@@ -13,6 +13,7 @@ import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWithin } from "../../values/host-path.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
+import { type Claim, listObjectClaims } from "../claims/old-claims.ts";
 import { getPathClaims, type PathRequirement } from "../objects/path-conflicts.ts";
 import type { ProblemCause } from "../provider.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -81,7 +82,7 @@ export function getFootprint(
     return {
       ...unlimited,
       reach: kind.occupies.reach,
-      objects: kind.occupies.claims?.({ ...toObjectRequest(kind, plainObject(object)), realNames }) ?? [],
+      objects: listObjectClaims(kind, plainObject(object), realNames),
     };
   if (
     kind.occupies.reach === "software" ||

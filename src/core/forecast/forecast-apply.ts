@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
-import type { Claim, ClaimKey, SharedParts } from "../../resources/framework/claim.ts";
+import type { ClaimKey, SharedParts } from "../../resources/framework/claim.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toPlanRequest } from "../../resources/framework/hook-requests.ts";
 import type { PlanContext, Requirement } from "../../resources/framework/kind.ts";
@@ -23,6 +23,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { createStepApply } from "../apply/apply-step.ts";
 import { decideOperations } from "../apply/converge.ts";
+import type { Claim } from "../claims/old-claims.ts";
 import { getEffectiveUser } from "../hosts/effective-user.ts";
 import type { DeferredError } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";

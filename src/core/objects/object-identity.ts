@@ -1,64 +1,39 @@
-/**
- * @module Detects resources that manage the same object on a host with conflicting settings, even if they refer to it
- * by different names.
- */
+/** @module Names the objects that an instance manages, so that instances match even if they spell a name differently. */
 
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { formatEndpoint, getEndpoint, getHostIdentity } from "../../host/login/index.ts";
+import { getEndpoint } from "../../host/login/index.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
-import { getFields, isEquivalentValue } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
-import { getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
-import { at, type PathStep } from "../../values/path.ts";
-import { fromPlain, toPlain } from "../../values/plain-data.ts";
-import type { AttributeSchema, ResourceSchema } from "../../values/schema/schema.ts";
-import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
+import { isElements, isWhollyKnown } from "../../values/nested-values.ts";
+import type { PathStep } from "../../values/path.ts";
+import { toPlain } from "../../values/plain-data.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
-import { valuesEqual } from "../../values/value-equality.ts";
 import { aliasKey } from "../read/canonical-names.ts";
-import {
-  areUnchanged,
-  describeInstance,
-  diagnosticLocation,
-  enforcedSettings,
-  isSkipped,
-  type PlannedInstance,
-} from "./planned-instance.ts";
+import type { PlannedInstance } from "./planned-instance.ts";
 
 /** The fields of a resource instance that determine which file, package or other object it manages. */
 export type InstanceObjectIdentity = Pick<PlannedInstance, "type" | "planned" | "realNames">;
 
-/** The name of one host object that an instance manages. */
-interface ManagedObjectName {
-  /** The name from the configuration, in normalised form. */
-  readonly written: string;
-  /** A comparison key made from the object's name and the host's address. Jump hosts are ignored. */
-  readonly identity: string;
-}
-
 /**
  * Returns the names of the host objects that an instance manages, using canonical names if they are known. An instance
  * with a list, such as a list of packages, has several. The result is empty for actions and commands, and while the ID
- * or host is unknown.
+ * is unknown.
  */
-function getObjectNames({
-  type: { name, schema },
-  planned,
-  realNames,
-}: InstanceObjectIdentity): readonly ManagedObjectName[] {
-  const fields = getFields(planned);
-  const endpoint = fields && getEndpoint(fields.get("ssh"));
+export function listObjectIds(
+  schema: ResourceSchema,
+  object: Value,
+  realNames: RealNames | undefined,
+): readonly string[] {
+  const fields = getFields(object);
   const id = fields?.get("id")?.data;
-  if (!managesObject(schema) || endpoint === undefined || typeof id !== "string") return [];
+  if (!managesObject(schema) || typeof id !== "string") return [];
   const lists = nameListSettings(schema).map((list) => fields!.get(list));
   const list = lists.find((value) => value !== undefined && isElements(value.data) && isWhollyKnown(value));
   const ids = list === undefined ? [id] : (toPlain(list) as readonly unknown[]).map(String);
-  return ids.map((one) => ({
-    written: normalizeId(one),
-    identity: JSON.stringify([name, normalizeId(canonicalId(one, realNames)), endpoint]),
-  }));
+  return ids.map((one) => normalizeId(canonicalId(one, realNames)));
 }
 
 const managesObject = memoize(
@@ -70,8 +45,11 @@ const managesObject = memoize(
  * Returns a comparison key for each object that an instance manages on its host. The keys include the host's address
  * but ignore jump hosts.
  */
-export const getIdentities = (held: InstanceObjectIdentity): readonly string[] =>
-  getObjectNames(held).map(({ identity }) => identity);
+export function getIdentities({ type, planned, realNames }: InstanceObjectIdentity): readonly string[] {
+  const endpoint = getEndpoint(getFields(planned)?.get("ssh"));
+  const ids = endpoint === undefined ? [] : listObjectIds(type.schema, planned, realNames);
+  return ids.map((id) => JSON.stringify([type.name, id, endpoint]));
+}
 
 /**
  * Returns the comparison keys for both the canonical and the configured names of an instance's objects. Both are needed
@@ -101,7 +79,7 @@ const isSingleton = ({ attributes }: ResourceSchema): boolean =>
  * Returns the list settings in which each element names a separate object, such as a list of packages. Lists that
  * identify a single object, such as the key path of a value in a file, are excluded.
  */
-const nameListSettings = ({ attributes }: ResourceSchema): readonly string[] =>
+export const nameListSettings = ({ attributes }: ResourceSchema): readonly string[] =>
   (attributes.id?.reveals ?? []).filter(
     (name) => attributes[name]?.type.kind !== "string" && !attributes[name]?.identity,
   );
@@ -150,131 +128,3 @@ export function withProvisionalId(
 
 const isAttributeStep = (step: PathStep, name: string): boolean =>
   "attribute" in step && step.attribute === name;
-
-/**
- * Returns errors for instances that manage the same object on the same host with different settings, and so would never
- * converge.
- */
-export function findObjectConflicts(instances: readonly PlannedInstance[]): readonly Diagnostic[] {
-  const holders = new Map<string, ObjectDeclaration[]>();
-  const conflictsByObject = new Map<string, ObjectConflict>();
-  for (const instance of instances) {
-    if (isSkipped(instance.planned)) continue;
-    const jumpPath = getHostIdentity(getFields(instance.planned)?.get("ssh"));
-    for (const { written, identity } of getObjectNames(instance)) {
-      const object = `${identity} ${jumpPath}`;
-      const before = holders.get(object) ?? [];
-      holders.set(object, before);
-      const found = findFirstConflict(instance, before);
-      before.push({ instance, written });
-      if (found === undefined) continue;
-      const conflict = conflictsByObject.get(object) ?? { ...found, others: [] };
-      conflictsByObject.set(object, { ...conflict, others: [...conflict.others, { instance, written }] });
-    }
-  }
-  return [...conflictsByObject.values()].map(duplicateObjectError);
-}
-
-function findFirstConflict(
-  instance: PlannedInstance,
-  before: readonly ObjectDeclaration[],
-): Pick<ObjectConflict, "first" | "name"> | undefined {
-  for (const first of before) {
-    // After a partial apply, the stored settings of unselected instances can differ although their configurations agree.
-    if (first.instance === instance || areUnchanged(first.instance, instance)) continue;
-    const name = findConflictingSetting(instance, first.instance);
-    if (name !== undefined) return { first, name };
-  }
-  return undefined;
-}
-
-interface ObjectDeclaration {
-  readonly instance: PlannedInstance;
-  /** The name under which the instance declares the object. */
-  readonly written: string;
-}
-
-/** A conflict in which several instances require different values for one setting of the same object. */
-interface ObjectConflict {
-  readonly first: ObjectDeclaration;
-  readonly others: readonly ObjectDeclaration[];
-  readonly name: string;
-}
-
-/** The maximum number of instances that a message lists by name. Further instances are only counted. */
-const maxListedInstances = 2;
-
-/**
- * Returns the name of the first setting on which two instances conflict. Only settings that can be read back from the
- * host are compared.
- */
-function findConflictingSetting(a: PlannedInstance, b: PlannedInstance): string | undefined {
-  const { schema } = a.type;
-  const names = nameListSettings(schema);
-  return Object.entries(schema.attributes).find(
-    ([name, { observed }]) => observed && !names.includes(name) && hasConflictingValues(a, b, name),
-  )?.[0];
-}
-
-/**
- * Checks whether two instances require different values for a setting. The values are compared using the first
- * instance's schema.
- */
-export function hasConflictingValues(a: PlannedInstance, b: PlannedInstance, name: string): boolean {
-  const [one, other] = [wantedValue(a, name), wantedValue(b, name)];
-  return (
-    one !== undefined && other !== undefined && !isEquivalent(a.type.schema.attributes[name]!, one, other)
-  );
-}
-
-/**
- * Returns the value that an instance requires for a setting, or undefined if the setting is unmanaged or its value is
- * unknown.
- */
-function wantedValue(
-  { type: { schema }, planned, wanted }: PlannedInstance,
-  name: string,
-): Value | undefined {
-  if (!(wanted ?? enforcedSettings(schema, planned)).has(name)) return undefined;
-  const attribute = schema.attributes[name]!;
-  const value = getFields(planned)?.get(name);
-  if (value === undefined || !isWhollyKnown(value)) return undefined;
-  if (!isNull(value)) return value;
-  return attribute.default === undefined ? undefined : fromPlain(attribute.default, attribute.type);
-}
-
-function isEquivalent(attribute: AttributeSchema, one: Value, other: Value): boolean {
-  if (valuesEqual(one, other) || isEquivalentValue(attribute, one, other)) return true;
-  const [a, b] = [one.data, other.data];
-  const { fits } = attribute;
-  return fits !== undefined && typeof a === "string" && typeof b === "string" && (fits(a, b) || fits(b, a));
-}
-
-/** Checks whether the `id` of an instance is sensitive or is derived from a sensitive setting. */
-const hasSensitiveId = ({ type, marks }: PlannedInstance): boolean =>
-  withDerivedMarks(type.schema, marks).some(
-    ({ path: [step] }) => step === undefined || isAttributeStep(step, "id"),
-  );
-
-/** Builds one error that covers all resources that conflict over the same host object. */
-function duplicateObjectError({ first, others, name }: ObjectConflict): Diagnostic {
-  const all = [first, ...others];
-  const names = [...new Set(all.map(({ written }) => written))];
-  const id = all.some(({ instance }) => hasSensitiveId(instance))
-    ? "the same object"
-    : names.length === 1
-      ? names[0]!
-      : `${names.slice(0, maxListedInstances).join(" and ")}, which are the same object,`;
-  const endpoint = formatEndpoint(getEndpoint(getPath(first.instance.planned, at("ssh"))) ?? "");
-  const both = all
-    .slice(0, maxListedInstances)
-    .map(({ instance }) => describeInstance(instance))
-    .join(" and ");
-  const more = others.length < maxListedInstances ? "both" : `and ${all.length - maxListedInstances} more`;
-  return errorDiagnostic(
-    "duplicate-managed-object",
-    "Object is managed more than once",
-    `${both} ${more} manage ${id} on ${endpoint} with different values for ${name}, so they would revert each other's changes in every run. Manage the object in only one place.`,
-    diagnosticLocation(others[0]!.instance),
-  );
-}

@@ -1,32 +1,17 @@
-/**
- * @module Detects steps that conflict over the same path on a host, for example if one creates a file and another
- * creates a directory. One step may edit a file that another step creates.
- */
+/** @module Lists the paths that the schema of a kind declares for an instance. */
 
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { formatEndpoint, getEndpoint, getHostIdentity, type SshEndpoint } from "../../host/login/index.ts";
-import type { PathClaim } from "../../resources/framework/claim.ts";
-import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
+import { getEndpoint, getHostIdentity, type SshEndpoint } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
-import { at } from "../../values/path.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { fillPath, settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
-import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { Unknown, type Value } from "../../values/value.ts";
 import { getDeclaredPathClaims } from "../claims/instance-claims.ts";
-import {
-  areUnchanged,
-  describeInstance,
-  diagnosticLocation,
-  isSkipped,
-  type PlannedInstance,
-  precedes,
-} from "./planned-instance.ts";
+import type { PathClaim } from "../claims/old-claims.ts";
+import { isSkipped, type PlannedInstance } from "./planned-instance.ts";
 
 /** An instance's requirement for the type or content of one path on a host. */
 export interface PathRequirement extends Occupant {
@@ -36,7 +21,7 @@ export interface PathRequirement extends Occupant {
   readonly written: string;
   /** The path exactly as it is configured or derived from other settings. */
   readonly configured: string;
-  /** The kind's own declaration, if the requirement comes from `occupies.pathClaims`. */
+  /** The kind's own declaration, if the requirement comes from `occupies.claims`. */
   readonly declared?: PathClaim;
   /** The name of the setting that specifies the path. */
   readonly setting: string;
@@ -46,113 +31,6 @@ export interface PathRequirement extends Occupant {
   readonly host: string;
   readonly instance: PlannedInstance;
 }
-
-/** Returns one error for each path for which instances require incompatible types, such as a file and a directory. */
-export const findPathTypeConflicts = (claims: readonly PathRequirement[]): readonly Diagnostic[] =>
-  [
-    ...groupBy([...claims, ...impliedDirectories(claims)], ({ path, host }) => `${path} ${host}`).values(),
-  ].flatMap((here) => {
-    for (const [i, claim] of here.entries()) {
-      const other = here.slice(0, i).find((earlier) => isIncompatible(earlier, claim));
-      if (other !== undefined) return [pathTypeConflictError(other, claim)];
-    }
-    return [];
-  });
-
-/**
- * Finds paths that one step requires to be absent while another step manages something inside them. Each is returned as
- * an implicit directory requirement, so that the conflict is reported.
- */
-function impliedDirectories(claims: readonly PathRequirement[]): readonly PathRequirement[] {
-  const absent = new Set(
-    claims.flatMap(({ fileType, path, host }) => (fileType === "absent" ? `${path} ${host}` : [])),
-  );
-  if (absent.size === 0) return [];
-  return claims
-    .filter(({ fileType, mustExist }) => mustExist || !["absent", "nothing", "anything"].includes(fileType))
-    .flatMap((claim) =>
-      [...claim.path.matchAll(/\//g)]
-        .map(({ index }) => claim.path.slice(0, index))
-        .filter((path) => absent.has(`${path} ${claim.host}`))
-        .map((path): PathRequirement => ({ ...claim, fileType: "directory", path, written: path })),
-    );
-}
-
-/** Returns an error for each file that one step manages in full while another step overwrites or edits it. */
-export const findContentConflicts = (claims: readonly PathRequirement[]): readonly Diagnostic[] =>
-  [...groupBy(claims, ({ path, host }) => `${path} ${host}`).values()].flatMap((here) => {
-    const writer = here.find(({ whole }) => whole !== undefined);
-    // Conflicts between steps of the same resource type are detected elsewhere, by comparing their settings.
-    const rival = here.find(
-      ({ whole, instance }) => whole !== undefined && instance.type.name !== writer?.instance.type.name,
-    );
-    if (writer !== undefined && rival !== undefined) return [duplicateWriterError(writer, rival)];
-    // Several steps can share the file, and each of them must keep the edits.
-    for (const sharer of here.filter(({ whole }) => whole !== undefined)) {
-      const editor = here.find((other) => overwritesEdit(sharer, other));
-      if (editor !== undefined) return [overwrittenEditError(sharer, editor)];
-    }
-    return [];
-  });
-
-const overwritesEdit = (writer: PathRequirement, other: PathRequirement): boolean =>
-  !(other.declared && areUnchanged(writer.instance, other.instance)) &&
-  other.edits?.(writer.whole?.text ?? new Uint8Array()) === true &&
-  !isKeptEdit(writer, other);
-
-/** Checks whether a delivering step applies the edit of another step itself. Returns true if that is not known yet. */
-export function isKeptEdit(writer: PathRequirement, { amends, instance, written }: PathRequirement): boolean {
-  if (writer.delivers === undefined || amends !== "content") return false;
-  const list = knownSetting(writer.instance.planned, "later_edits");
-  if (list === undefined) return true;
-  const names = (instance.type.schema.attributes.id?.reveals ?? []).filter((name) => name !== "path");
-  return parseLaterEdits(list).some(
-    ({ type, path, settings }) =>
-      type === instance.type.name &&
-      path === written &&
-      names.every((name) => {
-        const [listed, own] = [settings[name], knownSetting(instance.planned, name)];
-        return typeof listed !== "string" || typeof own !== "string" || listed === own;
-      }),
-  );
-}
-
-/** Returns the conditions under which a delivering step keeps an edit, as the end of an error message. */
-export const adviseOnLaterEdit = (writer: PathRequirement, editor: PathRequirement): string =>
-  writer.delivers !== undefined && editor.amends === "content"
-    ? ' An edit is kept only if its step comes after the delivering step in the same circuit, writes the path in the same way, has the same "ssh" and "run_on" settings, and refers only to steps before the delivering step. Neither step may have a write-only setting.'
-    : "";
-
-function duplicateWriterError(first: PathRequirement, second: PathRequirement): Diagnostic {
-  const path = [first, second].some(hasSensitivePath) ? "the same file" : describePath(second, first);
-  return errorDiagnostic(
-    "conflicting-file-contents",
-    "Conflicting file contents",
-    `On ${formatEndpoint(second.endpoint)}, ${describeInstance(first.instance)} and ${describeInstance(second.instance)} both write the entire content of ${path}, so they would overwrite each other in every run. Remove one of them, or use different paths.`,
-    { ...diagnosticLocation(second.instance), attribute: at(second.setting) },
-  );
-}
-
-function overwrittenEditError(writer: PathRequirement, editor: PathRequirement): Diagnostic {
-  const path = [writer, editor].some(hasSensitivePath) ? "a file" : describePath(editor, writer);
-  const advice =
-    "content_base64" in writer.instance.type.schema.attributes
-      ? 'Make the change in the step that writes the whole file, or add drift { ignore = ["content"] } to that step. If that step sets "source", first replace it with content = file("…").'
-      : "Make the change in the step that writes the whole file, or use another file.";
-  return errorDiagnostic(
-    "conflicting-file-contents",
-    "Conflicting file contents",
-    `On ${formatEndpoint(editor.endpoint)}, ${describeInstance(writer.instance)} writes the entire content of ${path}, and ${describeInstance(editor.instance)} edits part of it, so they would revert each other's changes in every run. ${advice}${adviseOnLaterEdit(writer, editor)}`,
-    { ...diagnosticLocation(editor.instance), attribute: at(editor.setting) },
-  );
-}
-
-/**
- * Formats a path for a conflict error. If the other step refers to the same file by a different path, both paths are
- * shown.
- */
-export const describePath = ({ written }: PathRequirement, other: PathRequirement): string =>
-  written === other.written ? written : `${written} (the same path as ${other.written} on this host)`;
 
 /** Returns the value of a setting, or undefined if any part of it is unknown. */
 export function knownSetting(planned: Value, name: string): Plain | undefined {
@@ -245,51 +123,8 @@ export function getPathClaims(instance: PlannedInstance): readonly PathRequireme
   ];
 }
 
-function toOccupant({ fileType, leadsTo, mustExist, movesAway, edit }: PathClaim): Occupant {
-  const edits = edit && ((content: Uint8Array) => !edit(Buffer.from(content)).equals(content));
-  return {
-    fileType: fileType ?? (edits?.(new Uint8Array()) ? "file" : "nothing"),
-    followsLinks: fileType !== "link",
-    ...(leadsTo !== undefined && { leadsTo }),
-    ...(mustExist && { mustExist }),
-    ...(movesAway && { movesAway }),
-    ...(edits && { edits }),
-  };
-}
-
-/**
- * Checks whether two steps require incompatible file types at the same path. A symlink does not conflict with a later
- * step that follows symlinks, because that step manages the link's target.
- */
-function isIncompatible(a: PathRequirement, b: PathRequirement): boolean {
-  if ((a.mustExist && b.fileType === "absent") || (b.mustExist && a.fileType === "absent")) return true;
-  const isAny = ({ fileType }: PathRequirement) => fileType === "anything" || fileType === "nothing";
-  if (a.fileType === b.fileType || isAny(a) || isAny(b)) return false;
-  const [link, other] = a.fileType === "link" ? [a, b] : [b, a];
-  if (link.fileType !== "link") return true;
-  return !(other.followsLinks && precedes(link.instance, other.instance));
-}
-
-const occupantDescriptions: Record<Occupant["fileType"], string> = {
-  file: "a file",
-  directory: "a directory",
-  link: "a symbolic link",
-  anything: "present",
-  nothing: "present",
-  absent: "absent",
-};
-
-function pathTypeConflictError(first: PathRequirement, second: PathRequirement): Diagnostic {
-  const path = [first, second].some(hasSensitivePath) ? "a path" : describePath(second, first);
-  return errorDiagnostic(
-    "conflicting-path-types",
-    "Conflicting path types",
-    `On ${formatEndpoint(second.endpoint)}, ${describeInstance(first.instance)} requires ${path} to be ${occupantDescriptions[first.fileType]}, but ${describeInstance(second.instance)} requires it to be ${occupantDescriptions[second.fileType]}. Change the path of one of them, or remove one of them.`,
-    { ...diagnosticLocation(second.instance), attribute: at(second.setting) },
-  );
-}
-
-export const hasSensitivePath = ({ instance: { type, marks }, setting }: PathRequirement): boolean =>
-  withDerivedMarks(type.schema, marks).some(
-    ({ path: [step] }) => step === undefined || ("attribute" in step && step.attribute === setting),
-  );
+const toOccupant = ({ fileType = "nothing", mustExist }: PathClaim): Occupant => ({
+  fileType,
+  followsLinks: fileType !== "link",
+  ...(mustExist && { mustExist }),
+});

@@ -10,7 +10,7 @@ import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
-import { displayName, type StepIdentity, stepName } from "../../values/step-name.ts";
+import type { StepIdentity } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 
 /** The information about a planned instance that is needed to detect conflicts with other instances. */
@@ -93,45 +93,4 @@ export function enforcedSettings(schema: ResourceSchema, config: Value): Readonl
   return set;
 }
 
-/** Checks whether the host was found to satisfy both instances, which proves that they can hold at the same time. */
-export const areUnchanged = (a: PlannedInstance, b: PlannedInstance): boolean =>
-  a.decision?.action === "none" && b.decision?.action === "none";
-
 export const isSkipped = (object: Value): boolean => getFields(object)?.get("skipped")?.data === true;
-
-/** Checks whether the plan creates the object of an instance. That includes a step whose `when` has become true. */
-export function createsObject({ decision, existing }: PlannedInstance): boolean {
-  if (decision === undefined || decision.found !== undefined) return false;
-  const wasDisabled = existing !== undefined && isSkipped(existing.object);
-  return decision.action === "create" || decision.action === "replace" || wasDisabled;
-}
-
-/** Returns the display name of an instance, followed by its file and line if they are known. */
-export function describeInstance({ subject, loaded }: PlannedInstance): string {
-  const range = loaded?.resource.range;
-  return range === undefined
-    ? displayName(subject)
-    : `${displayName(subject)} (${range.file.name}:${range.file.lineOf(range.start)})`;
-}
-
-/** Returns the address, step name and source range for a diagnostic about an instance. */
-export function diagnosticLocation({ subject, loaded }: PlannedInstance) {
-  const name = stepName(subject);
-  const range = loaded?.resource.range;
-  return loaded === undefined
-    ? {}
-    : {
-        address: subject.address,
-        ...(name === undefined ? {} : { stepName: name }),
-        ...(range === undefined ? {} : { range }),
-      };
-}
-
-/** Checks whether an instance reverts changes to a setting on the host. */
-export const isEnforced = ({ wanted, type, planned }: PlannedInstance, name: string): boolean =>
-  (wanted ?? enforcedSettings(type.schema, planned)).has(name);
-
-/** Checks whether the configuration orders one instance before another. */
-export const precedes = (first: PlannedInstance, second: PlannedInstance): boolean =>
-  first.loaded !== undefined &&
-  second.loaded?.allPredecessors.includes(first.loaded.resource.address) === true;

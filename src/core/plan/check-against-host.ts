@@ -8,7 +8,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
-import { toObjectRequest, toPlanRequest, withoutUndefined } from "../../resources/framework/hook-requests.ts";
+import { toPlanRequest, withoutUndefined } from "../../resources/framework/hook-requests.ts";
 import type { LocalFiles, Requirement } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
@@ -36,6 +36,7 @@ import {
   withHostValues,
 } from "../adoption/ignored-settings.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
+import { listObjectClaims } from "../claims/old-claims.ts";
 import { getReleasedParts } from "../claims/shared-parts.ts";
 import {
   deferError,
@@ -172,7 +173,7 @@ function findProblems(
       withPermissionAdvice(session.login, error),
       found,
       session,
-      kind.occupies.claims?.({ ...toObjectRequest(kind, object), realNames: found.realNames }) ?? [],
+      listObjectClaims(kind, object, found.realNames),
     ),
   );
   return {

@@ -6,27 +6,23 @@
  * unchanged resources, so failing the plan is the only way to prevent the deletion.
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isNull, stringValue } from "../../values/value.ts";
-import { createConflictIndex } from "../objects/conflict-index.ts";
+import { isNull } from "../../values/value.ts";
+import { createConflictCheck } from "../conflicts/find-conflicts.ts";
 import { removalDeletesData } from "../objects/data-loss-warning.ts";
 import { isAliasOnlyChange, type ManagedObject, ManagedObjectRegistry } from "../objects/object-claims.ts";
 import { removesObject } from "../objects/object-removal.ts";
 import type { Change } from "./change.ts";
 import { describeObject } from "./describe-object.ts";
-import { toManagedObject, toPlannedInstances } from "./instance-views.ts";
+import { toManagedObject } from "./instance-views.ts";
 import { createMemberCheck } from "./list-item-removal-warnings.ts";
 
 /** An index of changes that arrive in any order. Each one is compared only with those on the same objects. */
 export class PartialView {
-  readonly #conflicts = createConflictIndex();
   readonly #objects = new ManagedObjectRegistry();
   readonly #checkMembers = createMemberCheck();
 
   /** Records the planned object of a change, and returns its conflicts with the earlier ones. */
-  addConflicts(change: Change): readonly Diagnostic[] {
-    const { existing: _existing, decision: _decision, ...instance } = toPlannedInstances([change])[0]!;
-    return this.#conflicts.add(instance, stringValue(change.resource));
-  }
+  readonly addConflicts = createConflictCheck();
 
   /** Records what a change declares and removes, and reports the removals of anything that is still declared. */
   addHazards(change: Change): readonly Diagnostic[] {

@@ -1,13 +1,12 @@
 /** @module Runs the checks that need more than one instance of a plan. Every engine calls them only through this module. */
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { markIdle } from "../../revision/forecast.ts";
+import { findConflicts } from "../conflicts/find-conflicts.ts";
 import { withBlockedRemoval } from "../forecast/blocked-removals.ts";
 import { diffEditsInSequence } from "../forecast/edit-sequence.ts";
 import { confirmForecasts } from "../forecast/planned-sequence.ts";
 import { amendsFile } from "../forecast/removed-prerequisites.ts";
-import { findConflicts } from "../objects/conflict-index.ts";
 import { type Change, isCompared } from "./change.ts";
-import { toPlannedInstances } from "./instance-views.ts";
 import { PartialView } from "./partial-view.ts";
 import { retainShared } from "./retain-shared.ts";
 import type { Verdict } from "./verdict.ts";
@@ -43,7 +42,7 @@ export function reviewPlan(changes: readonly Change[], view: PlanView): PlanRevi
     return { conflicts, hazards, verdicts: new Map() };
   }
   if (view === "final") return { conflicts: [], hazards: [], verdicts: addForecasts(changes, new Map()) };
-  const conflicts = findConflicts(toPlannedInstances(compared));
+  const conflicts = findConflicts(compared);
   return {
     conflicts,
     hazards: [],

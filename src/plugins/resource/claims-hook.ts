@@ -1,6 +1,6 @@
 /** @module Implements the claims of a plug-in's resource type by calling its gRPC method Claims. */
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
-import type { Claim } from "../../resources/framework/claim.ts";
+import type { Claim } from "../../model/claim.ts";
 import { InvalidPluginResponseError, type PluginMethodCaller } from "./client.ts";
 import { service } from "./grpc-service.ts";
 import { encodeObject } from "./requests.ts";
@@ -35,10 +35,10 @@ function decodeClaim(
     );
   return {
     key: key.map((segment) => sanitizeLine(segment)),
+    role: absent ? "forbids" : value !== "" || exclusive || identifies ? "sets" : "needs",
     setting: attribute,
     identifies,
     ...(value !== "" && { value }),
-    ...(absent && { value: null }),
     ...(exclusive && { scope: "exclusive" }),
   };
 }

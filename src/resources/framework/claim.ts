@@ -1,7 +1,9 @@
-/** @module Defines claims, with which a step declares the host objects and parts of objects that it manages. */
+/** @module Helps kinds to build their claims, and to read the parts that other steps still claim. */
+
+import type { Claim } from "../../model/claim.ts";
+import { propertyKey } from "../../model/key.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { isPlainObject, type Plain } from "../../values/plain-data.ts";
-import type { Occupant } from "../../values/schema/schema.ts";
 import type { RealNames } from "./fact-query.ts";
 import { hasUnknown } from "./known-setting-values.ts";
 
@@ -10,58 +12,6 @@ import { hasUnknown } from "./known-setting-values.ts";
  * `TYPE:NAME`, as in `["group:adm", "member:alice"]`. Keys are compared across all kinds.
  */
 export type ClaimKey = readonly string[];
-
-/**
- * A requirement for one object on a host. A plan fails if the claims of two steps cannot both hold.
- *
- * Every step implicitly claims its `id` and its paths. A kind declares further claims if steps with different IDs, or
- * of different kinds, can manage the same object.
- */
-export interface Claim {
-  readonly key: ClaimKey;
-  /**
-   * The required value in a normal form, or null if the object must not exist. If it is omitted, the object must exist
-   * and may have any value. Messages never show it.
-   */
-  readonly value?: string | null;
-  /**
-   * Extends the claim to the objects below its key. With `exclusive`, only the objects that the same step claims may
-   * exist there. With `recursive`, all of them must have the claim's value.
-   */
-  readonly scope?: "exclusive" | "recursive";
-  /**
-   * Whether the key names the step's own object, as its `id` does. Removing the step then keeps the object while
-   * another step claims it or a part of it. Default: false.
-   */
-  readonly identifies?: boolean;
-  /**
-   * Set if the step's own object holds the claimed one, as a container holds its network. The step is then removed before
-   * the step that manages the claimed object. The value states whether the object must exist beforehand, or is created
-   * implicitly if it is missing.
-   */
-  readonly uses?: "existing" | "implicit";
-  /**
-   * The setting that the claim comes from. A conflict is reported at that setting. The claim does not apply if the
-   * setting is externally managed, or if its value was only read from the host.
-   */
-  readonly setting: string;
-}
-
-/** A requirement for a path that the step changes although no setting names it, such as `/etc/fstab`. */
-export interface PathClaim extends Pick<Occupant, "leadsTo" | "mustExist" | "movesAway"> {
-  readonly path: string;
-  /** The required file type. Default: `file` if {@link edit} adds something to an empty file, otherwise `nothing`. */
-  readonly fileType?: Occupant["fileType"];
-  /** Returns the content of the file with the step's entry in effect. It must not change a content that is up to date. */
-  readonly edit?: (content: Buffer) => Buffer;
-  /**
-   * Returns a separate edit for each list item that the step adds, under the name that `occupies.members` gives it. Other
-   * steps can then share single items.
-   */
-  readonly listItems?: () => readonly { readonly item: string; readonly edit: (content: Buffer) => Buffer }[];
-  /** See {@link Claim.setting}. */
-  readonly setting: string;
-}
 
 /** The parts of a step's previous object that other steps still declare, and that a change must therefore keep. */
 export interface SharedParts {
@@ -102,10 +52,10 @@ export const claimSettings = (
   key: ClaimKey,
   values: Readonly<Record<string, Plain | undefined>>,
 ): readonly Claim[] =>
-  Object.entries(values).flatMap(([setting, value]) =>
+  Object.entries(values).flatMap(([setting, value]): readonly Claim[] =>
     value === undefined || hasUnknown(value)
       ? []
-      : [{ key: [...key, `setting:${setting}`], value: formatUnordered(value), setting }],
+      : [{ key: propertyKey(key, setting), role: "sets", value: formatUnordered(value), setting }],
   );
 
 function formatUnordered(value: Plain): string {

@@ -6,16 +6,28 @@
 
 // Functions for defining resource types, and the argument types of their hooks.
 export {
-  type Claim,
   type ClaimKey,
   claimSettings,
   getPathKey,
   type ImplicitParent,
   listSharedNames,
   listSharedPaths,
-  type PathClaim,
   type SharedParts,
 } from "./claim.ts";
+export type { Claim } from "../../model/claim.ts";
+export { getKeyPath, type Key, pathKey, propertyKey } from "../../model/key.ts";
+export {
+  claimEdit,
+  claimLink,
+  claimMetadata,
+  claimPath,
+  claimSharedFile,
+  claimUnlistedFiles,
+  claimWholeFile,
+  needEmptyDirectory,
+} from "./paths/path-claims.ts";
+export { claimFilePart } from "./text/file-edit.ts";
+export { needAccounts } from "./accounts/settings.ts";
 export { defineDataSource } from "./data-source.ts";
 export { type ActionDefinition, defineAction, type RunRequest } from "./define-action.ts";
 export { defineStep } from "./define-step.ts";
@@ -38,7 +50,13 @@ export { createExcludeMatcher, type LocalEntry, type LocalTree } from "./local-t
 export type { PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
 export { type PlanDetail, isPrivateFile, maxDiffBytes } from "./plan-display.ts";
 export type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
-export type { IdHooks, IdRequest, ListItemTrackingHooks, OccupancyHooks } from "./occupancy-hooks.ts";
+export type {
+  ClaimsRequest,
+  IdHooks,
+  IdRequest,
+  ListItemTrackingHooks,
+  OccupancyHooks,
+} from "./occupancy-hooks.ts";
 export type {
   ApplyRequest,
   ApplyResult,
@@ -138,7 +156,6 @@ export {
   hideValues,
   number,
   numberList,
-  type DeliveredEntry,
   type Occupant,
   type Occupies,
   ofType,

@@ -131,7 +131,7 @@ export interface DeliveryHooks<O, F> {
   }) => F;
   /**
    * Returns the query that lists the files of the planned step, or undefined if only the apply can determine them. Define
-   * it together with `Occupant.restores`. The plan calls it if another step may replace one of the files.
+   * it together with `claimUnlistedFiles`. The plan calls it if another step may replace one of the files.
    */
   readonly listFiles?: (request: { readonly settings: O; readonly facts: F }) => FileListing | undefined;
 }

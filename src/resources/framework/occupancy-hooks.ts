@@ -1,6 +1,8 @@
 /** @module Defines the `occupies` hooks, with which a step declares the host objects that it manages. */
+
+import type { Claim } from "../../model/claim.ts";
 import type { DerivedPath } from "../../values/schema/schema.ts";
-import type { Claim, ImplicitParent, PathClaim } from "./claim.ts";
+import type { ImplicitParent } from "./claim.ts";
 import type { RealNames } from "./fact-query.ts";
 import type { Reach } from "./kind.ts";
 import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
@@ -52,6 +54,19 @@ export interface IdRequest<S> extends IsSetAccessor<S> {
   readonly settings: Stored<S>;
 }
 
+/** The input of {@link OccupancyHooks.claims}. */
+export interface ClaimsRequest<S> extends ObjectRequest<S>, ClaimsContext {}
+
+/** The part of {@link ClaimsRequest} that does not come from the settings. */
+export interface ClaimsContext {
+  /** The canonical names, or undefined if the host has not been read. Conn3x itself resolves the keys of paths. */
+  readonly realNames: RealNames | undefined;
+  /** Whether the plan creates the object. It is undefined if the step has not been planned. */
+  readonly isNew?: boolean | undefined;
+  /** Returns the content of a file on the controller, or undefined if it cannot be read. */
+  readonly readLocalFile?: (path: string) => Buffer | undefined;
+}
+
 /**
  * Declares which objects on a host a step manages, locks, creates or removes. Conn3x uses this to coordinate steps and
  * detect conflicts.
@@ -60,25 +75,15 @@ export interface OccupancyHooks<S, F> {
   readonly id: IdHooks<S, F>;
   /**
    * The managed paths that are derived from settings rather than configured directly. Declaring them protects them from
-   * a directory `purge` and enables conflict detection.
+   * a directory `purge`.
    */
   readonly paths?: readonly DerivedPath<SettingOrDriftBlockName<S>>[];
   /**
-   * Returns the objects, beyond its `id` and its paths, that the step requires to exist, to be absent or to have a
-   * value. The settings in `id.from` are known. Return no claim for another setting while that setting is unknown.
-   *
-   * @param request.realNames the canonical names, or undefined if the host has not been read
+   * Returns everything that the step sets, needs or forbids on its host. Conn3x adds a claim on the object `KIND:ID`, with
+   * a property for each observed setting. The identity settings in `id.from` are known. Return no value for another
+   * setting while that setting is unknown.
    */
-  readonly claims?: (
-    request: ObjectRequest<S> & { readonly realNames: RealNames | undefined },
-  ) => readonly Claim[];
-  /**
-   * Returns requirements for paths that {@link paths} cannot express, such as an entry in a file that other steps also
-   * write. They are only used to compare steps. The request is the same as for {@link claims}.
-   */
-  readonly pathClaims?: (
-    request: ObjectRequest<S> & { readonly realNames: RealNames | undefined },
-  ) => readonly PathClaim[];
+  readonly claims?: (request: ClaimsRequest<S>) => readonly Claim[];
   /**
    * Returns the objects that the step creates around its own object if they are missing, such as the section of an INI
    * key. See {@link DeleteRequest.isCreatedParent}.

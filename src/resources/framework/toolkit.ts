@@ -140,7 +140,6 @@ export {
   checkPresence,
   checkWrite,
   occupiesFilePart,
-  occupiesSystemFilePart,
   type FilePart,
   filePartHooks,
   importByRegexp,
@@ -315,7 +314,7 @@ export {
   setIdBits,
 } from "../../values/file-mode.ts";
 export { groupBy } from "../../values/group-by.ts";
-export { isWithin, removeExtraSlashes } from "../../values/host-path.ts";
+export { isWithin, removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
 export { formatIpAddress, canonicalIPv6, parseIpAddress } from "../../values/ip-address.ts";
 export { jsonText, tryParseJson } from "../../values/json/json-text.ts";
 export { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-tree.ts";

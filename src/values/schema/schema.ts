@@ -219,7 +219,7 @@ export interface ReleasedParts {
 }
 
 /** Describes the file system object that a step expects at a path. Conn3x uses it to detect conflicts between steps. */
-export interface Occupant<N extends string = string> {
+export interface Occupant {
   /**
    * The file type that the step expects at the path. `nothing` means that there is no requirement, and `absent` means
    * that the path must not exist.
@@ -227,8 +227,6 @@ export interface Occupant<N extends string = string> {
   readonly fileType: "file" | "directory" | "link" | "anything" | "nothing" | "absent";
   /** Whether the step fails if the path is missing, although it neither creates the path nor requires a file type. */
   readonly mustExist?: boolean;
-  /** Whether creating the step's object moves the file at this path away. Another step may supply a new one. */
-  readonly movesAway?: boolean;
   /** Whether the path may be a symbolic link to the expected file or directory. */
   readonly followsLinks: boolean;
   /**
@@ -236,24 +234,10 @@ export interface Occupant<N extends string = string> {
    * another step purges a parent directory.
    */
   readonly fills?: boolean;
-  /** Whether the step can only create its object if the directory is empty or absent. */
-  readonly startsEmpty?: boolean;
+  /** Whether the modes of those files come from the settings of the step, instead of from its source. */
+  readonly configuresModes?: boolean;
   /** Set if the step manages the entire content of a file. `text` is that content, if it is known. */
   readonly whole?: { readonly text?: Uint8Array };
-  /**
-   * Defined for steps that edit part of a file. Returns whether the step would change a file with the given content.
-   */
-  readonly edits?: (content: Uint8Array) => boolean;
-  /**
-   * Defined for a drop-in file. Returns whether another file in the same directory, with the given name and content,
-   * overrides one of its settings with a different value.
-   */
-  readonly isOverriddenBy?: (name: string, content: Uint8Array) => boolean;
-  /**
-   * Defined for steps that only change a file's metadata. Lists the settings, such as `mode`, that must not conflict
-   * with the step that creates the file.
-   */
-  readonly adjusts?: readonly N[];
   /** For a symbolic link, the target exactly as it is stored in the link, if it is known. */
   readonly leadsTo?: string;
   /** The property of a file that the step changes in a way that an earlier step that delivers the file can repeat. */
@@ -262,26 +246,6 @@ export interface Occupant<N extends string = string> {
   readonly grants?: { readonly permissions: string; readonly recurses: boolean };
   /** Set if later steps may edit the files of this step. Lists the settings that provide the content of those files. */
   readonly delivers?: readonly string[];
-  /** The attribute that lists the delivered files that have changed on the host, by absolute or relative path. */
-  readonly restores?: string;
-  /**
-   * Defined for steps that copy a known list of entries into this directory. Returns the entries by relative path. The
-   * result is empty while the list is unknown.
-   */
-  readonly entries?: () => ReadonlyMap<string, DeliveredEntry>;
-}
-
-/** A file, directory or link that a step copies into its directory. */
-export interface DeliveredEntry {
-  readonly fileType: "file" | "directory" | "link";
-  /** The permissions in octal, if the step enforces them. */
-  readonly mode?: string | undefined;
-  /** For a file, the SHA-256 of its content. */
-  readonly sha256?: string;
-  /** For a file, the path of its source on the controller. */
-  readonly localPath?: string;
-  /** For a symbolic link, its target. */
-  readonly leadsTo?: string;
 }
 
 /**
@@ -295,7 +259,7 @@ export type SettingReader<N extends string = string> = (name: N) => Plain | unde
  *
  * @template N the settings that the function uses. `defineStep` checks that the kind declares them.
  */
-export type Occupies<N extends string = string> = (setting: SettingReader<N>) => Occupant<N> | undefined;
+export type Occupies<N extends string = string> = (setting: SettingReader<N>) => Occupant | undefined;
 
 /** A path on the host that is built from a resource's settings, such as `/etc/sudoers.d/{name}`. */
 export interface DerivedPath<N extends string = string> {

@@ -1,5 +1,6 @@
 /** A step kind that manages one part of the message of the day, which pam_motd(8) shows. Replace it with your own kind. */
 import {
+  claimWholeFile,
   defineStep,
   defineTextFileQuery,
   definiteValue,
@@ -47,8 +48,10 @@ const kind = defineStep({
   settings,
   occupies: {
     id: { from: ["directory", "name"], format: ({ settings }) => filePath(settings) },
-    // A `directory` step with `purge` spares this file, and a plan reports another step that writes it.
+    // A `directory` step with `purge` spares this file.
     paths: [{ pattern: "{directory}/{name}", occupies: wholeFile }],
+    // A plan reports another step that writes the file.
+    claims: ({ settings }) => claimWholeFile(filePath(settings), "KIND_NAME", { setting: "name" }),
   },
   read: {
     // This query reads a file, and `true` makes it follow a symbolic link that only trusted users can change.

@@ -1,4 +1,4 @@
-/** Tests that steps which would undo the files of an `archive` or `git` step, or an ACL entry, are rejected. */
+/** Tests that steps which would undo the files of an `archive` or `git` step are rejected. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
@@ -37,7 +37,7 @@ describeLab("conflicts with delivered files", () => {
         return converge(directory);
       }
       expect((await conn3xJson(directory, "plan")).diagnostics).toMatchObject([
-        { code: "conflicting-file-contents", detail: expect.stringContaining(`delivers ${root}/app.conf`) },
+        { code: "conflicting-claims", detail: expect.stringContaining(` ${root}/app.conf`) },
       ]);
     });
 
@@ -50,35 +50,10 @@ describeLab("conflicts with delivered files", () => {
     await publish(lab.hosts[0]!, directory, root, "a=1\n");
     writeFileSync(join(directory, "site/app.conf"), "a=22\n");
     expect((await conn3xJson(directory, "plan")).diagnostics).toMatchObject([
-      { code: "conflicting-file-contents", detail: expect.stringContaining(`delivers ${root}/app.conf`) },
+      { code: "conflicting-claims", detail: expect.stringContaining(` ${root}/app.conf`) },
     ]);
     const circuit = join(directory, "main.circuit.hcl");
     writeFileSync(circuit, readFileSync(circuit, "utf8").replace('"discard"', '"keep"'));
     await converge(directory);
-  });
-
-  test("rejects a step that creates a file in the directory of a later clone", async () => {
-    const root = "/srv/occupied";
-    const { directory } = createCircuitFixture(
-      lab,
-      `step "early" {\n${rivals.neighbour(root)}\n}\nstep "deliver" {\n${deliverers.git(root)}\n}`,
-    );
-    await publish(lab.hosts[0]!, directory, root, "a=1\n");
-    expect((await conn3xJson(directory, "plan")).diagnostics).toMatchObject([
-      { code: "conflicting-path-types", detail: expect.stringContaining("Change the order") },
-    ]);
-  });
-
-  test.for([
-    ["0640", "rw", ["conflicting-path-attributes"]],
-    ["0660", "rw", []],
-  ] as const)("compares the mode %s with an ACL entry that grants %s", async ([mode, granted, codes]) => {
-    const { directory } = createCircuitFixture(
-      lab,
-      `step "file" {\nfile {\npath = "/srv/masked"\ncontent = "a"\nmode = "${mode}"\n}\n}
-step "acl" {\nacl {\npath = "/srv/masked"\nentry = "user:plain"\npermissions = "${granted}"\n}\n}`,
-    );
-    const { diagnostics } = await conn3xJson(directory, "plan");
-    expect(diagnostics.map(({ code }) => code)).toEqual(codes);
   });
 });

@@ -133,7 +133,7 @@ describeLab("a directory with recurse", () => {
     const { status, output } = await run("plan");
     expect([status, flat(output)]).toEqual([
       1,
-      expect.stringContaining("Recursion would change a managed path"),
+      expect.stringContaining('require different values for "mode" of /srv/r/secret'),
     ]);
   });
 });

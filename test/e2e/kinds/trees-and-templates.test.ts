@@ -228,9 +228,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
       against: value("b", 3),
     });
     const output = await run(1, "plan");
-    expect(
-      output.match(/Conflicting file contents|Object is managed more than once|Purge would/g),
-    ).toHaveLength(4);
+    expect(output.match(/Steps contradict each other/g)).toHaveLength(4);
     expect(output).not.toContain("beside");
   });
 });

@@ -174,7 +174,7 @@ describeLab("secret forms of edits", () => {
         const file = step("file", "file", 'path = "/srv/s/app"; mode = "0644"; content = "{}"');
         const port = step("port", "json_value", 'path = "/srv/s/app"; key = ["port"]; value = 80');
         configure(file + secretKey);
-        expect(await run("plan", 1)).toContain("Conflicting file contents");
+        expect(await run("plan", 1)).toMatch(/entire[\s│]+content/);
 
         for (const policy of ['mode = "warn"', 'ignore = ["content"]']) {
           configure(withDrift(file, policy) + secretKey);
@@ -239,7 +239,7 @@ describeLab("secret forms of edits", () => {
     await run("apply -auto-approve");
     for (const rival of ['value = "other"', 'secret_value = "other"']) {
       configure(secretKey + step("rival", "yaml_value", `path = "/srv/s/app"; key = ["pw"]; ${rival}`));
-      expect(await run("plan", 1)).toContain("Conflicting file edits");
+      expect(await run("plan", 1)).toMatch(/same[\s│]+part/);
     }
     expect(findLeaks(evidence, secrets)).toEqual([]);
   });

@@ -63,6 +63,6 @@ describeLab("absent", () => {
   test.each([path, `${path}/sub/new`])("conflicts with a step that creates %s", async (other) => {
     await prepare("true");
     const { run } = createCircuitFixture(lab, `${step}step "new" {\ndirectory { path = "${other}" }\n}`);
-    expect(await run("plan", 1)).toContain("Conflicting path types");
+    expect(await run("plan", 1)).toContain("Steps contradict each other");
   });
 });

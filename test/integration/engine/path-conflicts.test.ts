@@ -34,7 +34,7 @@ async function listPlanErrors(steps: string): Promise<readonly string[]> {
 test("rejects a file and a directory at the same path, even if the path is computed", async () => {
   const file = 'step "a" {\n file {\n path = "/srv/${host.name}"\n content = ""\n }\n}\n';
   const directoryAt = (path: string) => `step "b" {\n directory {\n path = "${path}"\n }\n}\n`;
-  expect(await listPlanErrors(file + directoryAt("/srv/a"))).toEqual(["Conflicting path types"]);
+  expect(await listPlanErrors(file + directoryAt("/srv/a"))).toEqual(["Steps contradict each other"]);
   expect(await listPlanErrors(file + directoryAt("/srv/b"))).toEqual([]);
 });
 
@@ -48,7 +48,7 @@ test.each([
 ])("checks whether %s with %j needs a path that must be absent", async (kind, settings, isConflict) => {
   for (const path of ["/srv/a", "/srv/a/b"]) {
     const steps = `step "a" {\n absent { path = "/srv/a" }\n}\nstep "b" {\n ${kind} {\n path = "${path}"\n${settings}\n }\n}\n`;
-    expect(await listPlanErrors(steps)).toEqual(isConflict ? ["Conflicting path types"] : []);
+    expect(await listPlanErrors(steps)).toEqual(isConflict ? ["Steps contradict each other"] : []);
   }
 });
 
@@ -76,6 +76,6 @@ test.each([
     const mode = `step "a" {\n ${kind} {\n ${settings.replaceAll(";", "\n")}\n }\n}\n`;
     const acl = `step "b" {\n acl {\n path = "${path}"\n entry = "user:nobody"\n permissions = "rwX"\n recurse = ${recurse}\n }\n}\n`;
     for (const steps of [mode + acl, acl + mode])
-      expect(await listPlanErrors(steps)).toEqual(isConflict ? ["Conflicting path attributes"] : []);
+      expect(await listPlanErrors(steps)).toEqual(isConflict ? ["Steps contradict each other"] : []);
   },
 );

@@ -353,7 +353,7 @@ describe("steps that manage the same object", () => {
   it("conflict if their settings differ, within a circuit or across circuits", () => {
     // The variable takes 3 lines, and a circuit with one step takes 10.
     const detail = (first: string, second: string, line: number) =>
-      `${first} (main.circuit.hcl:6) and ${second} (main.circuit.hcl:${line}) both manage /a on 10.0.0.1 with different values for content, so they would revert each other's changes in every run. Manage the object in only one place.`;
+      `${first} (main.circuit.hcl:6) and ${second} (main.circuit.hcl:${line}) require different values for "content" of /a. The host cannot satisfy both steps. Make their settings agree, or manage the object in only one step.`;
     const beside = circuits(file("a", '"x"') + file("b", '"y"'), "", "{}");
     expect(formatDiagnostics(validate(beside).values)).toEqual([
       expect.stringContaining(detail("web / a on web1", "web / b on web1", 12)),
@@ -389,12 +389,12 @@ describe("steps that manage the same path", () => {
   it.each([
     ["a file", "a directory", file, 'directory {\n path = "/srv/x"\n}'],
     ["a directory", "a file", 'directory {\n path = "/srv/x"\n}', 'line {\n path = "/srv/x"\n line = "x"\n}'],
-    ["a file", "a symbolic link", file, link],
+    ["a file", "a link", file, link],
   ])("conflict if one requires %s and the other requires %s", (one, other, first, second) => {
     expect(formatDiagnostics(validate(circuit(first, second)).values)).toEqual([
       expect.stringMatching(
         new RegExp(
-          `^Conflicting path types \\| On 10.0.0.1, web / s0 on web1 \\(main.circuit.hcl:\\d+\\) requires /srv/x to be ${one}, but web / s1 on web1 \\(main.circuit.hcl:\\d+\\) requires it to be ${other}\\.`,
+          `^Steps contradict each other \\| On 10.0.0.1, web / s0 on web1 \\(main.circuit.hcl:\\d+\\) requires /srv/x to be ${one}, but web / s1 on web1 \\(main.circuit.hcl:\\d+\\) requires it to be ${other}\\.`,
         ),
       ),
     ]);
@@ -409,7 +409,9 @@ describe("steps that manage the same path", () => {
 
   it("conflict if one writes the whole file after the other has changed a line in it", () => {
     const line = 'line {\n path = "/srv//x"\n line = "not in it"\n}';
-    expect(validate(circuit(line, file)).values).toMatchObject([{ summary: "Conflicting file contents" }]);
+    expect(validate(circuit(line, file)).values).toMatchObject([
+      { detail: expect.stringContaining("writes the entire content of /srv/x") },
+    ]);
     expect(validate(circuit(file, line)).values).toEqual([]);
   });
 });

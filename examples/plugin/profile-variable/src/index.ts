@@ -7,6 +7,7 @@
  *     }
  */
 import {
+  claimWholeFile,
   defineStep,
   definiteValue,
   ignored,
@@ -82,6 +83,7 @@ const profileVariable = defineStep({
   occupies: {
     id: { from: ["directory", "name"], format: ({ settings }) => filePath(settings) },
     paths: [{ pattern: "{directory}/conn3x-{name}.sh", occupies: wholeFile }],
+    claims: ({ settings }) => claimWholeFile(filePath(settings), "profile_variable", { setting: "name" }),
   },
   read: {
     query: { subject: filePath, buildScript, parse },

@@ -4,10 +4,10 @@ export const configuration: ExplanationTopic = {
   title: "Conflicts, dependencies and unknown values",
   explanations: [
     {
-      codes: ["duplicate-managed-object"],
-      title: "Two steps manage the same object",
+      codes: ["conflicting-claims"],
+      title: "Two steps contradict each other",
       cause: [
-        "Two steps manage the same file, service, package or other object on a host, but with different settings. The steps would revert each other's changes in every run. They may belong to different circuits.",
+        "Two steps need different things of the same file, service, package or other object on a host. For example, they set different values, one needs a file where the other needs a directory, or one removes an object that the other needs. The steps would revert each other's changes in every run. They may belong to different circuits.",
         "`conn3x validate` detects the conflict if the object's name is a literal value. `conn3x plan` also detects it if the name is computed.",
       ],
       fix: [
@@ -21,30 +21,13 @@ export const configuration: ExplanationTopic = {
 }`),
       notes: [
         "Conn3x also detects a conflict if two steps use different names for the same object. For example, `sshd` can be an alias of the `ssh` unit, and a package name can include the host's architecture. Two paths can also lead to the same file through a symbolic link, as `/var/run/x` and `/run/x` do. This includes links that the same run will create.",
+        "To manage a file or directory through a symbolic link, create the link in an earlier step, and set `follow = true` on the later step. To protect a path from `purge` or `recurse`, add it to `keep`.",
         "To detect conflicts between `package` steps, Conn3x compares their packages by name. The comparison skips virtual packages such as `mail-transport-agent`, and any settings that a step ignores in its `drift` block.",
         "If you run `conn3x` with `-engine`, the whole plan is checked for conflicts. If you run OpenTofu or Terraform directly, conflicts are detected only between resource instances that use the same provider configuration. In that case, the error describes both instances, but shows only the address of the second instance.",
       ],
     },
     {
-      codes: ["conflicting-path-types"],
-      title: "Two steps need different types of object at one path",
-      cause: [
-        "One step requires a path on the host to be a file, and another step requires the same path to be a directory or a symbolic link. The steps may belong to different circuits.",
-        "`conn3x validate` detects the conflict if the paths are literal values. `conn3x plan` also detects it if they are computed.",
-      ],
-      fix: [
-        "Change the path in one of the steps. If you intend to manage a file or directory through a symbolic link, create the link in an earlier step. Then set `follow = true` on the step that manages the file or directory:",
-      ],
-      example: hcl(`step "config" {
-  file {
-    path    = "/etc/shop.conf"
-    content = "port = 8080\\n"
-    follow  = true
-  }
-}`),
-    },
-    {
-      codes: ["purge-removes-managed-path", "directory-files-purged"],
+      codes: ["directory-files-purged"],
       title: "Purging a directory would delete files",
       cause: [
         "A step with `purge = true` deletes all unmanaged entries in its directory. Files that other steps manage are kept automatically. However, the purge does delete files that are managed by modules, `resource` blocks or other configurations.",

@@ -60,7 +60,7 @@ export function buildLaterEdits(
       ? build.attribute("later_edits", build.tuple([build.string(secretEditMarker)]))
       : undefined;
   }
-  const deliversModes = isDirectory && occupant.entries === undefined;
+  const deliversModes = isDirectory && !occupant.configuresModes;
   const delivering = { step, path, isDirectory, deliversModes, scope, build };
   const lists = circuit.steps
     .slice(circuit.steps.indexOf(step) + 1)

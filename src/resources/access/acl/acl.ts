@@ -45,6 +45,7 @@ import {
   squattingCheckFunctions,
   type ValidateRequest,
 } from "../../framework/index.ts";
+import { claimAclEntry } from "./claims.ts";
 import editLibrary from "./edit.sh";
 import { formatEntry, matchesPermissions, normalisePermissions, parseEntry } from "./entry.ts";
 import { type AclFacts, aclFacts, aclFollowUp } from "./facts.ts";
@@ -77,6 +78,7 @@ export const aclKind = defineStep({
     lock: pathLock,
     createsContainer: ({ facts }) => facts?.needsDefaultAcl === true,
     reach: "paths",
+    claims: claimAclEntry,
   },
   read: {
     query: aclFacts,

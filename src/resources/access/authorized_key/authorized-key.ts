@@ -53,7 +53,7 @@ import {
   listPerUserFiles,
   warnAboutSharedFiles,
 } from "./additional-key-files.ts";
-import { claimKeyFile, claimKeys } from "./claims.ts";
+import { claimKeys } from "./claims.ts";
 import {
   editKeys,
   findDeclaredEntries,
@@ -95,8 +95,7 @@ export const authorizedKeyKind = defineStep({
     provides: keyMembers.declared,
     container: ({ settings }) => expandHome(getKeyFileId(settings)),
     createsContainer: createsFile,
-    claims: ({ settings }) => claimKeys(settings),
-    pathClaims: ({ settings, realNames }) => claimKeyFile(settings, realNames),
+    claims: claimKeys,
   },
   read: {
     query: keyFileFacts,

@@ -1,59 +1,67 @@
 /** @module Declares the claims of `authorized_key`, so that steps with overlapping lists of keys are compared. */
 import {
   type Claim,
+  type ClaimsRequest,
   hasUnknown,
-  joinLines,
-  type PathClaim,
-  type Planned,
-  type RealNames,
-  splitLines,
+  needAccounts,
+  requireAccounts,
 } from "../../framework/index.ts";
 import { formatKeyLine, getKeyFingerprint } from "../shared/openssh/public-key.ts";
-import { claimSshFileEntry } from "../shared/openssh/ssh-file.ts";
+import { claimSshFileEntries, type SshFileEntry } from "../shared/openssh/ssh-file.ts";
 import { editKeys, parseDeclaredKeys } from "./edit.ts";
 import { getKeyFileId, locateKeyFile } from "./facts.ts";
-import { formatMemberName } from "./key-tracking.ts";
 import type { AuthorizedKeySettings } from "./schema.ts";
 
-const isKnown = ({ options, state, exclusive }: Planned<AuthorizedKeySettings>): boolean =>
-  !hasUnknown([options, state, exclusive]);
-
-/** Returns a claim for each key. The value consists of all lines for that key, because a step removes any other line. */
-export function claimKeys(settings: Planned<AuthorizedKeySettings>): readonly Claim[] {
-  if (!isKnown(settings)) return [];
-  const file = [`file:${getKeyFileId(settings)}`];
-  const keys = parseDeclaredKeys(settings);
-  const formatLines = (key: string) =>
-    keys
-      .filter((one) => one.key === key)
+/**
+ * Returns two claims for each key. One names the file as the settings do, so that steps of this kind match even if the home
+ * directory is unknown. The other is an edit, for the comparison with the steps that write or edit that file.
+ */
+export function claimKeys({ settings, realNames }: ClaimsRequest<AuthorizedKeySettings>): readonly Claim[] {
+  const accounts = needAccounts(requireAccounts(settings, "user", "user"));
+  const { key, options, state, exclusive } = settings;
+  if (hasUnknown([key, options, state, exclusive])) return accounts;
+  const [file, isAbsent] = [[`key file:${getKeyFileId(settings)}`], state === "absent"];
+  const declared = parseDeclaredKeys(settings);
+  // The value consists of all lines for a key, because a step removes any other line.
+  const keys = declared.map((entry) => ({
+    part: `key:${getKeyFingerprint(entry)}`,
+    value: declared
+      .filter((one) => one.key === entry.key)
       .map(formatKeyLine)
       .sort()
-      .join("\n");
-  return [
-    ...(settings.exclusive === true
-      ? [{ key: file, scope: "exclusive", setting: "exclusive" } as const]
-      : []),
-    ...keys.map((entry) => ({
-      key: [...file, `key:${getKeyFingerprint(entry)}`],
-      value: settings.state === "absent" ? null : formatLines(entry.key),
+      .join("\n"),
+  }));
+  const added = (isAbsent ? [] : keys).map(
+    ({ part, value }): SshFileEntry => ({
+      part,
+      isAbsent,
       setting: "key",
-    })),
-  ];
-}
-
-/** Returns the step's edit of its key file, for the comparison with steps that write or edit that file. */
-export function claimKeyFile(
-  settings: Planned<AuthorizedKeySettings>,
-  realNames: RealNames | undefined,
-): readonly PathClaim[] {
-  if (!isKnown(settings)) return [];
-  const listItems = () =>
-    (settings.state === "absent" ? [] : parseDeclaredKeys(settings)).map((key) => ({
-      item: formatMemberName(settings, key),
-      edit: (content: Buffer) => joinLines(editKeys(splitLines(content), { key: formatKeyLine(key) })),
-    }));
-  const entry = claimSshFileEntry(locateKeyFile(settings), realNames, "key", (lines) =>
-    editKeys(lines, settings),
+      edit: (lines) => editKeys(lines, { key: value }),
+    }),
   );
-  return [{ ...entry, listItems }];
+  const revoked: SshFileEntry = {
+    part: "revoked keys:",
+    isAbsent: true,
+    setting: "key",
+    edit: (lines) => editKeys(lines, settings),
+  };
+  return [
+    ...accounts,
+    ...(exclusive === true
+      ? [{ key: file, role: "sets", scope: "exclusive", setting: "exclusive" } as const]
+      : []),
+    ...keys.map(
+      ({ part, value }): Claim => ({
+        key: [...file, part],
+        role: isAbsent ? "forbids" : "sets",
+        value,
+        setting: "key",
+      }),
+    ),
+    ...claimSshFileEntries(
+      locateKeyFile(settings),
+      realNames,
+      isAbsent || exclusive === true ? [...added, revoked] : added,
+    ),
+  ];
 }

@@ -31,6 +31,7 @@ import {
   script,
 } from "../../framework/index.ts";
 import { normaliseCapabilityName, sortFlags } from "./capability-text.ts";
+import { claimCapabilities } from "./claims.ts";
 import { type CapabilityFacts, capabilityFacts } from "./facts.ts";
 import { type CapabilitiesSettings, capabilitiesSettings } from "./schema.ts";
 import { checkTrustedFile, trustedFileFollowUp, untrustedFileReason } from "./trusted-file.ts";
@@ -49,7 +50,7 @@ export const capabilitiesKind = defineStep({
   }
 }`,
   settings: capabilitiesSettings,
-  occupies: { id: pathId, lock: pathLock, reach: "paths" },
+  occupies: { id: pathId, lock: pathLock, reach: "paths", claims: claimCapabilities },
   read: {
     query: capabilityFacts,
     followUp: trustedFileFollowUp,

@@ -2,10 +2,15 @@
 import {
   type Claim,
   type ClaimKey,
+  claimMetadata,
   claimSettings,
+  claimSharedFile,
+  claimWholeFile,
   getPathKey,
+  needAccounts,
   type Planned,
   type RealNames,
+  requireOwnerAndGroup,
 } from "../../framework/index.ts";
 import type { CertificateSettings } from "./schema.ts";
 
@@ -37,21 +42,27 @@ export function claimCertificate(
     is_ca,
     usages,
   };
-  const keyMetadata = {
-    key_owner: settings.key_owner ?? undefined,
-    key_group: settings.key_group ?? undefined,
-    key_mode: typeof settings.key_mode === "string" ? Number.parseInt(settings.key_mode, 8) : undefined,
-  };
+  const keyMetadata = { owner: settings.key_owner, group: settings.key_group, mode: settings.key_mode };
   const usedKeys = (["key_path", "ca_key_path"] as const).flatMap((setting) => {
     const path = settings[setting];
     const keys = typeof path === "string" ? listPrivateKeyNames(path, realNames) : [];
-    return keys.map((key) => ({ key, value: "present", setting }));
+    return keys.map(
+      (key): Claim => ({
+        key,
+        role: setting === "key_path" ? "creates-if-missing" : "needs",
+        value: "present",
+        setting,
+      }),
+    );
   });
   return [
     ...usedKeys,
     ...claimSettings(getPathKey("certificate", settings.path, realNames), content),
-    ...(typeof key_path === "string"
-      ? claimSettings(getPathKey("private key", key_path, realNames), keyMetadata)
-      : []),
+    ...claimWholeFile(settings.path, "certificate", { followsLinks: false }),
+    ...claimSharedFile(key_path, "key_path"),
+    ...[
+      ...claimMetadata(key_path, keyMetadata, "file"),
+      ...needAccounts(requireOwnerAndGroup(keyMetadata)),
+    ].map((claim) => ({ ...claim, setting: `key_${claim.setting}` })),
   ];
 }

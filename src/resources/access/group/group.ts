@@ -31,6 +31,7 @@ import {
   lockoutWarning,
   markPersistent,
   nameImport,
+  needAccounts,
   type Operation,
   type PartialValues,
   type Planned,
@@ -80,16 +81,18 @@ export const groupKind = defineStep({
   settings: groupSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    claims: ({ settings }) =>
-      claimAccount("group", {
+    lock: accountsLock,
+    provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
+    reach: "accounts",
+    claims: ({ settings }) => [
+      ...claimAccount("group", {
         ...settings,
         number: settings.gid,
         listed: settings.members,
         isComplete: true,
       }),
-    lock: accountsLock,
-    provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
-    reach: "accounts",
+      ...needAccounts(requireAccounts(settings, "members", "user")),
+    ],
   },
   read: {
     query: groupFacts,

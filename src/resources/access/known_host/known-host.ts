@@ -20,6 +20,7 @@ import {
   errorAt,
   hasUnknown,
   isSameSet,
+  needAccounts,
   type Operation,
   type Planned,
   refuseUnreadableFile,
@@ -27,7 +28,7 @@ import {
   subtractStrings,
 } from "../../framework/index.ts";
 import {
-  claimSshFileEntry,
+  claimSshFileEntries,
   editSshFile,
   expandHome,
   isExternalEntry,
@@ -69,14 +70,19 @@ export const knownHostKind = defineStep({
     otherPaths: listSshFilePath,
     container: ({ settings }) => expandHome(locateKnownHosts(settings)),
     createsContainer: createsFile,
-    pathClaims: ({ settings, realNames }) =>
-      hasUnknown([settings.key, settings.state])
+    claims: ({ settings, realNames }) => [
+      ...needAccounts(requireAccounts(settings, "user", "user")),
+      ...(hasUnknown([settings.key, settings.state])
         ? []
-        : [
-            claimSshFileEntry(locateKnownHosts(settings), realNames, "key", (lines) =>
-              setHostKeys(lines, getHostName(settings), listDeclaredKeys(settings), false),
-            ),
-          ],
+        : claimSshFileEntries(locateKnownHosts(settings), realNames, [
+            {
+              part: `host:${getHostName(settings)}`,
+              isAbsent: settings.state === "absent",
+              setting: "key",
+              edit: (lines) => setHostKeys(lines, getHostName(settings), listDeclaredKeys(settings), false),
+            },
+          ])),
+    ],
   },
   read: {
     query: knownHostsFacts,

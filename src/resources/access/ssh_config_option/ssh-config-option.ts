@@ -23,6 +23,7 @@ import {
   hasUnknown,
   isPlanRead,
   lines as joinScripts,
+  needAccounts,
   type Planned,
   persistentErrorAt,
   refuseUnreadableFile,
@@ -38,7 +39,7 @@ import {
   splitOptionValues,
 } from "../shared/openssh/config-line.ts";
 import {
-  claimSshFileEntry,
+  claimSshFileEntries,
   createLocator,
   editSshFile,
   expandHome,
@@ -120,10 +121,19 @@ export const sshConfigOptionKind = defineStep({
     otherPaths: listSshFilePath,
     container: ({ settings }) => expandHome(locate(settings)),
     createsContainer: createsFile,
-    pathClaims: ({ settings, realNames }) =>
-      hasUnknown([settings.value, settings.state])
+    claims: ({ settings, realNames }) => [
+      ...needAccounts(requireAccounts(settings, "user", "user")),
+      ...(hasUnknown([settings.value, settings.state])
         ? []
-        : [claimSshFileEntry(locate(settings), realNames, "value", (lines) => editLines(lines, settings))],
+        : claimSshFileEntries(locate(settings), realNames, [
+            {
+              part: `option:${String(settings.host)} ${settings.name}`,
+              isAbsent: settings.state === "absent",
+              setting: "value",
+              edit: (lines) => editLines(lines, settings),
+            },
+          ])),
+    ],
   },
   read: {
     query,

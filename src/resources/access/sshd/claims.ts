@@ -2,11 +2,13 @@
 import {
   type Claim,
   claimSettings,
+  claimWholeFile,
+  getKeyPath,
   knownEntries,
-  type Occupies,
   type Planned,
+  pathKey,
+  propertyKey,
   Unknown,
-  wholeFile,
 } from "../../framework/index.ts";
 import { type OpensshOption, parseOption, splitOptionValues } from "../shared/openssh/config-line.ts";
 import { takeUntilMatchBlock } from "./config.ts";
@@ -27,28 +29,41 @@ export function claimKeywords({ name, settings, match }: Planned<SshdSettings>):
   const block = match === null ? [] : [`block:Match ${match.toLowerCase().replace(/\s+/g, " ")}`];
   return [
     ...claimSettings([`sshd drop-in:${name}`], { match }),
-    ...listSingleOptions(settings).map((option) => ({
-      key: ["sshd:", ...block, `keyword:${getOptionKey(option)}`],
-      value: normaliseValue(option),
-      setting: "settings",
-    })),
+    ...listSingleOptions(settings).map(
+      (option): Claim => ({
+        key: ["sshd:", ...block, `keyword:${getOptionKey(option)}`],
+        role: "sets",
+        value: normaliseValue(option),
+        setting: "settings",
+      }),
+    ),
   ];
 }
 
-/** Describes the drop-in file of a step. sshd reads the directory in lexical order, so an earlier file can override it. */
-export const occupyDropIn: Occupies<"name" | "settings" | "match"> = (setting) => ({
-  ...wholeFile(setting)!,
-  isOverriddenBy(name, content) {
-    const isReadEarlier = /^[^.].*\.conf$/.test(name) && name < `00-${setting("name")}.conf`;
-    if (!isReadEarlier || setting("match") !== null) return false;
-    const lines = Buffer.from(content).toString().split("\n");
-    const earlier = takeUntilMatchBlock(lines.flatMap((line) => parseOption(line) ?? []));
-    // The cast is safe because the schema declares the setting as a map of strings.
-    return listSingleOptions((setting("settings") ?? null) as Planned<SshdSettings>["settings"]).some(
-      (option) => {
-        const winner = earlier.find((other) => getOptionKey(other) === getOptionKey(option));
-        return winner !== undefined && normaliseValue(winner) !== normaliseValue(option);
-      },
-    );
-  },
-});
+const directory = "/etc/ssh/sshd_config.d";
+
+/** Returns the claims on the file of a step. sshd reads the directory in lexical order, so an earlier file can override it. */
+export function claimDropIn({ name, settings, match }: Planned<SshdSettings>): readonly Claim[] {
+  const path = `${directory}/00-${name}.conf`;
+  const isReadEarlier = (other: string) =>
+    /^[^./][^/]*\.conf$/.test(other.slice(directory.length + 1)) && other < path;
+  const earlierFiles: Claim = {
+    key: propertyKey(pathKey(directory), "content"),
+    role: "needs",
+    scope: "recursive",
+    except: (key) => !isReadEarlier(getKeyPath(key)!),
+    accepts: (_, { edit }) => !overrides(String(edit?.(Buffer.alloc(0)) ?? ""), listSingleOptions(settings)),
+    setting: "settings",
+    remedy:
+      "sshd reads that file first, so it overrides a keyword of the sshd step. Make the values agree, or keep the keyword in only one step.",
+  };
+  return [...claimWholeFile(path, "sshd", { setting: "name" }), ...(match === null ? [earlierFiles] : [])];
+}
+
+function overrides(content: string, options: readonly OpensshOption[]): boolean {
+  const earlier = takeUntilMatchBlock(content.split("\n").flatMap((line) => parseOption(line) ?? []));
+  return options.some((option) => {
+    const winner = earlier.find((other) => getOptionKey(other) === getOptionKey(option));
+    return winner !== undefined && normaliseValue(winner) !== normaliseValue(option);
+  });
+}

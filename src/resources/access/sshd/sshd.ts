@@ -23,8 +23,9 @@ import {
   subtractStrings,
   unconfirmedChangeLock,
   warningAt,
+  wholeFile,
 } from "../../framework/index.ts";
-import { claimKeywords, occupyDropIn } from "./claims.ts";
+import { claimDropIn, claimKeywords } from "./claims.ts";
 import {
   collectGlobalOptions,
   getDropInPath,
@@ -62,7 +63,7 @@ export const sshdKind = defineStep({
   settings: sshdSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: occupyDropIn }],
+    paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: wholeFile }],
     lock: unconfirmedChangeLock,
     // Expose the configured SSH ports to later firewall steps, so that their lockout checks test the new ports instead
     // of the current one.
@@ -70,7 +71,7 @@ export const sshdKind = defineStep({
       collectGlobalOptions(withDropIn(new Map(), settings))
         .get("port")
         ?.map(({ value }) => value) ?? [],
-    claims: ({ settings }) => claimKeywords(settings),
+    claims: ({ settings }) => [...claimKeywords(settings), ...claimDropIn(settings)],
   },
   read: {
     query: sshdFacts,

@@ -17,6 +17,8 @@ import {
   buildAccountsScript,
   buildSectionsScript,
   type CheckRequest,
+  claimPath,
+  claimWholeFile,
   type Diagnostic,
   defineSiblingsQuery,
   defineStep,
@@ -145,6 +147,12 @@ export const sudoersKind = defineStep({
     paths: [{ pattern: "/etc/sudoers.d/{name}", occupies: fileUnlessAbsent({ whole: {} }) }],
     lock: fileHooks.lock,
     reach: "paths",
+    claims({ settings }) {
+      const path = `/etc/sudoers.d/${settings.name}`;
+      return isDesiredAbsent(settings)
+        ? claimPath(path, { role: "forbids", setting: "state" })
+        : claimWholeFile(path, "sudoers", { setting: "name" });
+    },
   },
   read: {
     query,

@@ -26,6 +26,7 @@ import {
   listSharedPaths,
   mayBeDesiredAbsent,
   nameImport,
+  needAccounts,
   normalizeSlashes,
   type PartialValues,
   type ReadRequest,
@@ -60,13 +61,6 @@ export const userKind = defineStep({
   settings: userSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    claims: ({ settings }) =>
-      claimAccount("user", {
-        ...settings,
-        number: settings.uid,
-        listed: settings.groups,
-        isComplete: settings.append === false,
-      }),
     lock: accountsLock,
     parents: ({ settings: { name, group }, facts: { user, database } }) => [
       {
@@ -77,6 +71,16 @@ export const userKind = defineStep({
     otherPaths: ({ settings: { home } }) => (typeof home === "string" ? [home] : []),
     provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
     reach: "accounts",
+    claims: ({ settings }) => [
+      ...claimAccount("user", {
+        ...settings,
+        number: settings.uid,
+        listed: settings.groups,
+        isComplete: settings.append === false,
+      }),
+      ...needAccounts(requireAccounts(settings, "group", "group")),
+      ...needAccounts(requireAccounts(settings, "groups", "group")),
+    ],
   },
   read: {
     query: userFacts,

@@ -23,12 +23,14 @@ export function claimContainer({
     return hostPort === undefined ? [] : [`${hostPort}/${protocol}`];
   });
   return [
-    ...published.map((port) => ({ key: [`published port:${port}`], value: name, setting: "ports" })),
+    ...published.map(
+      (port): Claim => ({ key: [`published port:${port}`], role: "sets", value: name, setting: "ports" }),
+    ),
     ...knownStrings(networks)
       .filter((network) => !isNetworkMode(network))
-      .map((network): Claim => ({ key: [`network:${network}`], uses: "existing", setting: "networks" })),
+      .map((network): Claim => ({ key: [`network:${network}`], role: "needs", setting: "networks" })),
     ...listNamedVolumes(volumes).map(
-      (volume): Claim => ({ key: [`volume:${volume}`], uses: "implicit", setting: "volumes" }),
+      (volume): Claim => ({ key: [`volume:${volume}`], role: "creates-if-missing", setting: "volumes" }),
     ),
     ...claimSettings([`container:${name}`], { quadlet }),
     ...(quadlet === true ? claimUnitState(name, { running }) : []),

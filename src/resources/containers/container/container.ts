@@ -13,7 +13,13 @@
  * - A stopped daemon is mistaken for a missing container.
  */
 
-import { defineStep, getFileText, type Planned, type SettingReader } from "../../framework/index.ts";
+import {
+  claimWholeFile,
+  defineStep,
+  getFileText,
+  type Planned,
+  type SettingReader,
+} from "../../framework/index.ts";
 import { listAnonymousPaths, warnOfAnonymousVolumes } from "./anonymous-volumes.ts";
 import { claimContainer } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
@@ -49,8 +55,13 @@ export const containerKind = defineStep({
         known("quadlet") === true ? { fileType: "file", followsLinks: true, whole: {} } : undefined,
     })),
     lock: ({ settings }) => `container ${settings.name}`,
-    claims: ({ settings }) => claimContainer(settings),
     reach: "containers",
+    claims: ({ settings }) => [
+      ...claimContainer(settings),
+      ...(settings.quadlet === true ? Object.values(quadletPaths(settings.name)) : []).flatMap((path) =>
+        claimWholeFile(path, "container", { setting: "name" }),
+      ),
+    ],
   },
   read: {
     query: containerFacts,

@@ -198,7 +198,7 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     occupies: {
       id: engineObjectId,
       claims: ({ settings }: { settings: { readonly name: string } }) => [
-        { key: [`${noun}:${settings.name}`], setting: "name" },
+        { key: [`${noun}:${settings.name}`], role: "sets" as const, setting: "name" },
       ],
       reach: "containers" as const,
     },

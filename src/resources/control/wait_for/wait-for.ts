@@ -15,6 +15,7 @@ import {
   defineStep,
   emptyQuery,
   errorDiagnostic,
+  needAccounts,
   type Operation,
   type Probe,
   type Problems,
@@ -47,6 +48,8 @@ export const waitForKind = defineStep({
   validate: validateCondition,
   occupies: {
     id: { from: ["port", "path", "command", "http"], format: ({ settings }) => describeTarget(settings) },
+    claims: ({ settings }) =>
+      settings.command === null ? [] : needAccounts(requireAccounts(settings, "user", "user")),
   },
   read: { query: emptyQuery, values: () => ({}) },
   plan: {

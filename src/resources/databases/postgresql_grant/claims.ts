@@ -45,13 +45,15 @@ function claimPrivileges(grant: Planned<GrantSettings>): readonly Claim[] {
     `${type ?? on} grants to:${role === "public" ? "PUBLIC" : role}`,
   ];
   const setting = "privileges";
-  if (on === type) return [{ key: [...key, `${type}:${String(object)}`], value, identifies: true, setting }];
-  if (type !== undefined) return [{ key, value, scope: "recursive", setting }];
+  if (on === type)
+    return [{ key: [...key, `${type}:${String(object)}`], role: "sets", value, identifies: true, setting }];
+  if (type !== undefined) return [{ key, role: "sets", value, scope: "recursive", setting }];
   // The meaning of ALL for the other objects depends on the server.
   return [
     {
       key: on.startsWith("future_") ? [...key, `creator:${String(creator ?? "(the owner)")}`] : key,
       ...(!hasAll && { value }),
+      role: "sets",
       identifies: true,
       setting,
     },

@@ -19,8 +19,12 @@ export function claimOnServer(
 }
 
 /** Returns the claim of a step with `state = "absent"`. */
-export const claimDropped = (segment: string): Claim => ({ key: [segment], value: null, setting: "state" });
+export const claimDropped = (segment: string): Claim => ({
+  key: [segment],
+  role: "forbids",
+  setting: "state",
+});
 
 /** Returns the claims that the objects which a setting names must exist. */
 export const claimExisting = (type: string, names: readonly string[], setting: string): readonly Claim[] =>
-  names.map((name) => ({ key: [`${type}:${name}`], setting }));
+  names.map((name) => ({ key: [`${type}:${name}`], role: "needs", setting }));

@@ -15,12 +15,12 @@ import {
   secretIntact,
   string,
 } from "../../framework/index.ts";
-import { blockPart, defaultMarker, isSameContent } from "./edit.ts";
+import { defaultMarker, isSameContent } from "./edit.ts";
 
 export type BlockSettings = typeof blockSettings;
 
 export const blockSettings = {
-  path: absolutePath(occupiesFilePart(blockPart)),
+  path: absolutePath(occupiesFilePart),
   name: string({
     required: true,
     identity: true,

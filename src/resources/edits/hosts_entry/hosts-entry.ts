@@ -19,10 +19,10 @@ import {
   defineStep,
   errorAt,
   filePartHooks,
+  fileUnlessAbsent,
   knownStrings,
   listSharedNames,
   nameImport,
-  occupiesSystemFilePart,
   type Stored,
   type TextFile,
   warningAt,
@@ -55,15 +55,21 @@ export const hostsEntryKind = defineStep({
     ...file.occupies,
     id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
     provides: ({ settings }) => [settings.name],
-    paths: [{ pattern: hostsFile, occupies: occupiesSystemFilePart(hostsPart) }],
+    paths: [{ pattern: hostsFile, occupies: fileUnlessAbsent() }],
     // The claim on the table as a whole makes the names of all other steps part of a request's `shared`.
-    claims: ({ settings: { name, state } }) =>
-      state === "absent"
+    claims: ({ settings }) => [
+      ...file.occupies.claims({ settings }).map((claim) => ({ ...claim, setting: "name" })),
+      ...(settings.state === "absent"
         ? []
-        : [
-            { key: [tableSegment], value: "", setting: "name" },
-            { key: [tableSegment, `host name:${name.toLowerCase()}`], setting: "name" },
-          ],
+        : ([
+            { key: [tableSegment], role: "creates-if-missing", value: "", setting: "name" },
+            {
+              key: [tableSegment, `host name:${settings.name.toLowerCase()}`],
+              role: "sets",
+              setting: "name",
+            },
+          ] as const)),
+    ],
   },
   read: { ...file.read, warnings: ({ settings, facts }) => warnOfOverriddenAliases(settings, facts) },
   plan: {

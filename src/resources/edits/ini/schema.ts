@@ -17,7 +17,6 @@ import {
   string,
   stringList,
 } from "../../framework/index.ts";
-import { iniPart } from "./edit.ts";
 
 /**
  * Validates a section name. Text after a closing bracket is rejected because Git would parse it as further sections and
@@ -38,7 +37,7 @@ const checkValue = (value: string): string | undefined =>
 export type IniSettings = typeof iniSettings;
 
 export const iniSettings = {
-  path: absolutePath(occupiesFilePart(iniPart)),
+  path: absolutePath(occupiesFilePart),
   section: string({
     optional: true,
     identity: true,

@@ -19,6 +19,7 @@ import {
   buildSectionsScript,
   type Claim,
   type Config,
+  claimWholeFile,
   type Diagnostic,
   defineSiblingsQuery,
   defineStep,
@@ -29,6 +30,7 @@ import {
   isPlanRead,
   knownEntries,
   nameImport,
+  needAccounts,
   type Plain,
   type Planned,
   parseAccounts,
@@ -99,7 +101,11 @@ export const limitsKind = defineStep({
     ],
     lock: file.lock,
     reach: "paths",
-    claims: ({ settings }) => claimLimits(settings),
+    claims: ({ settings }) => [
+      ...claimLimits(settings),
+      ...claimWholeFile(limitsPath(settings.name), "limits", { setting: "name" }),
+      ...needAccounts(requireDomainAccount(settings)),
+    ],
   },
   read: {
     ...file.read,
@@ -182,6 +188,7 @@ function claimLimits(settings: Planned<LimitsSettings>): readonly Claim[] {
   return limitTypes.flatMap((type) =>
     knownEntries(settings[type]).map(([item, value]) => ({
       key: [`domain:${domain}`, `${type} limit:${item}`],
+      role: "sets",
       value: /^(?:infinity|unlimited)$/.test(value) ? "-1" : value,
       setting: type,
     })),

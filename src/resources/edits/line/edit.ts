@@ -88,12 +88,6 @@ export function listMatchingLines(content: Buffer, pattern: string): readonly st
   ];
 }
 
-/** Checks whether applying the line settings would change the file. */
-export const wouldChange = (content: Buffer, settings: LineEditSettings): boolean =>
-  settings.state === "absent"
-    ? hasUnwantedLine(content, settings)
-    : findLine(content, settings).state !== "up_to_date";
-
 /** Checks whether the file contains a line that `state = "absent"` would remove. */
 export const hasUnwantedLine = (content: Buffer, settings: LineEditSettings): boolean =>
   splitLines(content).some(createUnwantedLineMatcher(settings));

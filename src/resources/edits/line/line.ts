@@ -11,17 +11,20 @@ import {
   at,
   type CheckRequest,
   checkWrite,
+  claimFilePart,
   compileRegexp,
   createsFile,
   type DeleteRequest,
   type Diagnostic,
   defineStep,
   defineTextFileQuery,
+  definiteValue,
   describeLostConfiguration,
   EditError,
   editBatch,
   errorDiagnostic,
   getDefaultCreateMode,
+  hasUnknown,
   importByRegexp,
   type ModifyRequest,
   type Operation,
@@ -70,6 +73,16 @@ export const lineKind = defineStep({
     lock: ({ settings }) => settings.path,
     editedFile: ({ settings }) => settings.path,
     createsContainer: createsFile,
+    claims({ settings, isSet }) {
+      const { line, regexp, state, backrefs, insert_after, insert_before } = settings;
+      const isKnown = !hasUnknown([line, regexp, state, backrefs, insert_after, insert_before]);
+      const name = definiteValue(regexp) ?? hashLine(isSet("line") ? String(line) : "");
+      return claimFilePart(
+        settings,
+        `line:${name}`,
+        isKnown ? (facts) => writeLine(settings, facts) : undefined,
+      );
+    },
   },
   read: {
     query: defineTextFileQuery(({ path, follow }: Planned<LineSettings>) => [path, follow === true]),

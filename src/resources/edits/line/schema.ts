@@ -8,47 +8,13 @@ import {
   bool,
   checkRegexp,
   editWriteSettings,
-  hideValues,
-  type Occupant,
-  type Occupies,
+  occupiesFilePart,
   onRemove,
   partPresence,
-  type SettingReader,
   secretForm,
   secretIntact,
   string,
 } from "../../framework/index.ts";
-import { type LineEditSettings, wouldChange } from "./edit.ts";
-
-const editSettings = ["line", "regexp", "state", "backrefs"] as const;
-
-type LineEditSettingName = (typeof editSettings)[number];
-
-/**
- * Describes how a line step uses its file, so that conflicts with other steps on the same path can be detected. With
- * `state = "absent"`, the file does not have to exist.
- */
-const describeOccupiedFile: Occupies<LineEditSettingName | "follow" | "secret_intact"> = (known) => {
-  // The secret is not available here, and the content of another step is not expected to contain it.
-  const edits = known("secret_intact") === true ? () => true : createChangeTest(known);
-  const fileType = known("state") === "absent" ? "nothing" : "file";
-  return { fileType, followsLinks: known("follow") === true, amends: "content", ...(edits && { edits }) };
-};
-
-/**
- * Returns a function that tests whether this step would modify a file with the given content. It is used to detect
- * conflicts with other steps. Returns undefined if a setting is unknown or invalid.
- */
-function createChangeTest(known: SettingReader<LineEditSettingName>): Occupant["edits"] {
-  const [line, regexp, state, backrefs] = editSettings.map(known);
-  const isKnown = line !== undefined && regexp !== undefined && state !== undefined && backrefs !== undefined;
-  if (!isKnown || (typeof regexp === "string" && checkRegexp(regexp, hideValues) !== undefined))
-    return undefined;
-  // The cast is safe because the values were read from this step's own settings, although `known` returns them without
-  // types.
-  const settings = { line, regexp, state, backrefs } as LineEditSettings;
-  return (content) => wouldChange(Buffer.from(content), settings);
-}
 
 const checkSingleLine = (line: string): string | undefined =>
   /[\r\n]/.test(line)
@@ -58,7 +24,7 @@ const checkSingleLine = (line: string): string | undefined =>
 export type LineSettings = typeof lineSettings;
 
 export const lineSettings = {
-  path: absolutePath(describeOccupiedFile),
+  path: absolutePath(occupiesFilePart),
   line: string({
     optional: true,
     observed: true,

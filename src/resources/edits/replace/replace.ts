@@ -16,6 +16,7 @@ import {
   type CheckRequest,
   type Config,
   checkWrite,
+  claimFilePart,
   compileRegexp,
   type Diagnostic,
   decodeUtf8,
@@ -64,6 +65,14 @@ export const replaceKind = defineStep({
     id: { from: ["path", "regexp"], format: ({ settings }) => `${settings.path}:${settings.regexp}` },
     lock: ({ settings }) => settings.path,
     editedFile: ({ settings }) => settings.path,
+    claims({ settings }) {
+      const edit = getKnownReplacement(settings);
+      return claimFilePart(
+        settings,
+        `matches:${String(settings.regexp)}`,
+        edit && ((facts) => replaceInFile({ ...settings, ...edit }, facts)),
+      );
+    },
   },
   read: {
     query: defineTextFileQuery(({ path, follow }: Planned<ReplaceSettings>) => [path, follow === true]),

@@ -6,24 +6,18 @@ import {
   absolutePath,
   checkRegexp,
   editWriteSettings,
-  hideValues,
   number,
   type Occupies,
   string,
 } from "../../framework/index.ts";
-import { getKnownReplacement, replaceAll } from "./edit.ts";
 
 export const editSettings = ["regexp", "replacement", "after", "before"] as const;
 
-const describeOccupiedFile: Occupies<(typeof editSettings)[number] | "follow"> = (known) => {
-  const file = { fileType: "file", followsLinks: known("follow") === true, amends: "content" } as const;
-  const [regexp, replacement, after, before] = editSettings.map(known);
-  const edit = getKnownReplacement({ regexp, replacement, after, before });
-  const isInvalid = (source: string | null) =>
-    source !== null && checkRegexp(source, hideValues) !== undefined;
-  if (edit === undefined || [edit.regexp, edit.after, edit.before].some(isInvalid)) return file;
-  return { ...file, edits: (content) => replaceAll(Buffer.from(content).toString(), edit).changes > 0 };
-};
+const describeOccupiedFile: Occupies<"follow"> = (known) => ({
+  fileType: "file",
+  followsLinks: known("follow") === true,
+  amends: "content",
+});
 
 export type ReplaceSettings = typeof replaceSettings;
 

@@ -26,7 +26,6 @@ import {
   filePartHooks,
   type MaybeUnknown,
   number,
-  type Occupies,
   occupiesFilePart,
   onRemove,
   type Plain,
@@ -59,8 +58,8 @@ const displayKey = (key: readonly MaybeUnknown<string>[] | string | null | undef
 const parseKey = (text: string): readonly string[] =>
   (text.match(/(?:\\.|[^.])+/g) ?? []).map((name) => name.replace(/\\(.)/g, "$1"));
 
-const valueSettings = <N extends string>(occupies: Occupies<N>) => ({
-  path: absolutePath(occupies),
+const valueSettings = {
+  path: absolutePath(occupiesFilePart),
   key: stringList({
     required: true,
     identity: true,
@@ -85,7 +84,7 @@ const valueSettings = <N extends string>(occupies: Occupies<N>) => ({
   ...editWriteSettings,
   secret_intact: secretIntact("secret_value"),
   on_remove: onRemove,
-});
+};
 
 const describeKind = (format: string, notes: string): string =>
   `Manages a single value in a ${format} file. The rest of the file, including comments, is preserved byte for byte. ${notes} The import ID is \`PATH:NAME.NAME\`. Write a dot inside a name as \`\\.\`.`;
@@ -100,7 +99,7 @@ function defineValueKind(format: string, parse: DocumentParser, notes: string, e
     name: `${format.toLowerCase()}_value`,
     description: describeKind(format, notes),
     example,
-    settings: valueSettings(occupiesFilePart(part)),
+    settings: valueSettings,
     validate: ({ config }) => checkPresence(config, ["value"]),
     ...file,
     occupies: {
@@ -155,7 +154,7 @@ export const yamlValueKind = defineStep({
   }
 }`,
   settings: {
-    ...valueSettings(occupiesFilePart(yamlPart)),
+    ...valueSettings,
     document: number({
       optional: true,
       description:

@@ -12,6 +12,7 @@ import {
   absolutePath,
   bool,
   type Config,
+  claimPath,
   defineStep,
   definiteValue,
   enterParentDirectory,
@@ -81,7 +82,12 @@ export const absentKind = defineStep({
 }`,
   settings: absentSettings,
   validate: checkPath,
-  occupies: { id: pathId, lock: pathLock, reach: "paths" },
+  occupies: {
+    id: pathId,
+    lock: pathLock,
+    reach: "paths",
+    claims: ({ settings }) => claimPath(settings.path, { role: "forbids" }),
+  },
   read: {
     query: entryQuery,
     exists: () => "empty",

@@ -59,6 +59,7 @@ import {
   useSharedQuery,
   type ValidateRequest,
 } from "../../framework/index.ts";
+import { claimDirectory } from "./claims.ts";
 import { createDirectory, setDirectoryMetadata } from "./create.ts";
 import {
   buildContentsProbe,
@@ -105,6 +106,7 @@ export const directoryKind = defineStep({
     displaces: ({ settings, facts }) =>
       settings.purge === true && facts.kind !== "dangling" ? (facts.extra ?? []) : [],
     reach: "paths",
+    claims: claimDirectory,
   },
   read: {
     query: directoryQuery,

@@ -47,6 +47,7 @@ import {
   warnOfIgnoredName,
   wholeFileRead,
 } from "../../framework/index.ts";
+import { claimFile } from "./claims.ts";
 import { compareContents, getDesiredContent, listFileRequirements, planHash } from "./content.ts";
 import { contentFollowUp, readValues } from "./facts.ts";
 import { contentSettings, type FileSettings, fileSettings, isBase64 } from "./schema.ts";
@@ -65,7 +66,7 @@ export const fileKind = defineStep({
 }`,
   settings: fileSettings,
   validate: (request) => checkContentIsSet(request) ?? checkSecretEncoding(request),
-  occupies: { id: pathId, lock: pathLock, reach: "paths" },
+  occupies: { id: pathId, lock: pathLock, reach: "paths", claims: claimFile },
   read: {
     ...wholeFileRead(refuseWrite),
     followUp: contentFollowUp,

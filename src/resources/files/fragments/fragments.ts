@@ -13,7 +13,9 @@
 
 import {
   checkWrite,
+  claimMetadata,
   claimSettings,
+  claimWholeFile,
   computeSha256,
   defineStep,
   definiteValue,
@@ -25,6 +27,7 @@ import {
   getPathKey,
   hiddenContentReason,
   type ModifyRequest,
+  needAccounts,
   type Operation,
   observeMetadata,
   type PartialValues,
@@ -73,14 +76,21 @@ export const fragmentsKind = defineStep({
     id: pathId,
     lock: pathLock,
     reach: "paths",
-    claims: ({ settings, realNames }) =>
-      claimSettings(getPathKey("assembled file", settings.path, realNames), {
+    claims: ({ settings, realNames }) => [
+      ...claimSettings(getPathKey("assembled file", settings.path, realNames), {
         parts: settings.parts,
         directory: settings.directory,
         pattern: settings.pattern,
         header: settings.header,
         separator: settings.separator,
       }),
+      ...claimWholeFile(settings.path, "fragments", {
+        role: "delivers",
+        followsLinks: settings.follow === true,
+      }),
+      ...claimMetadata(settings.path, settings, "file"),
+      ...needAccounts(requireOwnerAndGroup(settings)),
+    ],
   },
   read: {
     query: fragmentsQuery,

@@ -12,6 +12,8 @@ import {
   type ApplyRequest,
   type CheckRequest,
   checkUnitsLeftRunning,
+  claimLink,
+  claimPath,
   claimUnitState,
   type DeleteRequest,
   defineStep,
@@ -56,11 +58,16 @@ export const linkKind = defineStep({
     id: pathId,
     lock: pathLock,
     reach: "paths",
-    claims({ settings: { path, target } }) {
+    claims({ settings: { path, target, kind } }) {
+      if (hasUnknown(kind)) return claimPath(path, {});
+      if (kind === "hard") return claimPath(path, { type: "file" });
       const unit = /^\/etc\/systemd\/system\/([^/]+)$/.exec(path)?.[1];
-      return unit !== undefined && target === "/dev/null"
-        ? claimUnitState(unit, { masked: true }, "target")
-        : [];
+      return [
+        ...claimLink(path, target, "path", "target"),
+        ...(unit !== undefined && target === "/dev/null"
+          ? claimUnitState(unit, { masked: true }, "target")
+          : []),
+      ];
     },
   },
   read: {

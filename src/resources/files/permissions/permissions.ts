@@ -9,12 +9,15 @@
 
 import {
   buildPathsScript,
+  claimMetadata,
+  claimPath,
   type DanglingLink,
   type Diagnostic,
   defineStep,
   errorAt,
   exactPrincipals,
   type FactQuery,
+  needAccounts,
   observeMetadata,
   type PartialValues,
   type PathFacts,
@@ -69,7 +72,20 @@ export const permissionsKind = defineStep({
             'Set at least one of "mode", "owner" and "group".',
           ),
         ],
-  occupies: { id: pathId, lock: pathLock, reach: "paths" },
+  occupies: {
+    id: pathId,
+    lock: pathLock,
+    reach: "paths",
+    claims: ({ settings }) => [
+      ...claimMetadata(settings.path, settings).map((claim) => ({ ...claim, followsLinks: true })),
+      ...(settings.ignore_missing
+        ? []
+        : [
+            ...claimPath(settings.path, { role: "needs", followsLinks: true }),
+            ...needAccounts(requireOwnerAndGroup(settings)),
+          ]),
+    ],
+  },
   read: {
     query: permissionsQuery,
     followUp: capabilitiesFollowUp,

@@ -1,7 +1,5 @@
 /** @module Parses the values in the `files` attribute of a tree, each of which describes one entry. */
 
-import { type DeliveredEntry, isPlainObject, type Plain } from "../../framework/index.ts";
-
 /** The desired permissions of an entry, in octal and as a number. Both are undefined if the mode is not managed. */
 interface EntryMode {
   readonly mode: string | undefined;
@@ -25,26 +23,4 @@ export function parseEntry(text: string): TreeEntry {
   if (type === "file") return { type, mode, bits, sha256 };
   if (type === "directory") return { type, mode, bits };
   return type === "link" ? { type, target: text.slice("link ".length) } : { type: "other" };
-}
-
-/** Returns the entries of a tree for conflict detection. The result is empty if `files` or `source` is unknown. */
-export function listDeliveredEntries(
-  files: Plain | undefined,
-  source: Plain | undefined,
-): ReadonlyMap<string, DeliveredEntry> {
-  const entries = new Map<string, DeliveredEntry>();
-  if (files === undefined || !isPlainObject(files) || typeof source !== "string") return entries;
-  for (const [name, text] of Object.entries(files)) {
-    const entry = parseEntry(String(text));
-    if (entry.type === "link") entries.set(name, { fileType: "link", leadsTo: entry.target });
-    if (entry.type === "directory") entries.set(name, { fileType: "directory", mode: entry.mode });
-    if (entry.type === "file")
-      entries.set(name, {
-        fileType: "file",
-        mode: entry.mode,
-        sha256: entry.sha256,
-        localPath: `${source}/${name}`,
-      });
-  }
-  return entries;
 }

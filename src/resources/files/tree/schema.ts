@@ -15,7 +15,6 @@ import {
   stringMap,
 } from "../../framework/index.ts";
 import { directorySettings } from "../directory/schema.ts";
-import { listDeliveredEntries } from "./entry.ts";
 
 const { follow, managed, extra } = directorySettings;
 
@@ -28,12 +27,12 @@ const manifestSettingOptions = { optional: true, hostEffect: false } as const;
 export type TreeSettings = typeof treeSettings;
 
 export const treeSettings = {
-  path: absolutePath<"follow" | "files" | "source">((known) => ({
+  path: absolutePath<"follow">((known) => ({
     fileType: "directory",
     followsLinks: known("follow") === true,
     fills: true,
+    configuresModes: true,
     delivers: ["source"],
-    entries: () => listDeliveredEntries(known("files"), known("source")),
   })),
   source: string({
     required: true,

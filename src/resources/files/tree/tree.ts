@@ -39,6 +39,7 @@ import {
   getPlannedNames,
   warnAboutPurge,
 } from "../directory/entries-to-fix-or-purge.ts";
+import { claimTree } from "./claims.ts";
 import { describeChangedPaths, describeEntries, listExtraEntries, readValues } from "./compare.ts";
 import { purgeFollowUp, type TreeFacts, treeQuery } from "./facts.ts";
 import { getStoredEntries, parseManifest, planFiles, settingsOutsideManifest } from "./manifest.ts";
@@ -64,6 +65,7 @@ export const treeKind = defineStep({
     displaces: ({ settings, facts }) => listExtraEntries(facts, settings).map(String).sort(),
     createsContainer: ({ isAbsent }) => isAbsent,
     reach: "paths",
+    claims: claimTree,
   },
   read: {
     query: treeQuery,

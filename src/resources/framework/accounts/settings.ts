@@ -1,5 +1,6 @@
 /** @module Validation and helper functions for the resource types that manage users, groups and access to a host. */
 
+import type { Claim } from "../../../model/claim.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import type { Occupant, Occupies, Show } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
@@ -68,3 +69,11 @@ export const requireAccounts = <K extends string>(
 
 /** Returns the home directory that a user has on most hosts. Use it when the user's passwd entry has not been read. */
 export const conventionalHome = (user: string): string => (user === "root" ? "/root" : `/home/${user}`);
+
+/** Returns a claim for each user and group without which a step fails. */
+export const needAccounts = (accounts: readonly AccountRequirement[]): readonly Claim[] =>
+  accounts.map(({ type, name, attribute }) => ({
+    key: [`${type}:${name}`],
+    role: "needs",
+    setting: attribute,
+  }));

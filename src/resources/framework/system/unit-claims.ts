@@ -1,7 +1,8 @@
 /** @module Declares the claims of the kinds that start, enable or mask a unit. */
 
+import type { Claim } from "../../../model/claim.ts";
+import { propertyKey } from "../../../model/key.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
-import type { Claim } from "../claim.ts";
 
 type Flag = MaybeUnknown<boolean> | null;
 
@@ -22,7 +23,8 @@ export const getUnitKey = (name: string): string => `unit:${name.replace(/\.serv
  */
 export function claimUnitState(name: string, state: RequiredUnitState, source?: string): readonly Claim[] {
   const claim = (part: keyof RequiredUnitState, value: boolean, setting: string): Claim => ({
-    key: [getUnitKey(name), `state:${part}`],
+    key: propertyKey([getUnitKey(name)], part),
+    role: part === setting ? "sets" : "needs",
     value: String(value),
     setting: source ?? setting,
   });

@@ -1,7 +1,11 @@
 /** @module Applies the operations of a step to a copy of a file's content, without a host. */
 
+import type { Claim } from "../../../model/claim.ts";
+import type { Plain, PlainObject } from "../../../values/plain-data.ts";
+import { claimEdit, claimPath } from "../paths/path-claims.ts";
+import type { TextFile } from "./text-file.ts";
+
 import type { FileDiff } from "../../../revision/file-diff.ts";
-import type { PlainObject } from "../../../values/plain-data.ts";
 import { toPlanRequest, toReadRequest } from "../hook-requests.ts";
 import type { StepKind } from "../kind.ts";
 import { hasUnknown } from "../known-setting-values.ts";
@@ -56,4 +60,30 @@ export function getContentAfter(operations: readonly Operation[], content: Buffe
   if (operations.some((operation) => operation.do === "refuse")) return undefined;
   const written = operations.findLast((operation) => operation.do === "put")?.content;
   return Buffer.isBuffer(written) ? written : content;
+}
+
+/**
+ * Returns the claims of a step that manages one part of the file in its `path` setting.
+ *
+ * @param part a key segment that names the part
+ * @param write returns the step's operations for a file. It is undefined while a setting is unknown.
+ */
+export function claimFilePart(
+  {
+    path,
+    state,
+    create,
+    follow,
+  }: { readonly path: string } & { readonly [K in "state" | "create" | "follow"]?: Plain | undefined },
+  part: string,
+  write: ((facts: TextFile) => readonly Operation[]) | undefined,
+): readonly Claim[] {
+  const [isAbsent, followsLinks] = [state === "absent", follow === true];
+  const edit = (content: Buffer) => write && getContentAfter(write({ content }), content);
+  return [
+    ...(isAbsent
+      ? []
+      : claimPath(path, { role: create ? "creates-if-missing" : "needs", type: "file", followsLinks })),
+    claimEdit(path, part, { edit, isAbsent, followsLinks, setting: "path" }),
+  ];
 }

@@ -6,9 +6,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../../diagnostics/failure-cause.ts";
+import type { Claim } from "../../../model/claim.ts";
 import { at } from "../../../values/path.ts";
 import type { MaybeUnknown, Plain } from "../../../values/plain-data.ts";
-import type { Occupant, Occupies, SettingReader } from "../../../values/schema/schema.ts";
+import type { Occupies } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { ClaimKey, ImplicitParent } from "../claim.ts";
 import { hasUnknown } from "../known-setting-values.ts";
@@ -20,6 +21,7 @@ import { errorAt, markPersistent } from "../setting-diagnostics.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue } from "../typed-settings.ts";
 import { editBatch } from "./edit-batch.ts";
+import { claimFilePart } from "./file-edit.ts";
 import {
   findUnmatchedAnchor,
   type InsertPositionSettings,
@@ -121,6 +123,8 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
         writeOptions(part, settings).path,
       editedFile: ({ settings }: { readonly settings: CommonFilePartSettings }) =>
         writeOptions(part, settings).path,
+      claims: ({ settings }: { readonly settings: PlannedFilePartSettings<L, V> }) =>
+        claimPart(part, settings),
       createsContainer: createsFile,
       parents: ({
         settings,
@@ -186,6 +190,18 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
 }
 
 const empty = Buffer.alloc(0);
+
+function claimPart<L, V>(part: FilePart<L, V>, settings: PlannedFilePartSettings<L, V>): readonly Claim[] {
+  const { state, create, insert_after, insert_before }: CommonFilePartSettings = settings;
+  const { path, follow } = writeOptions(part, settings);
+  return claimFilePart(
+    { path, follow, state, create: create ?? part.file !== undefined },
+    `entry:${JSON.stringify(part.locatedBy.map((name) => settings[name]))}`,
+    isKnown(part, settings) && ![state, insert_after, insert_before].some(hasUnknown)
+      ? (facts) => writePart(part, settings, facts)
+      : undefined,
+  );
+}
 
 /**
  * Returns `create_owner` and `create_group` as accounts that the plan should check for. They are optional because they
@@ -394,39 +410,12 @@ function deletePart<L, V>(
   return writeRemainder(facts, createdFile && part.isEmpty?.(rest) ? empty : rest, target, createdFile);
 }
 
-type FilePartSettingName<L, V> = (keyof L & string) | (keyof V & string) | "state";
-
-/**
- * Returns the `occupies` function for the fixed path in {@link FilePart.file}. It lets a plan detect a conflict with a
- * step that writes the whole file with different content.
- */
-export const occupiesSystemFilePart =
-  <L, V>(part: FilePart<L, V>) =>
-  (known: SettingReader<FilePartSettingName<L, V>>): Occupant<never> => {
-    const file = { fileType: known("state") === "absent" ? "nothing" : "file", followsLinks: true } as const;
-    const names = [...part.locatedBy, ...part.holds, "state" as const];
-    const settings = names.map((name) => [name, known(name)] as const);
-    if (settings.some(([, value]) => value === undefined)) return file;
-    // These are the step's own settings, but conflict detection supplies them untyped and without defaults.
-    const desired = Object.fromEntries(settings) as KnownFilePartSettings<L, V>;
-    const edits = (content: Uint8Array) =>
-      tryEdit(() => isUpToDate(part, Buffer.from(content), desired)) !== true;
-    return { ...file, edits };
-  };
-
-/**
- * Declares that a step edits part of the file in its `path` setting, so that the plan can detect conflicts with other
- * steps. For a fixed path, use {@link occupiesSystemFilePart}.
- */
-export const occupiesFilePart =
-  <L, V>(part: FilePart<L, V>): Occupies<FilePartSettingName<L, V> | "follow" | "secret_intact"> =>
-  (known) => ({
-    ...occupiesSystemFilePart(part)(known),
-    // The secret is not available here, and the content of another step is not expected to contain it.
-    ...(known("secret_intact") === true && { edits: () => true }),
-    followsLinks: known("follow") === true,
-    amends: "content",
-  });
+/** Declares that a step edits part of the file in its `path` setting. */
+export const occupiesFilePart: Occupies<"state" | "follow"> = (known) => ({
+  fileType: known("state") === "absent" ? "nothing" : "file",
+  followsLinks: known("follow") === true,
+  amends: "content",
+});
 
 /**
  * Returns an error if `state` is `present` and none of the named settings is set. A secret form counts as its regular

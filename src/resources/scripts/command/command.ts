@@ -13,6 +13,7 @@ import {
   type ApplyRequest,
   type ApplyResult,
   asOptional,
+  claimPath,
   compileRegexp,
   defineStep,
   definiteValue,
@@ -56,6 +57,8 @@ export const commandKind = defineStep({
       from: ["creates"],
       format: ({ settings: { creates } }) => (creates === null ? "command" : `command for ${creates}`),
     },
+    claims: ({ settings }) =>
+      claimPath(settings.creates, { role: "creates-if-missing", followsLinks: true, setting: "creates" }),
   },
   read: {
     query: conditionQuery,

@@ -17,6 +17,7 @@ import {
   knownEntries,
   knownSettings,
   nameImport,
+  needAccounts,
   type Operation,
   type PartialValues,
   type Planned,
@@ -65,7 +66,10 @@ export const customKind = defineStep({
 }`,
   settings: customSettings,
   validate: validateScripts,
-  occupies: { id: { from: ["name"], format: ({ settings }) => settings.name } },
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    claims: ({ settings }) => needAccounts(requireAccounts(settings, "user", "user")),
+  },
   read: {
     query: defineScriptQuery<ReadScriptFacts, CustomResourceQueryKey, Planned<CustomResourceSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),

@@ -18,6 +18,7 @@ import {
   type Json,
   jsonText,
   knownSettings,
+  needAccounts,
   numberValue,
   type Plain,
   type Planned,
@@ -80,7 +81,10 @@ step "motd" {
   }
 }`,
   settings: customFactsSettings,
-  occupies: { id: { from: [], format: () => "custom_facts" } },
+  occupies: {
+    id: { from: [], format: () => "custom_facts" },
+    claims: ({ settings }) => needAccounts(requireAccounts(settings, "user", "user")),
+  },
   read: {
     query: defineScriptQuery<Plain, CustomFactsQueryKey, Planned<CustomFactsSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),

@@ -11,6 +11,8 @@
 
 import {
   type ApplyRequest,
+  claimSharedFile,
+  claimWholeFile,
   createsFile,
   type DeleteRequest,
   type Desired,
@@ -20,6 +22,7 @@ import {
   findDifferingSettings,
   knownEntries,
   missingProgramError,
+  needAccounts,
   type Operation,
   type Planned,
   type Problems,
@@ -80,6 +83,17 @@ export const cronKind = defineStep({
     lock: getTableName,
     container: getTableName,
     createsContainer: ({ facts }) => facts?.lacksCrontab === true || createsFile({ facts: facts?.table }),
+    claims({ settings, isSet }) {
+      const path = settings.crontab === null ? `/etc/cron.d/${settings.name}` : null;
+      return [
+        ...(settings.marker === null
+          ? claimWholeFile(path, "cron", { setting: "name" })
+          : claimSharedFile(path, "name")),
+        ...(["user", "crontab"] as const)
+          .filter(isSet)
+          .flatMap((setting) => needAccounts(requireAccounts(settings, setting, "user"))),
+      ];
+    },
   },
   read: {
     query: cronFacts,

@@ -9,6 +9,7 @@
 
 import {
   at,
+  claimLink,
   claimUnitState,
   defineStep,
   describeLostPrograms,
@@ -56,17 +57,16 @@ export const serviceKind = defineStep({
     removes: ({ settings: { name, running } }) => (running === false ? [runningServiceKey(name)] : []),
     claims({ settings, realNames }) {
       const name = realNames?.[settings.name] ?? settings.name;
-      return [
-        { key: [getUnitKey(name)], identifies: true, setting: "name" },
-        ...claimUnitState(name, settings),
-      ];
-    },
-    pathClaims({ settings: { name, masked } }) {
-      if (masked !== true) return [];
-      const hasType = /\.(?:service|socket|timer|mount|automount|swap|target|path|slice)$/.test(name);
+      const hasType = /\.(?:service|socket|timer|mount|automount|swap|target|path|slice)$/.test(
+        settings.name,
+      );
       // A mask takes the place of the unit file (systemctl(1)).
-      const path = `${unitDirectory}/${name}${hasType ? "" : ".service"}`;
-      return [{ path, fileType: "link", leadsTo: "/dev/null", setting: "masked" }];
+      const mask = `${unitDirectory}/${settings.name}${hasType ? "" : ".service"}`;
+      return [
+        { key: [getUnitKey(name)], role: "needs", identifies: true, setting: "name" },
+        ...claimUnitState(name, settings),
+        ...(settings.masked === true ? claimLink(mask, "/dev/null", "masked") : []),
+      ];
     },
   },
   read: {

@@ -10,11 +10,13 @@
 import {
   type ApplyRequest,
   claimUnitState,
+  claimWholeFile,
   type Diagnostic,
   defineStep,
   errorAt,
   getFileText,
   getRootName,
+  getUnitKey,
   ignored,
   type Operation,
   type PlanContext,
@@ -87,7 +89,13 @@ handler "restart" {
       { pattern: `${unitDirectory}/{name}.d/{drop_in}.conf`, occupies: wholeFile },
     ],
     lock: ({ settings }) => `${unitDirectory}/${fileName(settings)}`,
-    claims: ({ settings }) => claimUnitState(settings.name, settings),
+    claims: ({ settings }) => [
+      ...claimUnitState(settings.name, settings),
+      ...(settings.drop_in === null
+        ? [{ key: [getUnitKey(settings.name)], role: "sets", setting: "name" } as const]
+        : []),
+      ...claimWholeFile(`${unitDirectory}/${fileName(settings)}`, "systemd_unit", { setting: "name" }),
+    ],
   },
   read: {
     query: unitFacts((settings: Planned<UnitSettings>) => [settings.name, fileName(settings)]),

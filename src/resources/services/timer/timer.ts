@@ -12,13 +12,17 @@
 
 import {
   type ApplyRequest,
+  type Claim,
   claimUnitState,
+  claimWholeFile,
   type Desired,
   defineStep,
   driftedValues,
   errorAt,
   getFileText,
+  getUnitKey,
   nameImport,
+  needAccounts,
   type Operation,
   type Planned,
   planRenderedText,
@@ -78,12 +82,18 @@ export const timerKind = defineStep({
       pattern: `${unitDirectory}/{name}.${type}`,
       occupies: wholeFile,
     })),
-    claims: ({ settings }) =>
-      claimUnitState(
+    claims: ({ settings }) => [
+      ...claimUnitState(
         unitNames(settings)[0],
         { running: settings.enabled, enabled: settings.enabled },
         "enabled",
       ),
+      ...unitNames(settings).flatMap((unit): readonly Claim[] => [
+        { key: [getUnitKey(unit)], role: "sets", setting: "name" },
+        ...claimWholeFile(`${unitDirectory}/${unit}`, "timer", { setting: "name" }),
+      ]),
+      ...needAccounts(requireAccounts(settings, "user", "user")),
+    ],
   },
   read: {
     query: unitFacts((settings: Planned<TimerSettings>) => [unitNames(settings)[0], ...unitNames(settings)]),

@@ -17,6 +17,9 @@ import {
   type ApplyRequest,
   at,
   type CheckRequest,
+  type Claim,
+  claimLink,
+  claimPath,
   type DeleteRequest,
   type Desired,
   type Diagnostic,
@@ -34,7 +37,6 @@ import {
   nameImport,
   type Operation,
   type PartialValues,
-  type PathClaim,
   type Planned,
   type PreconditionRequest,
   type Problems,
@@ -67,7 +69,10 @@ export const alternativesKind = defineStep({
     reach: "configuration",
     container: ({ settings }) => `${settings.name} ${settings.path}`,
     createsContainer: ({ facts }) => facts?.isRegistered === false,
-    pathClaims: ({ settings }) => [...claimLinks(settings), ...claimProgram(settings)],
+    claims: ({ settings }) => [
+      ...claimLinks(settings),
+      ...claimPath(settings.path, { role: "needs", followsLinks: true }),
+    ],
   },
   read: {
     query: alternativesFacts,
@@ -102,18 +107,14 @@ export const alternativesKind = defineStep({
 });
 
 /** Returns the links that update-alternatives(1) maintains for a group. */
-function claimLinks({ name, path, link, followers }: Planned<AlternativesSettings>): readonly PathClaim[] {
+function claimLinks({ name, path, link, followers }: Planned<AlternativesSettings>): readonly Claim[] {
   const selection = `/etc/alternatives/${name}`;
-  const links = [
-    { path: selection, ...(typeof path === "string" && { leadsTo: path }), setting: "path" },
-    ...(typeof link === "string" ? [{ path: link, leadsTo: selection, setting: "link" }] : []),
-    ...listFollowerLinks({ followers }).map((follower) => ({ path: follower, setting: "followers" })),
+  return [
+    ...claimLink(selection, path, "path"),
+    ...claimLink(link, selection, "link"),
+    ...listFollowerLinks({ followers }).flatMap((follower) => claimLink(follower, null, "followers")),
   ];
-  return links.map((one) => ({ ...one, fileType: "link" }));
 }
-
-const claimProgram = ({ path }: Planned<AlternativesSettings>): readonly PathClaim[] =>
-  typeof path === "string" ? [{ path, mustExist: true, setting: "path" }] : [];
 
 /** Describes a registration that stays on the host. Its previous priority is not recorded, and so is not restored. */
 function describeKeptCandidate(path: string, { group }: AlternativesFacts): readonly string[] {

@@ -14,7 +14,9 @@
 import { createHash } from "node:crypto";
 import {
   type ApplyRequest,
+  claimPath,
   claimSettings,
+  claimUnlistedFiles,
   type DeleteRequest,
   type Desired,
   defineStep,
@@ -29,6 +31,7 @@ import {
   listRevertedDrift,
   listSharedPaths,
   type ModifyRequest,
+  needAccounts,
   type Operation,
   type Problems,
   pathLock,
@@ -76,8 +79,8 @@ export const archiveKind = defineStep({
     },
     lock: pathLock,
     reach: "paths",
-    claims: ({ settings, realNames }) =>
-      claimSettings(
+    claims: ({ settings, realNames }) => [
+      ...claimSettings(
         [...getPathKey("directory", settings.path, realNames), `archive:${String(settings.name ?? "")}`],
         {
           url: settings.url,
@@ -91,6 +94,13 @@ export const archiveKind = defineStep({
           group: settings.group ?? undefined,
         },
       ),
+      ...claimPath(settings.path, { role: "creates-if-missing", type: "directory", followsLinks: true }),
+      {
+        ...claimUnlistedFiles(settings.path, `archive ${String(settings.name ?? "")}`, "differing"),
+        remedy: 'Add the file to the "exclude" list of the archive, or use another path.',
+      },
+      ...needAccounts(requireOwnerAndGroup(settings)),
+    ],
   },
   read: {
     query: archiveFacts,

@@ -52,7 +52,6 @@ export const archiveSettings = {
       followsLinks: true,
       fills: true,
       delivers: sourceSettings,
-      restores: "differing",
     })),
     description:
       "The absolute path of the directory to extract into. It is created if it does not exist. Existing directories keep their owner and mode.",

@@ -14,6 +14,7 @@ import {
   absolutePath,
   bool,
   buildSectionsScript,
+  type Claim,
   claimSettings,
   type DeleteRequest,
   defineStep,
@@ -30,6 +31,7 @@ import {
   parseSections,
   pathId,
   pathImport,
+  pathKey,
   persistentErrorAt,
   programCheckFunctions,
   raw,
@@ -140,15 +142,16 @@ export const divertKind = defineStep({
     ],
     lock: () => "packages",
     reach: "configuration",
-    pathClaims: ({ settings: { path, rename } }) =>
-      (rename ?? true) === true ? [{ path, movesAway: true, setting: "path" }] : [],
-    claims({ settings: { path, to, rename } }) {
+    claims({ settings: { path, to, rename }, isNew }) {
       if (to instanceof Unknown) return [];
       const [from, target] = [normalizeSlashes(path), targetPath({ path, to })];
+      // The file is moved only once, so a later step may supply a new one.
+      const moved: Claim = { key: pathKey(path), role: "forbids", isInitialOnly: true, setting: "path" };
       return [
-        { key: [`diversion:${from}`], value: target, setting: "to" },
-        { key: [`diversion target:${target}`], value: from, setting: "to" },
+        { key: [`diversion:${from}`], role: "sets", value: target, setting: "to" },
+        { key: [`diversion target:${target}`], role: "sets", value: from, setting: "to" },
         ...claimSettings([`diversion:${from}`], { rename: rename ?? true }),
+        ...(isNew && (rename ?? true) === true ? [moved] : []),
       ];
     },
   },

@@ -14,7 +14,9 @@ import {
   type ApplyRequest,
   adjustMetadata,
   checkWholeFile,
+  claimMetadata,
   claimSettings,
+  claimWholeFile,
   type Desired,
   defineStep,
   definiteValue,
@@ -30,6 +32,7 @@ import {
   hasAnyChange,
   lines,
   type ModifyRequest,
+  needAccounts,
   type Operation,
   observeMetadata,
   pathId,
@@ -69,11 +72,15 @@ export const downloadKind = defineStep({
     id: pathId,
     lock: pathLock,
     reach: "paths",
-    claims: ({ settings, realNames }) =>
-      claimSettings(getPathKey("download", settings.path, realNames), {
+    claims: ({ settings, realNames }) => [
+      ...claimSettings(getPathKey("download", settings.path, realNames), {
         url: settings.url,
         checksum: settings.checksum ?? undefined,
       }),
+      ...claimWholeFile(settings.path, "download", { role: "delivers", followsLinks: false }),
+      ...claimMetadata(settings.path, settings, "file"),
+      ...needAccounts(requireOwnerAndGroup(settings)),
+    ],
   },
   read: {
     ...wholeFileRead(refuse),

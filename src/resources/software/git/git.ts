@@ -13,7 +13,9 @@
 import {
   type ApplyRequest,
   at,
+  claimPath,
   claimSettings,
+  claimUnlistedFiles,
   type Desired,
   type Diagnostic,
   type Displayed,
@@ -28,6 +30,8 @@ import {
   listRevertedDrift,
   type ModifyRequest,
   missingProgramError,
+  needAccounts,
+  needEmptyDirectory,
   type Operation,
   type PartialValues,
   type PlanDetail,
@@ -75,12 +79,20 @@ export const gitKind = defineStep({
     id: realPathId,
     lock: pathLock,
     reach: "paths",
-    claims: ({ settings, realNames }) =>
-      claimSettings(getPathKey("checkout", settings.path, realNames), {
+    claims: ({ settings, realNames, isNew }) => [
+      ...claimSettings(getPathKey("checkout", settings.path, realNames), {
         ref: settings.ref,
         submodules: settings.submodules,
         owner: settings.owner ?? undefined,
       }),
+      ...claimPath(settings.path, { type: "directory", followsLinks: true }),
+      {
+        ...claimUnlistedFiles(settings.path, "checkout", "modified"),
+        remedy: 'Set local_changes = "keep" for the checkout, or use another path.',
+      },
+      ...(isNew ? [needEmptyDirectory(settings.path)] : []),
+      ...needAccounts(requireOwnerAndGroup(settings)),
+    ],
   },
   read: {
     query: gitFacts,

@@ -73,6 +73,12 @@ export const packageKind = defineStep({
     involves: ({ settings, facts }) => listInvolvedPackages(settings, facts),
     provides: ({ settings }) => (isRemoval(settings) ? [] : getPackageNames(settings)),
     removes: ({ settings }) => (isRemoval(settings) ? getPackageNames(settings) : []),
+    claims: ({ settings, realNames }) =>
+      getPackageNames(settings).map((name) => ({
+        key: [`package:${realNames?.[name] ?? name}`],
+        role: isRemoval(settings) ? "forbids" : "sets",
+        setting: "state",
+      })),
   },
   read: {
     query: packageFacts,

@@ -11,7 +11,9 @@
 
 import {
   type ApplyRequest,
+  claimPath,
   claimSettings,
+  claimUnlistedFiles,
   type DeleteRequest,
   defineStep,
   describeEach,
@@ -21,6 +23,8 @@ import {
   knownEntries,
   listRevertedDrift,
   type ModifyRequest,
+  needAccounts,
+  needEmptyDirectory,
   type Operation,
   type PreconditionRequest,
   type Problems,
@@ -65,14 +69,19 @@ export const pythonEnvironmentKind = defineStep({
   occupies: {
     id: realPathId,
     lock: pathLock,
-    claims: ({ settings, realNames }) =>
-      claimSettings(getPathKey("virtual environment", settings.path, realNames), {
+    claims: ({ settings, realNames, isNew }) => [
+      ...claimSettings(getPathKey("virtual environment", settings.path, realNames), {
         packages: settings.packages,
         requirements_file: settings.requirements_file,
         python: settings.python,
         system_site_packages: settings.system_site_packages,
         owner: settings.owner ?? undefined,
       }),
+      ...claimPath(settings.path, { type: "directory", followsLinks: true }),
+      claimUnlistedFiles(settings.path, "virtual environment", "path"),
+      ...(isNew ? [needEmptyDirectory(settings.path)] : []),
+      ...needAccounts(requireOwnerAndGroup(settings)),
+    ],
   },
   read: {
     query: environmentFacts,

@@ -18,6 +18,7 @@ import {
   listRevertedDrift,
   type ModifyRequest,
   markBlocking,
+  needAccounts,
   type Operation,
   type Planned,
   type PreconditionRequest,
@@ -62,6 +63,7 @@ export const releaseDirectoryKind = defineStep({
   occupies: {
     id: { from: ["path", "version"], format: ({ settings }) => getReleasePath(settings) },
     lock: pathLock,
+    claims: ({ settings }) => needAccounts(requireAccounts(settings, "owner", "user")),
   },
   read: {
     query: releaseFacts,

@@ -12,17 +12,21 @@
 
 import {
   type ApplyRequest,
+  type Claim,
   claimSettings,
+  claimWholeFile,
   computeSha256,
   defineStep,
   definiteValue,
   errorAt,
   hasAnyChange,
+  hasUnknown,
   knownStrings,
   type ModifyRequest,
   nameImport,
   type Operation,
   type PartialValues,
+  type Planned,
   type Problems,
   planRenderedText,
   reportReadFailure,
@@ -77,8 +81,8 @@ export const repositoryKind = defineStep({
     reach: "repositories",
     provides: ({ settings }) => [settings.name],
     createsContainer: ({ facts }) => facts?.keySha256 === null,
-    claims: ({ settings }) =>
-      claimSettings([`repository:${settings.name}`], {
+    claims: ({ settings }) => [
+      ...claimSettings([`repository:${settings.name}`], {
         url: settings.url,
         suites: settings.suites,
         components: settings.components,
@@ -89,6 +93,8 @@ export const repositoryKind = defineStep({
         key_url: settings.key_url,
         key_name: settings.key_name,
       }),
+      ...claimFiles(settings),
+    ],
   },
   read: {
     query: repositoryFacts,
@@ -225,4 +231,15 @@ function setUpRepository({
       work: "packages",
     },
   ];
+}
+
+/** Returns the claims on the files of every package manager. A repository without a key leaves that path to other steps. */
+function claimFiles({ name, key, key_url, key_name }: Planned<RepositorySettings>): readonly Claim[] {
+  const hasKey = (key ?? key_url) !== null && !hasUnknown(key_name);
+  const names = { name, key_name: definiteValue(key_name) ?? null };
+  const paths = [...formats.values()].flatMap((format) => [
+    format.path(names),
+    ...(hasKey ? [format.keyPath(names)] : []),
+  ]);
+  return [...new Set(paths)].flatMap((path) => claimWholeFile(path, "repository", { setting: "name" }));
 }

@@ -46,6 +46,7 @@ export const snapKind = defineStep({
     claims: ({ settings: { name, options } }) =>
       knownEntries(options).map(([option, value]) => ({
         key: [`snap:${name}`, `option:${option}`],
+        role: "sets",
         value,
         setting: "options",
       })),

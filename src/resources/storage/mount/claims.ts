@@ -8,7 +8,6 @@ import {
   isSameSet,
   knownStrings,
   normalizeSlashes,
-  type PathClaim,
   type Planned,
 } from "../../framework/index.ts";
 import { claimFstabEntry } from "./fstab.ts";
@@ -34,7 +33,7 @@ export function claimMountUnit({ path, mounted, options }: Planned<MountSettings
 }
 
 /** Returns the requirement that fstab has the entry of a mount. */
-export function claimMountEntry(settings: Planned<MountSettings>): readonly PathClaim[] {
+export function claimMountEntry(settings: Planned<MountSettings>): readonly Claim[] {
   const { source, type, options, pass } = settings;
   if (typeof source !== "string" || typeof type !== "string" || hasUnknown(options)) return [];
   const path = normalizeSlashes(settings.path);

@@ -1,12 +1,13 @@
 /** @module Edits `/etc/fstab` and parses the kernel's mount table. See fstab(5) and proc_pid_mountinfo(5). */
 
 import {
+  type Claim,
+  claimEdit,
   type FstabEntry,
   fstabPath,
   getFileText,
   memoizeParser,
   type Operation,
-  type PathClaim,
   parseFstab,
   parseFstabEntry,
   quickScript,
@@ -64,16 +65,20 @@ export const claimFstabEntry = (
   entry: FstabEntry,
   selects: (found: FstabEntry) => boolean,
   isCurrent: (found: FstabEntry) => boolean,
-): PathClaim => ({
-  path: fstabPath,
-  setting: "path",
-  edit(content) {
-    const found = parseFstab(String(content)).filter(selects);
-    return found.length > 0 && found.every(isCurrent)
-      ? content
-      : withEntry({ content }, lineIs(selects), formatEntry(entry));
-  },
-});
+): Claim =>
+  claimEdit(fstabPath, `entry:${entry.type === "swap" ? entry.source : entry.path}`, {
+    setting: "path",
+    edit(content) {
+      const found = parseFstab(String(content)).filter(selects);
+      return found.length > 0 && found.every(isCurrent)
+        ? content
+        : withEntry(
+            { content },
+            lineIs((one) => selects(one) && !isCurrent(one)),
+            formatEntry(entry),
+          );
+    },
+  });
 
 /**
  * Returns an operation that warns if a device that is about to be erased is still listed in fstab, whether by path,

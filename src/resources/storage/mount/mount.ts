@@ -9,6 +9,8 @@
  */
 
 import {
+  claimPath,
+  claimSharedFile,
   commonFileSystemTypes,
   type Diagnostic,
   driftedValues,
@@ -71,8 +73,12 @@ export const mountKind = defineStorageStep(
       paths: [{ pattern: fstabPath, occupies: sharedFile }],
       lock: () => fstabPath,
       createsContainer: ({ facts }) => facts !== undefined && facts.live === undefined,
-      claims: ({ settings }) => claimMountUnit(settings),
-      pathClaims: ({ settings }) => claimMountEntry(settings),
+      claims: ({ settings }) => [
+        ...claimMountUnit(settings),
+        ...claimPath(settings.path, { role: "creates-if-missing", followsLinks: true }),
+        ...claimSharedFile(fstabPath, "path"),
+        ...claimMountEntry(settings),
+      ],
     },
     read: {
       query: mountFacts,

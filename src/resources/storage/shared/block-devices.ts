@@ -136,6 +136,7 @@ export function formatSize(bytes: number): string {
 /** Returns the claim that a device holds one kind of content, such as `ext4` or `swap`. */
 export const claimDeviceContent = (device: string, content: string, setting: string): Claim => ({
   key: [`device:${normalizeSlashes(device)}`, "content:"],
+  role: "sets",
   value: content,
   setting,
 });

@@ -10,6 +10,9 @@
 
 import { isDeepStrictEqual } from "node:util";
 import {
+  type Claim,
+  claimPath,
+  claimSharedFile,
   type Diagnostic,
   driftedValues,
   errorAt,
@@ -17,11 +20,12 @@ import {
   fstabPath,
   normalizeSlashes,
   type PartialValues,
-  type PathClaim,
   type Planned,
   type Problems,
   pathId,
   pathImport,
+  pathKey,
+  propertyKey,
   type ReadRequest,
   reportReadFailure,
   sharedFile,
@@ -53,8 +57,13 @@ export const swapKind = defineStorageStep(
       paths: [{ pattern: fstabPath, occupies: sharedFile }],
       lock: () => fstabPath,
       createsContainer: ({ facts }) => facts?.device.state === "missing",
-      claims: ({ settings }) => [claimDeviceContent(settings.path, "swap", "path")],
-      pathClaims: ({ settings }) => claimSwapEntry(settings),
+      claims: ({ settings }) => [
+        claimDeviceContent(settings.path, "swap", "path"),
+        { key: propertyKey(pathKey(settings.path), "content"), role: "sets", value: "swap", setting: "path" },
+        ...claimPath(settings.path, { role: "creates-if-missing", followsLinks: true }),
+        ...claimSharedFile(fstabPath, "path"),
+        ...claimSwapEntry(settings),
+      ],
     },
     read: {
       query: swapFacts,
@@ -131,7 +140,7 @@ function findPreconditionError({
     : undefined;
 }
 
-function claimSwapEntry({ path, active, priority }: Planned<SwapSettings>): readonly PathClaim[] {
+function claimSwapEntry({ path, active, priority }: Planned<SwapSettings>): readonly Claim[] {
   if (typeof active !== "boolean" || typeof priority !== "number") return [];
   const source = normalizeSlashes(path);
   const options = [...(active ? [] : ["noauto"]), ...(priority < 0 ? [] : [`pri=${priority}`])];

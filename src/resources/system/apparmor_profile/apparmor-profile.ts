@@ -11,6 +11,8 @@
 
 import {
   type ApplyRequest,
+  claimPath,
+  claimWholeFile,
   type Desired,
   defineStep,
   didYouMean,
@@ -77,6 +79,15 @@ export const apparmorProfileKind = defineStep({
     lock: ({ settings }) => policyPath(settings),
     otherPaths: ({ settings }) =>
       Object.values(linkDirectories).map((name) => `${policyDirectory}/${name}/${settings.name}`),
+    claims: ({ settings }) =>
+      settings.content === null
+        ? claimPath(policyPath(settings), {
+            role: "needs",
+            type: "file",
+            followsLinks: true,
+            setting: "name",
+          })
+        : claimWholeFile(policyPath(settings), "apparmor_profile", { setting: "name" }),
   },
   read: {
     query: apparmorFacts,

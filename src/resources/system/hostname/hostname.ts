@@ -10,8 +10,10 @@
  */
 
 import {
+  claimWholeFile,
   defineStep,
   defineSystemQuery,
+  definiteValue,
   driftedValues,
   getFileText,
   ignored,
@@ -86,8 +88,10 @@ export const hostnameKind = defineStep({
     paths: [{ pattern: path, occupies: wholeFile }],
     lock: () => path,
     reach: "configuration",
-    claims: ({ settings: { name } }) =>
-      typeof name === "string" ? [{ key: ["host name:"], value: name, setting: "name" }] : [],
+    claims: ({ settings }) => [
+      { key: ["host name:"], role: "sets", value: definiteValue(settings.name), setting: "name" },
+      ...claimWholeFile(path, "hostname", { setting: "name" }),
+    ],
   },
   read: {
     query: hostnameFacts,

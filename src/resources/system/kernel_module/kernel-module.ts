@@ -12,6 +12,7 @@
 
 import {
   type ApplyRequest,
+  claimWholeFile,
   type Desired,
   type Diagnostic,
   defineStep,
@@ -67,6 +68,10 @@ export const kernelModuleKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => kernelName(settings.name) },
     paths: [loadFile, optionsFile].map((file) => ({ pattern: file("{name}"), occupies: wholeFile })),
     lock: ({ settings }) => optionsFile(settings.name),
+    claims: ({ settings }) =>
+      [loadFile, optionsFile].flatMap((file) =>
+        claimWholeFile(file(settings.name), "kernel_module", { setting: "name" }),
+      ),
   },
   read: {
     query: moduleFacts,

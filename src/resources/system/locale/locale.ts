@@ -13,6 +13,7 @@ import {
   type ApplyRequest,
   bool,
   type Claim,
+  claimEdit,
   claimSettings,
   type DeleteRequest,
   defineStep,
@@ -24,7 +25,6 @@ import {
   nameImport,
   type Operation,
   onRemove,
-  type PathClaim,
   type Planned,
   type Problems,
   readShellVariable,
@@ -86,8 +86,7 @@ export const localeKind = defineStep({
     lock: () => listPath,
     reach: "configuration",
     createsContainer: ({ facts }) => facts?.available === false,
-    claims: ({ settings }) => claimLocale(settings),
-    pathClaims: ({ settings }) => claimDefaultEntry(settings),
+    claims: ({ settings }) => [...claimLocale(settings), ...claimDefaultEntry(settings)],
   },
   read: {
     query: localeFacts,
@@ -108,25 +107,32 @@ export const localeKind = defineStep({
 function claimLocale({ name, default: isDefault }: Planned<LocaleSettings>): readonly Claim[] {
   const key = [`locale:${normalizeLocale(name)}`];
   return [
-    { key, identifies: true, setting: "name" },
+    { key, role: "sets", identifies: true, setting: "name" },
     ...claimSettings(key, { default: isDefault ?? undefined }),
     ...(isDefault === true
-      ? [{ key: ["default locale:"], value: normalizeLocale(name), setting: "default" }]
+      ? [
+          {
+            key: ["default locale:"],
+            role: "sets" as const,
+            value: normalizeLocale(name),
+            setting: "default",
+          },
+        ]
       : []),
   ];
 }
 
 /** Returns the entry of a default locale in each file that can hold it. */
-const claimDefaultEntry = ({ name, default: isDefault }: Planned<LocaleSettings>): readonly PathClaim[] =>
-  (isDefault === true ? settingsPaths : []).map((path) => ({
-    path,
-    fileType: "nothing",
-    setting: "default",
-    edit: (content) =>
-      normalizeLocale(readShellVariable({ content }, "LANG") ?? "") === normalizeLocale(name)
-        ? content
-        : withShellVariable({ content }, "LANG", name),
-  }));
+const claimDefaultEntry = ({ name, default: isDefault }: Planned<LocaleSettings>): readonly Claim[] =>
+  (isDefault === true ? settingsPaths : []).map((path) =>
+    claimEdit(path, "variable:LANG", {
+      setting: "default",
+      edit: (content) =>
+        normalizeLocale(readShellVariable({ content }, "LANG") ?? "") === normalizeLocale(name)
+          ? content
+          : withShellVariable({ content }, "LANG", name),
+    }),
+  );
 
 /**
  * Returns the locale name and character map to pass to localedef. Returns undefined if the locale is not in the host's

@@ -14,6 +14,8 @@ import {
   type ApplyResult,
   type BatchPredictRequest,
   type Claim,
+  claimEdit,
+  claimSharedFile,
   createsFile,
   type DeleteRequest,
   type Desired,
@@ -26,7 +28,6 @@ import {
   markPersistentIfMisspelled,
   type Operation,
   type PartialValues,
-  type PathClaim,
   type Planned,
   type Problems,
   predictFile,
@@ -75,10 +76,9 @@ export const sysctlKind = defineStep({
     ],
     lock: ({ settings }) => configPath(settings),
     reach: "configuration",
-    claims: ({ settings }) => claimAliasedValue(settings),
-    pathClaims: ({ settings }) => claimAssignment(settings),
     container: ({ settings }) => configPath(settings),
     createsContainer: ({ facts }) => createsFile({ facts: facts?.file }),
+    claims: ({ settings }) => [...claimAliasedValue(settings), ...claimAssignment(settings)],
   },
   read: {
     query: sysctlFacts,
@@ -124,19 +124,24 @@ function claimAliasedValue({ name, value }: Planned<SysctlSettings>): readonly C
   const key = aliasedValues.get(dottedName(name));
   return key === undefined || typeof value !== "string"
     ? []
-    : [{ key: [key], value: normalizeValue(value), setting: "value" }];
+    : [{ key: [key], role: "sets", value: normalizeValue(value), setting: "value" }];
 }
 
-function claimAssignment({ name, value, file, path }: Planned<SysctlSettings>): readonly PathClaim[] {
-  if (typeof value !== "string" || typeof file !== "string" || path instanceof Unknown) return [];
+function claimAssignment({ name, value, file, path }: Planned<SysctlSettings>): readonly Claim[] {
+  if (typeof file !== "string" || path instanceof Unknown) return [];
   const isEntry = matchesAssignment(dottedName(name));
   const edit = (content: Buffer) => {
+    if (typeof value !== "string") return undefined;
     const stored = parseAssignment(String(content).split("\n").findLast(isEntry) ?? "")?.[1];
     return stored !== undefined && normalizeValue(stored) === normalizeValue(value)
       ? content
       : withEntry({ content }, isEntry, `${dottedName(name)} = ${value.trim()}`);
   };
-  return [{ path: configPath({ file, path }), edit, setting: "value" }];
+  const target = configPath({ file, path });
+  return [
+    ...claimSharedFile(target, path === null ? "file" : "path"),
+    claimEdit(target, `parameter:${dottedName(name)}`, { edit, setting: "value" }),
+  ];
 }
 
 function planEffectiveValue({ diff }: ModifyRequest<SysctlSettings>): void {

@@ -11,6 +11,8 @@
 
 import { posix } from "node:path";
 import {
+  claimEdit,
+  claimLink,
   defineStep,
   definiteValue,
   driftedValues,
@@ -56,22 +58,15 @@ export const timezoneKind = defineStep({
     id: { from: [], format: () => "timezone" },
     lock: () => "/etc/localtime",
     reach: "configuration",
-    pathClaims: ({ settings: { name } }) =>
+    claims: ({ settings: { name } }) =>
       typeof name === "string"
         ? [
-            {
-              path: "/etc/localtime",
-              fileType: "link",
-              leadsTo: `${zoneDirectory}/${name}`,
-              setting: "name",
-            },
-            {
-              path: "/etc/timezone",
-              // The step keeps this file up to date, but does not create it.
-              fileType: "nothing",
+            ...claimLink("/etc/localtime", `${zoneDirectory}/${name}`, "name"),
+            // The step keeps this file up to date, but does not create it.
+            claimEdit("/etc/timezone", "zone:", {
               edit: (content) => (String(content).trim() === name ? content : Buffer.from(`${name}\n`)),
               setting: "name",
-            },
+            }),
           ]
         : [],
   },

@@ -20,27 +20,29 @@ interface AccountMemberships {
 
 /** A membership has a key below the user and a key below the group, because either one can list all its memberships. */
 const claimMembership = (user: string, group: string, setting: string): readonly Claim[] => [
-  { key: [`group:${group}`, `member:${user}`], value: "member", setting },
-  { key: [`user:${user}`, `group:${group}`], value: "member", setting },
+  { key: [`group:${group}`, `member:${user}`], role: "sets", value: "member", setting },
+  { key: [`user:${user}`, `group:${group}`], role: "sets", value: "member", setting },
 ];
 
 /** Returns the claims of a step that manages a user or a group. */
 export function claimAccount(type: "user" | "group", account: AccountMemberships): readonly Claim[] {
   const { name, listed, isComplete } = account;
   const key = [`${type}:${name}`];
-  if (isDesiredAbsent(account)) return [{ key, value: null, setting: "state" }];
+  if (isDesiredAbsent(account)) return [{ key, role: "forbids", setting: "state" }];
   if (mayBeDesiredAbsent(account)) return [];
   const id = type === "user" ? "uid" : "gid";
-  const numbered =
+  const numbered: readonly Claim[] =
     typeof account.number === "number"
-      ? [{ key: [`${id}:${account.number}`], value: name, setting: id }]
+      ? [{ key: [`${id}:${account.number}`], role: "sets", value: name, setting: id }]
       : [];
   if (!Array.isArray(listed)) return numbered;
   const setting = type === "user" ? "groups" : "members";
   const known = knownStrings(listed);
   return [
     ...numbered,
-    ...(isComplete && known.length === listed.length ? [{ key, scope: "exclusive", setting } as const] : []),
+    ...(isComplete && known.length === listed.length
+      ? [{ key, role: "sets", scope: "exclusive", setting } as const]
+      : []),
     ...known.flatMap((other) =>
       type === "user" ? claimMembership(name, other, setting) : claimMembership(other, name, setting),
     ),

@@ -6,7 +6,10 @@
 import {
   asRefusal,
   buildRecordsScript,
+  type Claim,
   checkAccountName,
+  claimEdit,
+  claimSharedFile,
   conventionalHome,
   definiteValue,
   enterParentDirectory,
@@ -19,7 +22,6 @@ import {
   maxContentsResponseBytes,
   newLine,
   type Operation,
-  type PathClaim,
   parseRecords,
   parseTextFile,
   printablePath,
@@ -105,24 +107,34 @@ export const expandHome = (id: string): string =>
   id.replace(/^~([^/]*)/, (_, user: string) => conventionalHome(user));
 
 /**
- * Returns the requirement that an OpenSSH file has a step's entry. Until the host has reported a user's home directory,
+ * Returns the claims on a step's entries in an OpenSSH file. Until the host has reported a user's home directory,
  * its conventional path is assumed.
  *
  * @param location the result of a {@link SshFileLocator}
  */
-export function claimSshFileEntry(
+export function claimSshFileEntries(
   location: string,
   realNames: RealNames | undefined,
-  setting: string,
-  edit: (lines: readonly TextLine[]) => readonly TextLine[],
-): PathClaim {
-  const path = realNames?.[location] ?? location;
-  return {
-    path: expandHome(path),
-    ...(splitHomeLocation(path) && { fileType: "nothing" }),
-    setting,
-    edit: (content) => joinLines(edit(splitLines(content))),
-  };
+  entries: readonly SshFileEntry[],
+): readonly Claim[] {
+  const reported = realNames?.[location] ?? location;
+  const path = expandHome(reported);
+  const isCreated = !splitHomeLocation(reported) && entries.some(({ isAbsent }) => !isAbsent);
+  return [
+    ...(isCreated ? claimSharedFile(path, "path") : []),
+    ...entries.map(({ part, edit, ...use }) =>
+      claimEdit(path, part, { ...use, edit: (content) => joinLines(edit(splitLines(content))) }),
+    ),
+  ];
+}
+
+/** An entry that a step adds to an OpenSSH file, or removes from it. */
+export interface SshFileEntry {
+  /** A key segment that names the entry. */
+  readonly part: string;
+  readonly isAbsent: boolean;
+  readonly setting: string;
+  readonly edit: (lines: readonly TextLine[]) => readonly TextLine[];
 }
 
 /** The definitions of the shell functions that read an OpenSSH file. */

@@ -1,40 +1,25 @@
 import { describe, expect, test } from "vitest";
-import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
-import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
-import { schemaType } from "../../values/schema/schema.ts";
-import { getPathClaims } from "./path-conflicts.ts";
-import type { PlannedInstance } from "./planned-instance.ts";
-import { findPurgeConflicts } from "./purge-conflicts.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import type { DeclaredInstance } from "../claims/model-step.ts";
+import { declareInstance } from "../testing/declared-instance.ts";
+import { findConflicts } from "./find-conflicts.ts";
 
-function plannedInstance(
-  kind: string,
-  settings: PlainObject,
-  marks: PlannedInstance["marks"] = [],
-): PlannedInstance {
-  const { schema } = kinds.get(`conn3x_${kind}`)!;
-  const address = `conn3x_${kind}.x`;
-  return {
-    type: { name: `conn3x_${kind}`, schema },
-    subject: { address },
-    planned: fromPlain({ ssh: { address: "10.0.0.1" }, ...settings }, schemaType(schema)),
-    marks,
-    loaded: { resource: { address }, allPredecessors: [] },
-  } as unknown as PlannedInstance;
-}
+const plannedInstance = (kind: string, settings: PlainObject, marks: DeclaredInstance["marks"] = []) => ({
+  ...declareInstance(kind, "x", settings),
+  marks,
+});
 const purge = (more: PlainObject = {}) =>
   plannedInstance("directory", { path: "/etc/d/", purge: true, ...more });
 const file = (path: string, more: PlainObject = {}) =>
-  plannedInstance("file", { path, content: "", ...more });
+  plannedInstance("file", { path, content: "", owner: "app", ...more });
 
 test("names the managed path that a purge would delete, and suggests a fix", () => {
-  expect(findPurgeConflicts([purge(), file("/etc/d/sub/f")].flatMap(getPathClaims))).toMatchObject([
+  expect(findConflicts([purge(), file("/etc/d/sub/f")])).toMatchObject([
     {
       severity: "error",
-      summary: "Purge would delete a managed path",
       detail:
-        'On 10.0.0.1, conn3x_directory.x purges unmanaged files from /etc/d and would delete /etc/d/sub/f, which conn3x_file.x manages. Paths that are managed by a module or a resource block are not excluded automatically. Add "sub/f" to keep.',
-      address: "conn3x_directory.x",
+        'On 10.0.0.1, conn3x_file.x requires /etc/d/sub/f, but the setting "purge" of conn3x_directory.x does not allow it there. The host cannot satisfy both steps. Add the path to "keep". A path is only skipped automatically if the settings of a step in the same configuration directory name it.',
       attribute: at("purge"),
     },
   ]);
@@ -42,23 +27,22 @@ test("names the managed path that a purge would delete, and suggests a fix", () 
 
 test("names the managed path that a recursion would change", () => {
   const recursion = plannedInstance("directory", { path: "/etc/d", recurse: true, owner: "root" });
-  expect(findPurgeConflicts([recursion, file("/etc/d/sub/f")].flatMap(getPathClaims))).toMatchObject([
+  expect(findConflicts([recursion, file("/etc/d/sub/f")])).toMatchObject([
     {
-      summary: "Recursion would change a managed path",
       detail: expect.stringContaining(
-        "conn3x_directory.x recursively sets the owner, group or mode in /etc/d and would change /etc/d/sub/f, which conn3x_file.x manages",
+        'conn3x_directory.x and conn3x_file.x require different values for "owner" of /etc/d/sub/f',
       ),
       attribute: at("recurse"),
     },
   ]);
   for (const more of [{ managed: ["/etc/d/sub/f"] }, { keep: ["sub"] }, { recurse: false }]) {
     const spared = plannedInstance("directory", { path: "/etc/d", recurse: true, owner: "root", ...more });
-    expect(findPurgeConflicts([spared, file("/etc/d/sub/f")].flatMap(getPathClaims))).toEqual([]);
+    expect(findConflicts([spared, file("/etc/d/sub/f")])).toEqual([]);
   }
 });
 
 describe("reports a purge conflict", () => {
-  test.each<[string, readonly PlannedInstance[]]>([
+  test.each<[string, readonly DeclaredInstance[]]>([
     ["regardless of the order of the instances", [file("/etc/d/f"), purge()]],
     ["for links", [purge(), plannedInstance("link", { path: "/etc/d/l", target: "/x" })]],
     ["for directories", [purge(), plannedInstance("directory", { path: "/etc/d/e" })]],
@@ -75,16 +59,16 @@ describe("reports a purge conflict", () => {
     ["only once for each directory", [purge(), file("/etc/d/f"), file("/etc/d/g")]],
     ["if the keep pattern matches only a literal asterisk", [purge({ keep: ["[*]"] }), file("/etc/d/f")]],
   ])("%s", (_, instances) => {
-    expect(findPurgeConflicts(instances.flatMap(getPathClaims))).toHaveLength(1);
+    expect(findConflicts(instances)).toHaveLength(1);
   });
 });
 
 describe("reports no purge conflict", () => {
-  test.each<[string, readonly PlannedInstance[]]>([
+  test.each<[string, readonly DeclaredInstance[]]>([
     ["if purge is false", [purge({ purge: false }), file("/etc/d/f")]],
     [
       "for paths that are not inside the directory",
-      [purge(), file("/etc/dd/f"), file("/etc/d", { content: "x" })],
+      [purge(), file("/etc/dd/f"), plannedInstance("directory", { path: "/etc/d" })],
     ],
     ["for a path on another host", [purge(), file("/etc/d/f", { ssh: { address: "10.0.0.2" } })]],
     ["if the compiler has listed the path as managed", [purge({ managed: ["/etc/d//f"] }), file("/etc/d/f")]],
@@ -103,15 +87,16 @@ describe("reports no purge conflict", () => {
       [purge(), plannedInstance("line", { path: "/etc/d/f", line: "x", state: "absent" })],
     ],
   ])("%s", (_, instances) => {
-    expect(findPurgeConflicts(instances.flatMap(getPathClaims))).toEqual([]);
+    expect(findConflicts(instances)).toEqual([]);
   });
 });
 
 test("omits a sensitive path from the error", () => {
-  const marks = [{ path: at("path"), marks: ["sensitive"] }] as unknown as PlannedInstance["marks"];
-  const [problem] = findPurgeConflicts(
-    [purge(), plannedInstance("file", { path: "/etc/d/f", content: "" }, marks)].flatMap(getPathClaims),
-  );
-  expect(problem!.detail).toContain("would delete a path, which conn3x_file.x manages");
+  const marks = [{ path: at("path"), marks: ["sensitive"] }] as unknown as DeclaredInstance["marks"];
+  const [problem] = findConflicts([
+    purge(),
+    plannedInstance("file", { path: "/etc/d/f", content: "" }, marks),
+  ]);
+  expect(problem!.detail).toContain("conn3x_file.x requires a path, but");
   expect(problem!.detail).not.toContain("/etc/d");
 });

@@ -1,33 +1,21 @@
 import { describe, expect, test } from "vitest";
-import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
-import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
-import { schemaType } from "../../values/schema/schema.ts";
-import { findObjectConflicts } from "./object-identity.ts";
-import type { PlannedInstance } from "./planned-instance.ts";
-
-function plannedInstance(kind: string, address: string, settings: PlainObject): PlannedInstance {
-  const { schema } = kinds.get(`conn3x_${kind}`)!;
-  const object = fromPlain({ ssh: { address: "10.0.0.1" }, ...settings }, schemaType(schema));
-  return {
-    type: { name: `conn3x_${kind}`, schema },
-    subject: { address },
-    planned: object,
-    marks: [],
-  } as unknown as PlannedInstance;
-}
+import type { PlainObject } from "../../values/plain-data.ts";
+import type { DeclaredInstance } from "../claims/model-step.ts";
+import { declareInstance } from "../testing/declared-instance.ts";
+import { findConflicts } from "./find-conflicts.ts";
 
 const line = (address: string, text: string) =>
-  plannedInstance("line", address, { id: `/etc/hosts:${text}`, path: "/etc/hosts", line: text });
+  declareInstance("line", address, { id: `/etc/hosts:${text}`, path: "/etc/hosts", line: text });
 const file = (address: string, content: string, more: PlainObject = {}) =>
-  plannedInstance("file", address, { id: "/a", path: "/a", content, ...more });
+  declareInstance("file", address, { id: "/a", path: "/a", content, ...more });
 
-describe("findObjectConflicts", () => {
+describe("findConflicts", () => {
   test.each([
     ["one file with two contents", [file("a", "x"), file("b", "y")], 1],
     [
       "two time zones",
-      ["UTC", "CET"].map((name) => plannedInstance("timezone", name, { id: "timezone", name })),
+      ["UTC", "CET"].map((name) => declareInstance("timezone", name, { id: "timezone", name })),
       1,
     ],
     ["one file that is declared twice with the same content", [file("a", "x"), file("b", "x")], 0],
@@ -39,14 +27,14 @@ describe("findObjectConflicts", () => {
     [
       "one unit in two spellings",
       ["ssh", "ssh.service"].map((name, i) =>
-        plannedInstance("service", name, { id: name, name, running: i === 0 }),
+        declareInstance("service", name, { id: name, name, running: i === 0 }),
       ),
       1,
     ],
     [
       "a service and its socket",
       ["ssh", "ssh.socket"].map((name, i) =>
-        plannedInstance("service", name, { id: name, name, running: i === 0 }),
+        declareInstance("service", name, { id: name, name, running: i === 0 }),
       ),
       0,
     ],
@@ -78,7 +66,7 @@ describe("findObjectConflicts", () => {
     [
       "two lines that replace the same line",
       ["Port 22", "Port 2222"].map((text) =>
-        plannedInstance("line", text, {
+        declareInstance("line", text, {
           id: "/etc/ssh/sshd_config:^Port",
           path: "/etc/ssh/sshd_config",
           line: text,
@@ -90,36 +78,36 @@ describe("findObjectConflicts", () => {
     [
       "two commands",
       [
-        plannedInstance("command", "a", { id: "command", run: "x" }),
-        plannedInstance("command", "b", { id: "command", run: "y" }),
+        declareInstance("command", "a", { id: "command", run: "x" }),
+        declareInstance("command", "b", { id: "command", run: "y" }),
       ],
       0,
     ],
   ] as const)("counts the conflicts for %s", (_, instances, count) => {
-    expect(findObjectConflicts(instances)).toHaveLength(count);
+    expect(findConflicts(instances)).toHaveLength(count);
   });
 });
 
 /** Returns an instance with the canonical names that its host would report. */
 const withRealNames = (
-  instance: PlannedInstance,
-  realNames: NonNullable<PlannedInstance["realNames"]>,
-): PlannedInstance => ({
+  instance: DeclaredInstance,
+  realNames: NonNullable<DeclaredInstance["realNames"]>,
+): DeclaredInstance => ({
   ...instance,
   realNames,
 });
 const service = (name: string, more: PlainObject) =>
-  plannedInstance("service", name, { id: name, name, ...more });
-const packages = (address: string, more: PlainObject) => plannedInstance("package", address, more);
+  declareInstance("service", name, { id: name, name, ...more });
+const packages = (address: string, more: PlainObject) => declareInstance("package", address, more);
 const fileAt = (path: string, content: string) => file(path, content, { id: path, path });
 
 describe("one object under two names", () => {
   const dbus = { messagebus: "dbus.service", "messagebus.service": "dbus.service" };
-  test.each<[string, readonly PlannedInstance[], string]>([
+  test.each<[string, readonly DeclaredInstance[], string]>([
     [
       "a unit and its alias",
       [service("dbus", { running: true }), withRealNames(service("messagebus", { running: false }), dbus)],
-      "dbus and messagebus both manage dbus and messagebus, which are the same object, on 10.0.0.1 with different values for running",
+      'conn3x_service.dbus and conn3x_service.messagebus require different values for "running" of unit dbus',
     ],
     [
       "an alias in two spellings",
@@ -127,21 +115,21 @@ describe("one object under two names", () => {
         withRealNames(service("messagebus.service", { enabled: true }), dbus),
         withRealNames(service("messagebus", { enabled: false }), dbus),
       ],
-      "both manage messagebus on 10.0.0.1 with different values for enabled",
+      '"enabled" of unit dbus',
     ],
     [
       "a file below a link to its directory",
       [fileAt("/run/x", "a"), withRealNames(fileAt("/var/run/x", "b"), { "/var/run/x": "/run/x" })],
-      "both manage /run/x and /var/run/x, which are the same object,",
+      "/var/run/x (the same path as /run/x on this host)",
     ],
     [
       "a line of one file",
       ["/lib/x", "/usr/lib/x"].map((path) =>
-        withRealNames(plannedInstance("line", path, { id: `${path}:^a`, path, regexp: "^a", line: path }), {
+        withRealNames(declareInstance("line", path, { id: `${path}:^a`, path, regexp: "^a", line: path }), {
           "/lib/x": "/usr/lib/x",
         }),
       ),
-      "with different values for line",
+      'different values for "line"',
     ],
     [
       "a package with the architecture of its host",
@@ -151,7 +139,7 @@ describe("one object under two names", () => {
           "vim:amd64": "vim",
         }),
       ],
-      "with different values for state",
+      "requires package vim, but",
     ],
     [
       "a package and a list that contains it",
@@ -159,7 +147,7 @@ describe("one object under two names", () => {
         packages("a", { id: "git, vim", names: ["git", "vim"] }),
         packages("b", { id: "vim", name: "vim", state: "absent" }),
       ],
-      "both manage vim on 10.0.0.1 with different values for state",
+      "requires package vim, but conn3x_package.b removes it",
     ],
     [
       "two lists that require different states for one package",
@@ -167,7 +155,7 @@ describe("one object under two names", () => {
         packages("a", { id: "git, vim", names: ["git", "vim"] }),
         packages("b", { id: "nano, vim", names: ["nano", "vim"], state: "purged" }),
       ],
-      "both manage vim on",
+      "requires package vim, but",
     ],
     [
       "a third instance that conflicts only with the second",
@@ -176,14 +164,14 @@ describe("one object under two names", () => {
         service("ssh.service", { running: true }),
         service("ssh", { running: false }),
       ],
-      "with different values for running",
+      'different values for "running"',
     ],
   ])("reports a conflict for %s", (_, instances, text) => {
-    expect(findObjectConflicts(instances)).toMatchObject([{ summary: "Object is managed more than once" }]);
-    expect(findObjectConflicts(instances)[0]!.detail).toContain(text);
+    expect(findConflicts(instances)).toMatchObject([{ summary: "Steps contradict each other" }]);
+    expect(findConflicts(instances)[0]!.detail).toContain(text);
   });
 
-  test.each<[string, readonly PlannedInstance[]]>([
+  test.each<[string, readonly DeclaredInstance[]]>([
     [
       "settings that do not overlap",
       [service("dbus", { running: true }), withRealNames(service("messagebus", { enabled: true }), dbus)],
@@ -225,13 +213,15 @@ describe("one object under two names", () => {
       ],
     ],
   ])("reports no conflict for %s", (_, instances) => {
-    expect(findObjectConflicts(instances)).toEqual([]);
+    expect(findConflicts(instances)).toEqual([]);
   });
 });
 
 test("omits a sensitive path from the error", () => {
   const hidden = { ...file("b", "y"), marks: [{ path: at("path"), marks: new Set(["sensitive"] as const) }] };
-  const [conflict] = findObjectConflicts([file("a", "x"), hidden]);
-  expect(conflict!.detail).toContain("a and b both manage the same object on");
+  const [conflict] = findConflicts([file("a", "x"), hidden]);
+  expect(conflict!.detail).toContain(
+    'conn3x_file.a and conn3x_file.b require different values for "content" of a path',
+  );
   expect(conflict!.detail).not.toContain("/a");
 });

@@ -3,11 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { kinds } from "../../resources/index.ts";
-import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
-import { schemaType } from "../../values/schema/schema.ts";
-import { createConflictIndex, findConflicts } from "./conflict-index.ts";
-import type { PlannedInstance } from "./planned-instance.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { declareInstance } from "../testing/declared-instance.ts";
+import { createConflictCheck, findConflicts } from "./find-conflicts.ts";
 
 const source = mkdtempSync(join(tmpdir(), "conn3x-delivery-"));
 afterAll(() => rmSync(source, { recursive: true }));
@@ -15,25 +13,20 @@ mkdirSync(join(source, "d"));
 writeFileSync(join(source, "d/f"), "a=1\n");
 const sha256 = createHash("sha256").update("a=1\n").digest("hex");
 
-function instance(kind: string, settings: PlainObject, name = "other"): PlannedInstance {
-  const { schema } = kinds.get(`conn3x_${kind}`)!;
-  return {
-    type: { name: `conn3x_${kind}`, schema },
-    subject: { address: `conn3x_${kind}.${name}` },
-    planned: fromPlain({ ssh: { address: "10.0.0.1" }, ...settings }, schemaType(schema)),
-    marks: [],
-  };
-}
+const instance = (kind: string, settings: PlainObject, name = "other") =>
+  declareInstance(kind, name, settings);
 
 const files = { d: "directory 0755", "d/f": `file 0644 ${sha256}`, l: "link d/f" };
 const tree = (more: PlainObject = {}) =>
   instance("tree", { path: "/t", source, files, owner: "app", ...more }, "site");
 const path = "/t/d/f";
-const [contents, attributes, types] = ["file-contents", "path-attributes", "path-types"].map(
-  (end) => `conflicting-${end}`,
-);
+const [contents, attributes, types] = [
+  /entire content|"content"|"target"/,
+  /"mode"|"owner"/,
+  /to be a|removes it/,
+];
 
-test.each<[string, PlainObject, string | undefined]>([
+test.each<[string, PlainObject, RegExp | undefined]>([
   ["line", { path, line: "b=2" }, contents],
   ["line", { path, line: "a=1", state: "absent" }, contents],
   ["line", { path, line: "a=1" }, undefined],
@@ -58,7 +51,7 @@ test.each<[string, PlainObject, string | undefined]>([
   ["directory", { path: "/t/d", mode: "0700" }, attributes],
   ["directory", { path: "/t/d" }, undefined],
   ["directory", { path }, types],
-  ["directory", { path: "/t/d", purge: true }, "purge-removes-managed-path"],
+  ["directory", { path: "/t/d", purge: true }, /"purge"/],
   ["directory", { path: "/t/d", purge: true, keep: ["f"] }, undefined],
   ["absent", { path }, types],
   ["absent", { path: "/t/d" }, types],
@@ -69,18 +62,16 @@ test.each<[string, PlainObject, string | undefined]>([
   ["tree", { path: "/t/d", source, files: { f: "file 0644 0" } }, contents],
   ["tree", { path: "/t/d", source, files: { g: "file 0644 0" } }, undefined],
   ["tree", { path: "/t/d", source, files: { f: files["d/f"] }, purge: true }, undefined],
-])("a tree and a %s with %j result in %s", (kind, settings, code) => {
+])("a tree and a %s with %j result in %s", (kind, settings, text) => {
   const other = instance(kind, settings);
-  const expected = code === undefined ? [] : [code];
-  expect(findConflicts([tree(), other]).map((problem) => problem.code)).toEqual(expected);
+  const expected = text === undefined ? [] : [expect.stringMatching(text)];
+  expect(findConflicts([tree(), other]).map((problem) => problem.detail)).toEqual(expected);
   for (const order of [
     [tree(), other],
     [other, tree()],
   ]) {
-    const index = createConflictIndex();
-    expect(order.flatMap((one) => index.add(one, one.planned)).map((problem) => problem.code)).toEqual(
-      expected,
-    );
+    const check = createConflictCheck();
+    expect(order.flatMap(check).map((problem) => problem.detail)).toEqual(expected);
   }
 });
 

@@ -1,0 +1,119 @@
+/** @module Lists the claims of a planned or stored object: those that its kind declares, and those that its ID implies. */
+import { isDeepStrictEqual } from "node:util";
+import type { Claim } from "../../model/claim.ts";
+import { containsKey, getKeyPath, isSameKey, type Key, pathKey, propertyKey } from "../../model/key.ts";
+import { readRegularSync } from "../../platform/files/read-regular.ts";
+import type { RealNames } from "../../resources/framework/fact-query.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import { hasUnknown } from "../../resources/framework/known-setting-values.ts";
+import { removeEdit } from "../../resources/framework/text/file-edit.ts";
+import { removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
+import { type AttributeSchema, attributeEntries } from "../../values/schema/schema.ts";
+import type { Value } from "../../values/value.ts";
+import { listObjectIds, nameListSettings } from "../objects/object-identity.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+
+/** What is known about an object besides its settings. See `ClaimsRequest`. */
+export interface ClaimsOptions {
+  readonly realNames?: RealNames | undefined;
+  readonly isNew?: boolean | undefined;
+  /** See `PlanResponse.addSecrets`. */
+  readonly addSecrets?: ((planned: PlainObject) => PlainObject) | undefined;
+}
+
+/**
+ * Returns all claims of an object with its paths resolved, regardless of its condition and its drift policy. The result is
+ * empty while a setting that identifies the object is unknown.
+ */
+export function listClaims(
+  kind: StepKind,
+  value: Value,
+  { realNames, isNew, addSecrets }: ClaimsOptions = {},
+): readonly Claim[] {
+  const object = plainObject(value);
+  const { id, claims, editedFile } = kind.occupies;
+  if (id.from.some((name) => kind.schema.attributes[name]?.identity && hasUnknown(object[name]))) return [];
+  const complete = addSecrets?.(object) ?? object;
+  const realPaths = realNames && getRealPaths(realNames);
+  const declared = (claims?.({ ...toObjectRequest(kind, complete), realNames, isNew, readLocalFile }) ?? [])
+    .map((claim) =>
+      editedFile && claim.edit
+        ? { ...claim, undo: (content: Buffer) => removeEdit(kind, complete, content) }
+        : claim,
+    )
+    .map((claim) => (realPaths ? resolvePath(claim, realPaths) : claim));
+  const keys = listObjectIds(kind.schema, value, realNames).map((name) => [`${kind.name}:${name}`]);
+  return [...declared, ...keys.flatMap((key) => claimOwnObject(kind, object, key, declared))];
+}
+
+/** Reads a source file that the plan has just hashed. If it has disappeared since, its own step reports that. */
+function readLocalFile(path: string): Buffer | undefined {
+  try {
+    return readRegularSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+const getRealPaths = (names: RealNames): ReadonlyMap<string, string> =>
+  new Map(
+    Object.entries(names).flatMap(([name, real]) =>
+      real.startsWith("/") ? [[removeExtraSlashes(name), real]] : [],
+    ),
+  );
+
+function resolvePath(claim: Claim, realPaths: ReadonlyMap<string, string>): Claim {
+  const { key, except } = claim;
+  const path = withAncestors(getKeyPath(key) ?? "").findLast((one) => realPaths.has(one));
+  if (path === undefined) return claim;
+  const [configured, real] = [pathKey(path), pathKey(realPaths.get(path)!)];
+  return {
+    ...claim,
+    key: [...real, ...key.slice(configured.length)],
+    configuredKey: key,
+    except: except && ((inner) => except([...configured, ...inner.slice(real.length)])),
+  };
+}
+
+/** Claims an object and its observed settings. A setting is left out if the kind itself claims parts or properties of the object for it. */
+function claimOwnObject(
+  kind: StepKind,
+  object: PlainObject,
+  key: Key,
+  declared: readonly Claim[],
+): readonly Claim[] {
+  const within = declared.filter((claim) => containsKey(key, claim.key));
+  const isForbidden = within.some((claim) => claim.role === "forbids" && isSameKey(claim.key, key));
+  const covered = [
+    ...nameListSettings(kind.schema),
+    ...within.flatMap((claim) => (claim.key.length > key.length ? claim.setting : [])),
+  ];
+  const properties = attributeEntries(kind.schema).flatMap(([setting, attribute]): readonly Claim[] => {
+    const value = object[setting] ?? attribute.default;
+    if (!attribute.observed || value === undefined || hasUnknown(value) || covered.includes(setting))
+      return [];
+    const text = encode(value);
+    const accepts = (other: string) => isEquivalent(attribute, decode(text), decode(other));
+    return [{ key: propertyKey(key, setting), role: "sets", value: text, accepts, setting }];
+  });
+  return isForbidden ? properties : [{ key, role: "sets", identifies: true, setting: "id" }, ...properties];
+}
+
+const encode = (value: Plain): string =>
+  JSON.stringify(value, (_, one) => (typeof one === "bigint" ? { integer: String(one) } : one));
+
+/** The claim of another kind on the same property may have a value that is not JSON. */
+function decode(text: string): Plain {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
+
+const isEquivalent = ({ equivalent, fits }: AttributeSchema, a: Plain, b: Plain): boolean =>
+  isDeepStrictEqual(a, b) ||
+  equivalent?.(a, b) === true ||
+  (fits !== undefined && typeof a === "string" && typeof b === "string" && (fits(a, b) || fits(b, a)));

@@ -1,0 +1,41 @@
+/** @module Decides whether a step that delivers a file keeps the edit of another step. */
+import { isFilePart } from "../../model/conflicts.ts";
+import type { StepClaim } from "../../model/host-model.ts";
+import { getKeyPath } from "../../model/key.ts";
+import { hasUnknown } from "../../resources/framework/known-setting-values.ts";
+import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
+import { kinds } from "../../resources/index.ts";
+import { memoize } from "../../values/memoize.ts";
+import type { ModelStep } from "../claims/model-step.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+
+const listLaterEdits = memoize(({ instance }: ModelStep) => {
+  const list = plainObject(instance.after).later_edits;
+  return hasUnknown(list) ? null : parseLaterEdits(list);
+});
+
+/** Checks whether a delivering step applies the edit of another step itself. Returns true if that is not known yet. */
+export function isKeptEdit(
+  delivered: StepClaim<ModelStep>,
+  { step: { instance }, claim }: StepClaim<ModelStep>,
+): boolean {
+  if (!isFilePart(claim)) return false;
+  const own = plainObject(instance.after);
+  const names = (kinds.get(instance.type)!.schema.attributes.id?.reveals ?? []).filter(
+    (name) => name !== "path",
+  );
+  const file = getKeyPath(claim.configuredKey ?? claim.key);
+  return (
+    listLaterEdits(delivered.step)?.some(
+      ({ type, path, settings }) =>
+        type === instance.type &&
+        path === file &&
+        names.every(
+          (name) =>
+            typeof settings[name] !== "string" ||
+            typeof own[name] !== "string" ||
+            settings[name] === own[name],
+        ),
+    ) ?? true
+  );
+}

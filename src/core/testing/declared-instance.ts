@@ -1,0 +1,27 @@
+/** @module Builds instances for the tests that compare steps in memory. */
+import { kinds } from "../../resources/index.ts";
+import { noChangeDecision } from "../../revision/decide-instance-action.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import type { DeclaredInstance } from "../claims/model-step.ts";
+
+/** Returns a new instance of the resource `conn3x_KIND.NAME` that is applied after the given resources. */
+export function declareInstance(
+  kind: string,
+  name: string,
+  settings: PlainObject,
+  predecessors: readonly string[] = [],
+): DeclaredInstance {
+  const type = `conn3x_${kind}`;
+  const resource = `${type}.${name}`;
+  const after = fromPlain({ ssh: { address: "10.0.0.1" }, ...settings }, schemaType(kinds.get(type)!.schema));
+  return {
+    type,
+    after,
+    marks: [],
+    subject: { address: resource },
+    resource,
+    predecessors,
+    decision: { ...noChangeDecision, action: "create" },
+  };
+}

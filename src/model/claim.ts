@@ -1,0 +1,67 @@
+/** @module Defines claims, with which a step describes its relation to its host. */
+import { type Key, pathKey } from "./key.ts";
+
+/**
+ * The relation between a step and a key.
+ *
+ * - `sets`: the step creates the key, and reverts any other value.
+ * - `delivers`: the same, except that a later step may override it.
+ * - `creates-if-missing`: the step creates the key for the sake of another one, such as the file that holds a line.
+ * - `needs`: the step does not change the key, but fails without it.
+ * - `forbids`: the step deletes the key and everything below it.
+ */
+export type Role = "sets" | "delivers" | "creates-if-missing" | "needs" | "forbids";
+
+/** A requirement of one step for one place on its host. */
+export interface Claim {
+  readonly key: Key;
+  /** The key before symbolic links were resolved, if it differs. Conn3x sets it. */
+  readonly configuredKey?: Key | undefined;
+  readonly role: Role;
+  /** The required value in a normal form. If it is omitted, any value will do. Messages never show it. */
+  readonly value?: string | undefined;
+  /** Tests the value of another claim, if several values satisfy the step, as they do for the mode `g+w`. */
+  readonly accepts?: ((value: string, other: Claim) => boolean) | undefined;
+  /**
+   * Extends the claim below its object. With `exclusive`, only the keys that the same step claims may exist there. With
+   * `recursive`, the claim also holds for every object there, or for the same property of each of them.
+   */
+  readonly scope?: "exclusive" | "recursive" | undefined;
+  /** Selects the keys to which `scope` does not extend. */
+  readonly except?: ((key: Key) => boolean) | undefined;
+  /**
+   * For a part of a file that no key describes, such as the match of a regular expression, returns the content of the
+   * file with the part in effect. It returns undefined if the step would refuse that content. For the property `content`,
+   * it returns the whole content, or undefined if the step tolerates no edit.
+   */
+  readonly edit?: ((content: Buffer) => Buffer | undefined) | undefined;
+  /** Returns the content of the file after the step has been removed, or undefined if the removal would be refused. */
+  readonly undo?: ((content: Buffer) => Buffer | undefined) | undefined;
+  /** Whether the key names the step's own object, as its ID does. The object is kept while another step claims it. */
+  readonly identifies?: boolean | undefined;
+  /** The paths that the step puts below this directory. There can be many thousands, so their claims are built on demand. */
+  readonly entries?: Entries | undefined;
+  /** Whether the step's claims on this path apply to the target if the path is a symbolic link. */
+  readonly followsLinks?: boolean | undefined;
+  /** Whether the step establishes the claim but does not restore it, as when drift is ignored. It then conflicts with nothing. */
+  readonly isInitialOnly?: boolean | undefined;
+  /** Whether the key is on the host now. It is undefined if the host was not read. */
+  readonly exists?: boolean | undefined;
+  /** The setting that a diagnostic points to. The claim is not enforced if that setting is externally managed. */
+  readonly setting: string;
+  /** Sentences that replace the general advice in the error for a conflict. They must not quote a setting's value. */
+  readonly remedy?: string | undefined;
+}
+
+/** The entries of a directory, named by their relative paths. */
+export interface Entries {
+  readonly list: () => readonly string[];
+  /** Returns the claims on one entry, whose key is given, or an empty list if there is no such entry. */
+  readonly claim: (name: string, key: Key) => readonly Claim[];
+}
+
+/** Returns the claims on the entries of a claimed directory whose names start with a prefix. */
+export const expandEntries = ({ key, entries }: Claim, prefix = ""): readonly Claim[] =>
+  (entries?.list() ?? []).flatMap((name) =>
+    name.startsWith(prefix) ? entries!.claim(name, [...key, ...pathKey(name).slice(1)]) : [],
+  );
