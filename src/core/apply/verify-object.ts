@@ -5,11 +5,8 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import {
-  type Difference,
-  describeDifferences,
-  displayName,
-} from "../../resources/framework/drift-descriptions.ts";
+import { describeDifferences } from "../../resources/framework/describe-differences.ts";
+import { type Difference, displayName } from "../../resources/framework/drift-descriptions.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";

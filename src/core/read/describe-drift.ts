@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
-import { describeDifferences } from "../../resources/framework/drift-descriptions.ts";
+import { describeDifferences } from "../../resources/framework/describe-differences.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ReadResponse } from "../provider.ts";
 import type { AnyStepImplementation } from "./step-facts.ts";

@@ -3,7 +3,6 @@
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
-import { predictInBatch } from "../../resources/framework/step-batch.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { createStepApply } from "../apply/apply-step.ts";
@@ -16,6 +15,7 @@ import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { prepareForPipeline } from "./pipeline-operations.ts";
+import { predictInBatch } from "./predict-in-batch.ts";
 
 /** A step in a step batch, together with its operations. */
 export interface BatchedStep extends PreparedBatchStep {

@@ -1,9 +1,9 @@
 /** @module Merges adjacent edits of the same file in a step batch, so that the file is written only once. */
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
-import { predictInBatch } from "../../resources/framework/step-batch.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { decideOperations } from "../apply/converge.ts";
 import type { BatchedStep } from "./batchable-steps.ts";
+import { predictInBatch } from "./predict-in-batch.ts";
 
 export interface MergedFileWrite {
   /** The steps that share this write, in order. */

@@ -4,7 +4,6 @@
  */
 
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import { withStepDefaults } from "../../resources/framework/step-batch.ts";
 import {
   type ConvergeResult,
   converge,
@@ -20,6 +19,7 @@ import { settle } from "../concurrency.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { BatchedStep } from "./batchable-steps.ts";
 import type { BatchedStepOutcome } from "./pipeline.ts";
+import { withStepDefaults } from "./predict-in-batch.ts";
 
 /**
  * Applies several steps as one transaction, such as a single `apt-get install`, and yields each step's outcome in

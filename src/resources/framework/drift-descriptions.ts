@@ -3,10 +3,7 @@
  * not help the user. The sentences appear in plans, drift reports and verification errors.
  */
 import { quoted } from "../../diagnostics/quote-names.ts";
-import type { PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
-import { withDefaults } from "./hook-requests.ts";
-import type { StepKind } from "./kind.ts";
 
 /** One way in which a host differs from the desired state. */
 export interface Difference {
@@ -27,46 +24,16 @@ export interface Difference {
 /** Drift descriptions, keyed by the attribute that they explain, such as `in_sync`. */
 export type DriftDescriptionsByAttribute = Readonly<Record<string, readonly Difference[]>>;
 
-const maxDifferences = 200;
-const maxSentenceLength = 600;
 const maxExcerptLength = 200;
 
-const truncate = (text: string, length: number): string =>
+/** Shortens text to a number of UTF-16 code units, without splitting a character. */
+export const truncate = (text: string, length: number): string =>
   text.length <= length ? text : `${text.slice(0, length).replace(/[\ud800-\udbff]$/, "")}...`;
 
 /** Prepares text from a host for display by truncating it and escaping line breaks and other control characters. */
 export function excerpt(text: string): string {
   const short = truncate(text, maxExcerptLength);
   return /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u.test(short) ? quoted(short) : short;
-}
-
-/**
- * Calls the `read.differences` hook for an attribute, and limits the number and length of the returned sentences.
- *
- * @param host the result of the read. Omit it if it is unavailable or must not be displayed.
- * @returns undefined if the attribute's own values should be shown instead
- */
-export function describeDifferences(
-  kind: StepKind,
-  name: string,
-  { expected, found }: { readonly expected: PlainObject; readonly found: PlainObject },
-  host?: { readonly facts: unknown },
-): readonly Difference[] | undefined {
-  const hooks = kind.read.differences;
-  if (hooks === undefined || !Object.hasOwn(hooks, name)) return undefined;
-  const settings = withDefaults(kind, expected);
-  const all = hooks[name]?.({
-    expected: settings,
-    found: withDefaults(kind, found),
-    host: host && { facts: host.facts, settings },
-  });
-  if (all === undefined) return undefined;
-  const listed = all
-    .slice(0, maxDifferences)
-    .map((one) => ({ ...one, text: truncate(one.text, maxSentenceLength).replace(/[\r\n]/g, " ") }));
-  if (listed.length === all.length) return listed;
-  const text = `There are ${all.length - listed.length} more differences.`;
-  return [...listed, { text, ...(all[0]!.remedy !== undefined && { remedy: "They will be reverted." }) }];
 }
 
 /**

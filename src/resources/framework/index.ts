@@ -29,7 +29,8 @@ export {
 export { claimFilePart } from "./text/file-edit.ts";
 export { needAccounts } from "./accounts/settings.ts";
 export { defineDataSource } from "./data-source.ts";
-export { type ActionDefinition, defineAction, type RunRequest } from "./define-action.ts";
+export type { ActionDefinition, RunRequest } from "./action-definition.ts";
+export { defineAction } from "./define-action.ts";
 export { defineStep } from "./define-step.ts";
 export { reportReadFailure } from "./step-lifecycle.ts";
 export {

@@ -4,7 +4,6 @@ import type { Claim } from "../../model/claim.ts";
 import type { DerivedPath } from "../../values/schema/schema.ts";
 import type { ImplicitParent } from "./claim.ts";
 import type { RealNames } from "./fact-query.ts";
-import type { Reach } from "./kind.ts";
 import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
 import type { TextFile } from "./text/text-file.ts";
 import type { PartialValues, SettingName, SettingOrDriftBlockName, Stored } from "./typed-settings.ts";
@@ -196,3 +195,16 @@ export interface ListItemTrackingHooks<S, F> {
     readonly prior: Stored<S>;
   }) => F;
 }
+
+/**
+ * The part of a host that a kind can change.
+ *
+ * - `paths`: the paths in its settings, their contents and their missing parent directories. A kind without paths
+ *   changes nothing.
+ * - `accounts`: the account that its ID names, and the files of that account.
+ * - `containers`: the containers, networks and volumes that it claims, and anything outside the container engine.
+ * - `software`: the packages that its ID lists, those that `involves` returns, and anything that is not a package.
+ * - `configuration`: anything except which packages are installed or held.
+ * - `repositories`: the same as `configuration`, but it also changes which packages are available.
+ */
+export type Reach = "paths" | "accounts" | "containers" | "software" | "configuration" | "repositories";

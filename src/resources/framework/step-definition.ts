@@ -17,14 +17,17 @@ import type { Show } from "../../values/schema/schema.ts";
 import type { ClaimKey, SharedParts } from "./claim.ts";
 import type { Difference } from "./drift-descriptions.ts";
 import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";
-import type { HostCheck, LocalFiles, Requirement, ServiceStart } from "./kind.ts";
+import type { HostCheck } from "./host-check.ts";
 import type { DeliveryHooks } from "./later-edits.ts";
+import type { LocalFiles } from "./local-file.ts";
 import type { LocalTree } from "./local-tree.ts";
 import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
 import type { OccupancyHooks } from "./occupancy-hooks.ts";
 import type { CommandResponse, Operation, Probe, Refusal } from "./operation.ts";
 import type { PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
 import type { PlanDetail } from "./plan-display.ts";
+import type { Requirement } from "./requirements/requirement.ts";
+import type { ServiceStart } from "./service-restart.ts";
 import type { BatchStep, PreparedBatchStep } from "./step-batch.ts";
 import type { EditedFiles } from "./text/file-diffs.ts";
 import type {

@@ -3,7 +3,8 @@
  * key". They appear in plans and drift reports.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
-import { type Difference, describeDifferences } from "../../../resources/framework/drift-descriptions.ts";
+import { describeDifferences } from "../../../resources/framework/describe-differences.ts";
+import type { Difference } from "../../../resources/framework/drift-descriptions.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { containsAnyMark } from "../../../values/marks.ts";

@@ -1,17 +1,16 @@
 /** @module Applies the operations of a step to a copy of a file's content, without a host. */
 
 import type { Claim } from "../../../model/claim.ts";
-import type { Plain, PlainObject } from "../../../values/plain-data.ts";
-import { claimEdit, claimPath } from "../paths/path-claims.ts";
-import type { TextFile } from "./text-file.ts";
-
 import type { FileDiff } from "../../../revision/file-diff.ts";
+import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import { toPlanRequest, toReadRequest } from "../hook-requests.ts";
 import type { StepKind } from "../kind.ts";
 import { hasUnknown } from "../known-setting-values.ts";
 import type { Operation } from "../operation.ts";
+import { claimEdit, claimPath } from "../paths/path-claims.ts";
 import { buildApplyOperations, buildDeleteOperations } from "../step-lifecycle.ts";
 import { diffEditedFiles } from "./file-diffs.ts";
+import type { TextFile } from "./text-file.ts";
 
 /**
  * Returns a file's content after applying a step that edits it, or undefined if the edit is refused or a setting is
@@ -56,7 +55,7 @@ const withUnknownAsNull = (object: PlainObject): PlainObject =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, hasUnknown(value) ? null : value]));
 
 /** Returns the content that a file has after the operations, or undefined if one of them is a refusal. */
-export function getContentAfter(operations: readonly Operation[], content: Buffer): Buffer | undefined {
+function getContentAfter(operations: readonly Operation[], content: Buffer): Buffer | undefined {
   if (operations.some((operation) => operation.do === "refuse")) return undefined;
   const written = operations.findLast((operation) => operation.do === "put")?.content;
   return Buffer.isBuffer(written) ? written : content;

@@ -1,0 +1,66 @@
+import type { HostCheck } from "./host-check.ts";
+import type { IsSetAccessor } from "./object-request.ts";
+import type { Operation } from "./operation.ts";
+import type { ServiceRestart, ServiceStart } from "./service-restart.ts";
+import type {
+  CommonDefinition,
+  DisplayHooks,
+  ModifyRequest,
+  PlanHooks,
+  ValidateRequest,
+} from "./step-definition.ts";
+import type { SettingName, Settings } from "./typed-settings.ts";
+
+/** The input of {@link ActionDefinition.run}. */
+export interface RunRequest<S> extends IsSetAccessor<S> {
+  readonly settings: Settings<S>;
+  /**
+   * Set if a step has just started the service and the host has not changed since then. In that case, the handler can
+   * skip the restart.
+   */
+  readonly started: ServiceStart | undefined;
+}
+
+/**
+ * Defines a handler type, such as a service restart. A handler runs when its triggers change and has no state to
+ * refresh from the host (rules C9, C10).
+ */
+export interface ActionDefinition<S> extends CommonDefinition<S> {
+  /** The settings that the computed `id` is built from, and the function that formats it. */
+  readonly id: {
+    readonly from: readonly SettingName<NoInfer<S>>[];
+    readonly format: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => string;
+  };
+  readonly plan: {
+    /**
+     * Adjusts the plan to control when the handler runs again. Most handlers use `runAgainOnTriggers`, which reruns
+     * them when a trigger changes.
+     */
+    readonly modify: (request: ModifyRequest<NoInfer<S>>) => void;
+    /**
+     * Chooses the planned change, such as update or replace, for a handler that is already in the state. Replacing a
+     * handler runs it again.
+     */
+    readonly decide?: NonNullable<PlanHooks<NoInfer<S>, never, never>["decide"]>;
+    /**
+     * Returns a plan-time check for the handler, such as verifying that its service exists. Returns undefined if there
+     * is nothing to check yet.
+     */
+    readonly check?: (request: ValidateRequest<NoInfer<S>>) => HostCheck | undefined;
+  };
+  /** Returns the operations to run on the host when the handler is triggered. */
+  readonly run: (request: RunRequest<NoInfer<S>>) => readonly Operation[];
+  /**
+   * Splits the operations of {@link run} into those that make the change and those that only monitor the result. The
+   * next handler does not wait for the monitoring. Returns undefined if the operations cannot be split.
+   */
+  readonly runInParts?: (
+    request: RunRequest<NoInfer<S>>,
+  ) => Readonly<Record<"run" | "watch", readonly Operation[]>> | undefined;
+  /**
+   * Returns the service that the handler restarts or reloads, so that redundant restarts can be skipped. Define it only
+   * if the handler has no other effect.
+   */
+  readonly restarts?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => ServiceRestart;
+  readonly display?: DisplayHooks<NoInfer<S>>;
+}

@@ -1,0 +1,47 @@
+/** @module Defines plan-time checks that read another object than the instance's own. */
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
+import type { FactQuery, ReadResult } from "./fact-query.ts";
+import type { PlanContext, PlannedRemovals } from "./plan-context.ts";
+
+/** A plan-time check that reads a different resource from the host, such as the service that a handler restarts. */
+export interface HostCheck {
+  /** The query to run. It is batched with the other queries of the same type for the host. */
+  readonly kind: { readonly type: string; readonly read: { readonly query: FactQuery<unknown, Plain> } };
+  /** The settings that identify the resource to read, such as a service name. */
+  readonly object: PlainObject;
+  /** The resource type that manages the object being checked, such as `conn3x_service`. */
+  readonly about: string;
+  /**
+   * Converts the read result into diagnostics. Errors are only reported if the run changes nothing else on the host.
+   *
+   * @param removals the objects that instances of the type {@link about} will remove
+   * @param provided returns the names that the planned steps of a resource type will create
+   */
+  readonly evaluate: (
+    found: ReadResult<unknown>,
+    removals: PlannedRemovals,
+    provided?: PlanContext["provided"],
+  ) => readonly Diagnostic[];
+}
+
+/**
+ * Creates a plan-time {@link HostCheck}. TypeScript verifies that `evaluate` accepts the type of data that the query
+ * returns.
+ */
+export const defineHostCheck = <F, S extends Plain, O>(
+  kind: { readonly type: string; readonly read: { readonly query: FactQuery<F, S, O> } },
+  {
+    object,
+    about,
+    evaluate,
+  }: {
+    readonly object: NoInfer<O>;
+    readonly about: string;
+    readonly evaluate: (
+      found: ReadResult<F>,
+      removals: PlannedRemovals,
+      provided?: PlanContext["provided"],
+    ) => readonly Diagnostic[];
+  },
+): HostCheck => ({ kind, object, about, evaluate }) as unknown as HostCheck;
