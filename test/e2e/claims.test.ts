@@ -124,6 +124,18 @@ describeLab("steps that manage the same object", () => {
     expect(await snapshot()).toBe(before);
   });
 
+  test("converges if two steps append different groups to one user", async () => {
+    const append = (group: string): Step => [
+      "user",
+      `name = "appended"; groups = ["${group}"]; append = true`,
+    ];
+    const [steps, run] = [{ first: append("adm"), second: append("staff") }, createRunner()];
+    await run(steps, "apply -auto-approve");
+    await run(steps, "plan -detailed-exitcode");
+    expect((await must("id -Gn appended")).trim()).toBe("appended adm staff");
+    await must("userdel -r appended");
+  });
+
   describe.for(shared)("sharing %s", ([, initial, first, second, check]) => {
     test("keeps it for the remaining step, and removes it with the last one", async () => {
       if (initial !== "") await must(`cat >${path} <<'END'\n${initial}END`);
