@@ -62,7 +62,7 @@ export { findUsedObjects } from "./claims/used-objects.ts";
 export { hasLaterEdits } from "./later-edits/conceal-edits.ts";
 export { listEditedDeliveries } from "./later-edits/plan-edits.ts";
 export { mayInvalidate } from "./plan/invalidated-steps.ts";
-export { findConflicts } from "./conflicts/find-conflicts.ts";
+export { createConflictCheck, findConflicts } from "./conflicts/find-conflicts.ts";
 export type { DeclaredInstance } from "./claims/model-step.ts";
 export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";
 export { withProvisionalId } from "./objects/object-identity.ts";

@@ -31,8 +31,8 @@ export function findConflicts(instances: readonly DeclaredInstance[]): readonly 
 }
 
 /**
- * Returns a function that records one instance, and returns its conflicts with those of earlier calls. An instance with
- * the same `resource` as an earlier one on its host counts as that instance.
+ * Returns a function that records one instance, and returns its conflicts with those of earlier calls. An instance
+ * that is passed again is ignored, unless its condition has become true.
  */
 export function createConflictCheck(): (instance: DeclaredInstance) => readonly Diagnostic[] {
   const hosts = new Map<
@@ -42,10 +42,11 @@ export function createConflictCheck(): (instance: DeclaredInstance) => readonly 
   const compact = createObjectCompactor();
   return ({ before: _, ...instance }) => {
     const key = getHost(instance);
-    if (key === undefined || hosts.get(key)?.seen.has(instance.resource)) return [];
+    const identity = `${instance.resource} ${instance.subject.address} ${getFields(instance.after)?.get("when")?.data === true}`;
+    if (key === undefined || hosts.get(key)?.seen.has(identity)) return [];
     if (!hosts.has(key)) hosts.set(key, { seen: new Set(), waiting: [] });
     const host = hosts.get(key)!;
-    host.seen.add(instance.resource);
+    host.seen.add(identity);
     host.waiting.push({ ...instance, after: compact(instance.after) });
     // Unchanged instances cannot conflict with each other, so their claims are not built until one on the host changes.
     if (mayChangeHost(instance)) host.search ??= createHostSearch();

@@ -21,9 +21,7 @@ export class PlannedLinks {
   resolve(instances: readonly DeclaredInstance[]): readonly ModelStep[] {
     const steps = instances.map(toModelStep);
     for (const step of steps) {
-      const claims = step.isCertain
-        ? step.claims.filter((claim) => isLink(claim) || isTarget(claim) || claim.entries)
-        : [];
+      const claims = step.claims.filter((claim) => isLink(claim) || isTarget(claim) || claim.entries);
       this.#links.add(
         step,
         claims.map((claim) => ({ ...claim, key: claim.configuredKey ?? claim.key })),

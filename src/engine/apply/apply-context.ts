@@ -30,6 +30,7 @@ import type { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
 import type { ApplyTimePlan } from "./apply-time-plan.ts";
 import type { FailureTracker } from "./failure-tracker.ts";
 import type { HandlerInvalidation } from "./handler-invalidation.ts";
+import type { LateConflictCheck } from "./late-conflicts.ts";
 import type { ShardApply } from "./shard-apply.ts";
 
 export interface ApplyOptions {
@@ -57,6 +58,7 @@ export interface ApplyContext extends ApplyOptions {
   readonly failureTracker: FailureTracker;
   readonly counter: ApplyOutcomeCollector;
   readonly invalidation: HandlerInvalidation;
+  readonly findLateConflicts: LateConflictCheck;
   /**
    * Caches `for_each` results by resource address, for resources whose `for_each` values were unknown at plan time and
    * had to be evaluated again during the apply.

@@ -110,9 +110,13 @@ export async function applyInstance(
  * Computes the final plan. For a repeated change it uses the journal's record of the first attempt, as the next run would.
  * Otherwise the handlers would miss a change that the first attempt has made, or its new object would count as adopted.
  */
-function planFinally(context: ApplyContext, instance: PlannedInstance, self: InstanceBindings) {
+async function planFinally(context: ApplyContext, instance: PlannedInstance, self: InstanceBindings) {
   const { scopes, provider, store, shard } = context;
-  if (!shard?.repeated.has(instance)) return computeFinalPlan(instance, self, scopes, provider);
+  if (!shard?.repeated.has(instance)) {
+    const final = await computeFinalPlan(instance, self, scopes, provider);
+    const diagnostics = final.kind === "plan" ? context.findLateConflicts(instance, final.plan) : [];
+    return diagnostics.length === 0 ? final : ({ kind: "failed", diagnostics } as const);
+  }
   const { resource, key, decision } = instance;
   const begun = store.begun.resources.get(resource)?.instances.get(key);
   const recorded =

@@ -18,6 +18,7 @@ import { listEarlyDeletions } from "./apply-task.ts";
 import { FailureTracker } from "./failure-tracker.ts";
 import { HandlerInvalidation } from "./handler-invalidation.ts";
 import { getCircuitFleet } from "./instance-scheduling-groups.ts";
+import { createLateConflictCheck } from "./late-conflicts.ts";
 import { withForeignSteps } from "./shard-apply.ts";
 
 /** Creates the context of an apply in which no task has run yet. */
@@ -60,6 +61,7 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
     values,
     scopes,
     counter,
+    findLateConflicts: createLateConflictCheck(decided.others),
     invalidation: new HandlerInvalidation(withForeignSteps(options), options.store),
     failureTracker: new FailureTracker(
       shard?.members.map((subject) => ({ subject })) ?? [...decided.deletes, ...decided.others],
