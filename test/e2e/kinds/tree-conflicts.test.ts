@@ -25,7 +25,7 @@ step "change" {\n${kind} {\npath = "${root}/app.conf"\n${settings}\n}\n}`,
   ])("is rejected before any change if the tree would undo the %s step", async (kind, settings) => {
     const output = await createCircuit("/srv/rejected", kind, settings).run("apply -auto-approve", 1);
     expect(output).toMatch(
-      /site.*\(main\.circuit\.hcl:\d+\) copies \/srv\/rejected\/app\.conf, and .*change.*\(main\.circuit\.hcl:\d+\)/,
+      /site.*\(main\.circuit\.hcl:\d+\) and .*change.*\(main\.circuit\.hcl:\d+\) require different values for "\w+" of \/srv\/rejected\/app\.conf/,
     );
     await lab.hosts[0]!.must("test ! -e /srv/rejected");
   });
